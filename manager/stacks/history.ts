@@ -7,6 +7,7 @@ import { memberKinds, membersOf, stackOf, type MemberKind } from './members.js'
 import { judgeAtAGlance, withVerdict } from './outcome.js'
 import { foundRevision, obstacleToHistory } from './record.js'
 import { lastGoodRevision } from './retention.js'
+import { sourceOf, summarizeSource } from './rules/source.js'
 import { entriesOf, objectsAt } from './rules/stack-entries.js'
 import { routeDifferences } from '../specs/spec-differences.js'
 import type { Steps } from '../store/steps.js'
@@ -17,7 +18,7 @@ const summaryLengthMax = 100
 /** All stacks by name, each with only its newest revision. */
 export function* listStacks(tx: ReadTx, nowMs: number): Steps<StackDetails[]> {
   const names = new Set([
-    ...tx.list('stack').map(({ id }) => id),
+    ...[...tx.list('stack'), ...tx.list('stackSource')].map(({ id }) => id),
     ...tx.list('service').flatMap((service) => stackOf(service) ?? []),
   ])
   const stacks: StackDetails[] = []
@@ -29,7 +30,7 @@ export function* listStacks(tx: ReadTx, nowMs: number): Steps<StackDetails[]> {
   return stacks
 }
 
-/** Throws `notFound` for a stack that has neither services nor a history. */
+/** Throws `notFound` for a stack that has no services, history or source. */
 export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<StackDetails> {
   const revisions = storedRevisions(tx, name)
   const last = revisions.at(-1)
@@ -46,7 +47,8 @@ export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<S
       .sort()
   const volumes = new Set(membersOf(tx, name, 'service').flatMap(({ spec }) => ownVolumesOf(spec)))
   const rollbackTo = lastGoodRevision(revisions)?.number
-  const whyNoHistory = last ? undefined : obstacleToHistory(tx, name)
+  const whyNoHistory = last ? undefined : explainNoHistory(tx, name)
+  const source = sourceOf(tx, name)
   return {
     name,
     services: namesOf('service'),
@@ -54,6 +56,7 @@ export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<S
     secrets: namesOf('secret'),
     configs: namesOf('config'),
     volumes: [...volumes].sort(),
+    ...(source && { source: summarizeSource(tx, source) }),
     revisions: revisions.map(({ isScaling: _, ...revision }) => {
       const summary = summarize(name, changes.get(revision.number))
       const { rollbackTo: target } = revision
@@ -94,8 +97,12 @@ export function storedRevisions(tx: ReadTx, name: string): StoredRevision[] {
   const stored = tx.get('stack', name)
   if (stored) return [...stored.revisions]
   const services = membersOf(tx, name, 'service')
-  if (services.length === 0) throw notFound(`stack ${name} not found`)
-  return obstacleToHistory(tx, name) === undefined ? [foundRevision(services)] : []
+  if (services.length === 0 && !sourceOf(tx, name)) throw notFound(`stack ${name} not found`)
+  return services.length > 0 && obstacleToHistory(tx, name) === undefined ? [foundRevision(services)] : []
+}
+
+function explainNoHistory(tx: ReadTx, stack: string): string {
+  return obstacleToHistory(tx, stack) ?? 'no commit of its repository was deployed yet'
 }
 
 /** Throws `notFound` with the numbers that there are. */
@@ -103,7 +110,7 @@ export function findRevision<R extends StoredRevision>(tx: ReadTx, name: string,
   const found = revisions.find((revision) => revision.number === number)
   if (found) return found
   const kept = revisions.map((revision) => revision.number).join(', ')
-  throw notFound(`stack ${name} has no revision ${number}: ${kept ? `it has ${kept}` : obstacleToHistory(tx, name)}`)
+  throw notFound(`stack ${name} has no revision ${number}: ${kept ? `it has ${kept}` : explainNoHistory(tx, name)}`)
 }
 
 function changesByRevision(tx: ReadTx, stack: string): Map<number, RevisionChange[]> {

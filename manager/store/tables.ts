@@ -23,6 +23,7 @@ import type { Problem, ServiceRestarts } from '#model/monitoring/problem.js'
 import type { Config, Secret } from '#model/secret.js'
 import type { Service, TaskSpec } from '#model/service.js'
 import type { Stack, StackEntry } from '#model/stacks/stack-record.js'
+import type { StackSource } from '#model/stacks/stack-source.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
 import { writtenSources, type Task } from '#model/task.js'
@@ -209,6 +210,7 @@ const tables = {
   stack: table<Stack>(),
   stackEntry: table<StackEntry>(),
   stackGrants: table<StackGrants>(),
+  stackSource: table<StackSource>(),
   problem: table<Problem>(),
   serviceRestarts: table<ServiceRestarts>(),
   alertChannel: table<AlertChannel>({ name: (channel) => channel.name, uniqueNames: true }),

@@ -100,6 +100,8 @@ export interface PlannedChange {
   startFirst: boolean
   /** Whether tasks with volumes are replaced or stopped. */
   hasVolumes: boolean
+  /** Set if a volume of its new tasks starts empty. The warnings name the volume. */
+  startsEmpty?: boolean
   /** Why there is no node for some of the new tasks, in the scheduler's words. Empty if there is. */
   problem: string
   /** The condition for the start of the new tasks, such as `waits until db is healthy`. Empty if there is none. */

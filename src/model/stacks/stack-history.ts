@@ -1,5 +1,6 @@
 import { describeActor, type Actor } from '../access/actor.js'
 import type { PlannedChange } from './change-plan.js'
+import { encodeSourceSummary, type SourceSummary, type SourceSummaryJson } from './stack-source.js'
 
 /**
  * How a revision came about:
@@ -60,6 +61,8 @@ export interface StackDetails {
   secrets: string[]
   configs: string[]
   volumes: string[]
+  /** The git repository that it follows. */
+  source?: SourceSummary
   /** Oldest first. */
   revisions: Revision[]
   /** Where a rollback leads that names no revision. Absent if no earlier one has worked. */
@@ -99,6 +102,7 @@ export interface StackJson {
   Secrets: string[]
   Configs: string[]
   Volumes: string[]
+  Source?: SourceSummaryJson
   Revisions: RevisionJson[]
   RollbackTo?: number
   WhyNoHistory?: string
@@ -112,6 +116,7 @@ export function encodeStack(stack: StackDetails): StackJson {
     Secrets: stack.secrets,
     Configs: stack.configs,
     Volumes: stack.volumes,
+    ...(stack.source && { Source: encodeSourceSummary(stack.source) }),
     Revisions: stack.revisions.map(encodeRevision),
     ...(stack.rollbackTo !== undefined && { RollbackTo: stack.rollbackTo }),
     ...(stack.whyNoHistory !== undefined && { WhyNoHistory: stack.whyNoHistory }),

@@ -8061,6 +8061,564 @@ export namespace skep {
         }
 
         /**
+         * Properties of a StackSource.
+         * @deprecated Use skep.v1.StackSource.$Properties instead.
+         */
+        interface IStackSource extends skep.v1.StackSource.$Properties {
+        }
+
+        /** Represents a StackSource. */
+        class StackSource {
+
+            /**
+             * Constructs a new StackSource.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StackSource.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StackSource id. */
+            id: string;
+
+            /** StackSource meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** StackSource settings. */
+            settings?: (skep.v1.SourceSettings.$Properties|null);
+
+            /** StackSource request. */
+            request: number;
+
+            /** StackSource answered. */
+            answered: number;
+
+            /** StackSource error. */
+            error: string;
+
+            /** StackSource head. */
+            head?: (skep.v1.SourceHead.$Properties|null);
+
+            /** StackSource applied. */
+            applied?: (skep.v1.AppliedCommit.$Properties|null);
+
+            /** StackSource failedDigests. */
+            failedDigests: string[];
+
+            /** StackSource approval. */
+            approval?: (skep.v1.SourceApproval.$Properties|null);
+
+            /**
+             * Creates a new StackSource instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StackSource instance
+             */
+            static create(properties: skep.v1.StackSource.$Shape): skep.v1.StackSource & skep.v1.StackSource.$Shape;
+            static create(properties?: skep.v1.StackSource.$Properties): skep.v1.StackSource;
+
+            /**
+             * Encodes the specified StackSource message. Does not implicitly {@link skep.v1.StackSource.verify|verify} messages.
+             * @param message StackSource message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StackSource.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StackSource message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StackSource & skep.v1.StackSource.$Shape} StackSource
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackSource & skep.v1.StackSource.$Shape;
+        }
+
+        namespace StackSource {
+
+            /** Properties of a StackSource. */
+            interface $Properties {
+
+                /** StackSource id */
+                id?: (string|null);
+
+                /** StackSource meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** StackSource settings */
+                settings?: (skep.v1.SourceSettings.$Properties|null);
+
+                /** StackSource request */
+                request?: (number|null);
+
+                /** StackSource answered */
+                answered?: (number|null);
+
+                /** StackSource error */
+                error?: (string|null);
+
+                /** StackSource head */
+                head?: (skep.v1.SourceHead.$Properties|null);
+
+                /** StackSource applied */
+                applied?: (skep.v1.AppliedCommit.$Properties|null);
+
+                /** StackSource failedDigests */
+                failedDigests?: (string[]|null);
+
+                /** StackSource approval */
+                approval?: (skep.v1.SourceApproval.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StackSource. */
+            type $Shape = skep.v1.StackSource.$Properties;
+        }
+
+        /**
+         * Properties of a SourceSettings.
+         * @deprecated Use skep.v1.SourceSettings.$Properties instead.
+         */
+        interface ISourceSettings extends skep.v1.SourceSettings.$Properties {
+        }
+
+        /** Represents a SourceSettings. */
+        class SourceSettings {
+
+            /**
+             * Constructs a new SourceSettings.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SourceSettings.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SourceSettings repository. */
+            repository?: (skep.v1.SourceRepository.$Properties|null);
+
+            /** SourceSettings branch. */
+            branch: string;
+
+            /** SourceSettings directory. */
+            directory: string;
+
+            /** SourceSettings files. */
+            files: string[];
+
+            /** SourceSettings variables. */
+            variables: { [k: string]: string };
+
+            /**
+             * Creates a new SourceSettings instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SourceSettings instance
+             */
+            static create(properties: skep.v1.SourceSettings.$Shape): skep.v1.SourceSettings & skep.v1.SourceSettings.$Shape;
+            static create(properties?: skep.v1.SourceSettings.$Properties): skep.v1.SourceSettings;
+
+            /**
+             * Encodes the specified SourceSettings message. Does not implicitly {@link skep.v1.SourceSettings.verify|verify} messages.
+             * @param message SourceSettings message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SourceSettings.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SourceSettings message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SourceSettings & skep.v1.SourceSettings.$Shape} SourceSettings
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SourceSettings & skep.v1.SourceSettings.$Shape;
+        }
+
+        namespace SourceSettings {
+
+            /** Properties of a SourceSettings. */
+            interface $Properties {
+
+                /** SourceSettings repository */
+                repository?: (skep.v1.SourceRepository.$Properties|null);
+
+                /** SourceSettings branch */
+                branch?: (string|null);
+
+                /** SourceSettings directory */
+                directory?: (string|null);
+
+                /** SourceSettings files */
+                files?: (string[]|null);
+
+                /** SourceSettings variables */
+                variables?: ({ [k: string]: string }|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SourceSettings. */
+            type $Shape = skep.v1.SourceSettings.$Properties;
+        }
+
+        /**
+         * Properties of a SourceRepository.
+         * @deprecated Use skep.v1.SourceRepository.$Properties instead.
+         */
+        interface ISourceRepository extends skep.v1.SourceRepository.$Properties {
+        }
+
+        /** Represents a SourceRepository. */
+        class SourceRepository {
+
+            /**
+             * Constructs a new SourceRepository.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SourceRepository.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SourceRepository url. */
+            url: string;
+
+            /** SourceRepository username. */
+            username: string;
+
+            /** SourceRepository password. */
+            password: string;
+
+            /** SourceRepository caCertificate. */
+            caCertificate: string;
+
+            /** SourceRepository hostKeys. */
+            hostKeys: string[];
+
+            /** SourceRepository privateKey. */
+            privateKey: string;
+
+            /** SourceRepository publicKey. */
+            publicKey: string;
+
+            /**
+             * Creates a new SourceRepository instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SourceRepository instance
+             */
+            static create(properties: skep.v1.SourceRepository.$Shape): skep.v1.SourceRepository & skep.v1.SourceRepository.$Shape;
+            static create(properties?: skep.v1.SourceRepository.$Properties): skep.v1.SourceRepository;
+
+            /**
+             * Encodes the specified SourceRepository message. Does not implicitly {@link skep.v1.SourceRepository.verify|verify} messages.
+             * @param message SourceRepository message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SourceRepository.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SourceRepository message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SourceRepository & skep.v1.SourceRepository.$Shape} SourceRepository
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SourceRepository & skep.v1.SourceRepository.$Shape;
+        }
+
+        namespace SourceRepository {
+
+            /** Properties of a SourceRepository. */
+            interface $Properties {
+
+                /** SourceRepository url */
+                url?: (string|null);
+
+                /** SourceRepository username */
+                username?: (string|null);
+
+                /** SourceRepository password */
+                password?: (string|null);
+
+                /** SourceRepository caCertificate */
+                caCertificate?: (string|null);
+
+                /** SourceRepository hostKeys */
+                hostKeys?: (string[]|null);
+
+                /** SourceRepository privateKey */
+                privateKey?: (string|null);
+
+                /** SourceRepository publicKey */
+                publicKey?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SourceRepository. */
+            type $Shape = skep.v1.SourceRepository.$Properties;
+        }
+
+        /**
+         * Properties of a SourceHead.
+         * @deprecated Use skep.v1.SourceHead.$Properties instead.
+         */
+        interface ISourceHead extends skep.v1.SourceHead.$Properties {
+        }
+
+        /** Represents a SourceHead. */
+        class SourceHead {
+
+            /**
+             * Constructs a new SourceHead.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SourceHead.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SourceHead commit. */
+            commit: string;
+
+            /** SourceHead subject. */
+            subject: string;
+
+            /** SourceHead digest. */
+            digest: string;
+
+            /** SourceHead state. */
+            state: string;
+
+            /** SourceHead message. */
+            message: string;
+
+            /** SourceHead planId. */
+            planId: string;
+
+            /** SourceHead concerns. */
+            concerns: string[];
+
+            /**
+             * Creates a new SourceHead instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SourceHead instance
+             */
+            static create(properties: skep.v1.SourceHead.$Shape): skep.v1.SourceHead & skep.v1.SourceHead.$Shape;
+            static create(properties?: skep.v1.SourceHead.$Properties): skep.v1.SourceHead;
+
+            /**
+             * Encodes the specified SourceHead message. Does not implicitly {@link skep.v1.SourceHead.verify|verify} messages.
+             * @param message SourceHead message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SourceHead.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SourceHead message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SourceHead & skep.v1.SourceHead.$Shape} SourceHead
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SourceHead & skep.v1.SourceHead.$Shape;
+        }
+
+        namespace SourceHead {
+
+            /** Properties of a SourceHead. */
+            interface $Properties {
+
+                /** SourceHead commit */
+                commit?: (string|null);
+
+                /** SourceHead subject */
+                subject?: (string|null);
+
+                /** SourceHead digest */
+                digest?: (string|null);
+
+                /** SourceHead state */
+                state?: (string|null);
+
+                /** SourceHead message */
+                message?: (string|null);
+
+                /** SourceHead planId */
+                planId?: (string|null);
+
+                /** SourceHead concerns */
+                concerns?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SourceHead. */
+            type $Shape = skep.v1.SourceHead.$Properties;
+        }
+
+        /**
+         * Properties of an AppliedCommit.
+         * @deprecated Use skep.v1.AppliedCommit.$Properties instead.
+         */
+        interface IAppliedCommit extends skep.v1.AppliedCommit.$Properties {
+        }
+
+        /** Represents an AppliedCommit. */
+        class AppliedCommit {
+
+            /**
+             * Constructs a new AppliedCommit.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.AppliedCommit.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** AppliedCommit commit. */
+            commit: string;
+
+            /** AppliedCommit digest. */
+            digest: string;
+
+            /** AppliedCommit revision. */
+            revision?: (number|null);
+
+            /**
+             * Creates a new AppliedCommit instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns AppliedCommit instance
+             */
+            static create(properties: skep.v1.AppliedCommit.$Shape): skep.v1.AppliedCommit & skep.v1.AppliedCommit.$Shape;
+            static create(properties?: skep.v1.AppliedCommit.$Properties): skep.v1.AppliedCommit;
+
+            /**
+             * Encodes the specified AppliedCommit message. Does not implicitly {@link skep.v1.AppliedCommit.verify|verify} messages.
+             * @param message AppliedCommit message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.AppliedCommit.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an AppliedCommit message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.AppliedCommit & skep.v1.AppliedCommit.$Shape} AppliedCommit
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AppliedCommit & skep.v1.AppliedCommit.$Shape;
+        }
+
+        namespace AppliedCommit {
+
+            /** Properties of an AppliedCommit. */
+            interface $Properties {
+
+                /** AppliedCommit commit */
+                commit?: (string|null);
+
+                /** AppliedCommit digest */
+                digest?: (string|null);
+
+                /** AppliedCommit revision */
+                revision?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an AppliedCommit. */
+            type $Shape = skep.v1.AppliedCommit.$Properties;
+        }
+
+        /**
+         * Properties of a SourceApproval.
+         * @deprecated Use skep.v1.SourceApproval.$Properties instead.
+         */
+        interface ISourceApproval extends skep.v1.SourceApproval.$Properties {
+        }
+
+        /** Represents a SourceApproval. */
+        class SourceApproval {
+
+            /**
+             * Constructs a new SourceApproval.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SourceApproval.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SourceApproval digest. */
+            digest: string;
+
+            /** SourceApproval concerns. */
+            concerns: string[];
+
+            /**
+             * Creates a new SourceApproval instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SourceApproval instance
+             */
+            static create(properties: skep.v1.SourceApproval.$Shape): skep.v1.SourceApproval & skep.v1.SourceApproval.$Shape;
+            static create(properties?: skep.v1.SourceApproval.$Properties): skep.v1.SourceApproval;
+
+            /**
+             * Encodes the specified SourceApproval message. Does not implicitly {@link skep.v1.SourceApproval.verify|verify} messages.
+             * @param message SourceApproval message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SourceApproval.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SourceApproval message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SourceApproval & skep.v1.SourceApproval.$Shape} SourceApproval
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SourceApproval & skep.v1.SourceApproval.$Shape;
+        }
+
+        namespace SourceApproval {
+
+            /** Properties of a SourceApproval. */
+            interface $Properties {
+
+                /** SourceApproval digest */
+                digest?: (string|null);
+
+                /** SourceApproval concerns */
+                concerns?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SourceApproval. */
+            type $Shape = skep.v1.SourceApproval.$Properties;
+        }
+
+        /**
          * Properties of a Problem.
          * @deprecated Use skep.v1.Problem.$Properties instead.
          */
@@ -8519,6 +9077,9 @@ export namespace skep {
             /** StoreAction stackGrants. */
             stackGrants?: (skep.v1.StackGrants.$Properties|null);
 
+            /** StoreAction stackSource. */
+            stackSource?: (skep.v1.StackSource.$Properties|null);
+
             /** StoreAction problem. */
             problem?: (skep.v1.Problem.$Properties|null);
 
@@ -8544,7 +9105,7 @@ export namespace skep {
             user?: (skep.v1.User.$Properties|null);
 
             /** StoreAction object. */
-            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"event"|"directoryLocation"|"user");
+            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"stackSource"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"event"|"directoryLocation"|"user");
 
             /**
              * Creates a new StoreAction instance using the specified properties.
@@ -8644,6 +9205,9 @@ export namespace skep {
                 /** StoreAction stackGrants */
                 stackGrants?: (skep.v1.StackGrants.$Properties|null);
 
+                /** StoreAction stackSource */
+                stackSource?: (skep.v1.StackSource.$Properties|null);
+
                 /** StoreAction problem */
                 problem?: (skep.v1.Problem.$Properties|null);
 
@@ -8669,7 +9233,7 @@ export namespace skep {
                 user?: (skep.v1.User.$Properties|null);
 
                 /** StoreAction object */
-                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"event"|"directoryLocation"|"user");
+                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"stackSource"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"event"|"directoryLocation"|"user");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -8699,6 +9263,7 @@ export namespace skep {
               stack?: skep.v1.Stack.$Shape|null;
               stackEntry?: skep.v1.StackEntry.$Shape|null;
               stackGrants?: skep.v1.StackGrants.$Shape|null;
+              stackSource?: skep.v1.StackSource.$Shape|null;
               problem?: skep.v1.Problem.$Shape|null;
               serviceRestarts?: skep.v1.ServiceRestarts.$Shape|null;
               alertChannel?: skep.v1.AlertChannel.$Shape|null;
@@ -8709,7 +9274,7 @@ export namespace skep {
               user?: skep.v1.User.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volumeStandby"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby: skep.v1.VolumeStandby.$Shape; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "httpCertificate"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate: skep.v1.HttpCertificate.$Shape; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "acmeAccount"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount: skep.v1.AcmeAccount.$Shape; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "httpAuthority"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority: skep.v1.HttpAuthority.$Shape; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "progress"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress: skep.v1.TaskProgress.$Shape; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "stack"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack: skep.v1.Stack.$Shape; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "stackEntry"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry: skep.v1.StackEntry.$Shape; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "stackGrants"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants: skep.v1.StackGrants.$Shape; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "problem"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem: skep.v1.Problem.$Shape; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "serviceRestarts"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts: skep.v1.ServiceRestarts.$Shape; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "alertChannel"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel: skep.v1.AlertChannel.$Shape; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "alertSilence"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence: skep.v1.AlertSilence.$Shape; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "alert"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert: skep.v1.Alert.$Shape; event?: null; directoryLocation?: null; user?: null }|{ object?: "event"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event: skep.v1.StoredEvent.$Shape; directoryLocation?: null; user?: null }|{ object?: "directoryLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation: skep.v1.DirectoryLocation.$Shape; user?: null }|{ object?: "user"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user: skep.v1.User.$Shape })
+              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volumeStandby"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby: skep.v1.VolumeStandby.$Shape; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "httpCertificate"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate: skep.v1.HttpCertificate.$Shape; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "acmeAccount"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount: skep.v1.AcmeAccount.$Shape; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "httpAuthority"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority: skep.v1.HttpAuthority.$Shape; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "progress"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress: skep.v1.TaskProgress.$Shape; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "stack"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack: skep.v1.Stack.$Shape; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "stackEntry"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry: skep.v1.StackEntry.$Shape; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "stackGrants"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants: skep.v1.StackGrants.$Shape; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "stackSource"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource: skep.v1.StackSource.$Shape; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "problem"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem: skep.v1.Problem.$Shape; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "serviceRestarts"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts: skep.v1.ServiceRestarts.$Shape; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "alertChannel"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel: skep.v1.AlertChannel.$Shape; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "alertSilence"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence: skep.v1.AlertSilence.$Shape; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "alert"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert: skep.v1.Alert.$Shape; event?: null; directoryLocation?: null; user?: null }|{ object?: "event"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event: skep.v1.StoredEvent.$Shape; directoryLocation?: null; user?: null }|{ object?: "directoryLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation: skep.v1.DirectoryLocation.$Shape; user?: null }|{ object?: "user"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user: skep.v1.User.$Shape })
             );
         }
 
@@ -21880,6 +22445,9 @@ export namespace skep {
             /** PlannedChange afterCanary. */
             afterCanary?: (number|null);
 
+            /** PlannedChange startsEmpty. */
+            startsEmpty?: (boolean|null);
+
             /**
              * Creates a new PlannedChange instance using the specified properties.
              * @param [properties] Properties to set
@@ -21953,6 +22521,9 @@ export namespace skep {
 
                 /** PlannedChange afterCanary */
                 afterCanary?: (number|null);
+
+                /** PlannedChange startsEmpty */
+                startsEmpty?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -22097,6 +22668,9 @@ export namespace skep {
             /** StackDetails whyNoHistory. */
             whyNoHistory?: (string|null);
 
+            /** StackDetails source. */
+            source?: (skep.v1.SourceSummary.$Properties|null);
+
             /**
              * Creates a new StackDetails instance using the specified properties.
              * @param [properties] Properties to set
@@ -22155,6 +22729,9 @@ export namespace skep {
 
                 /** StackDetails whyNoHistory */
                 whyNoHistory?: (string|null);
+
+                /** StackDetails source */
+                source?: (skep.v1.SourceSummary.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -22695,6 +23272,422 @@ export namespace skep {
 
             /** Shape of a SkippedService. */
             type $Shape = skep.v1.SkippedService.$Properties;
+        }
+
+        /**
+         * Properties of a SourceChange.
+         * @deprecated Use skep.v1.SourceChange.$Properties instead.
+         */
+        interface ISourceChange extends skep.v1.SourceChange.$Properties {
+        }
+
+        /** Represents a SourceChange. */
+        class SourceChange {
+
+            /**
+             * Constructs a new SourceChange.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SourceChange.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SourceChange stack. */
+            stack: string;
+
+            /** SourceChange url. */
+            url?: (string|null);
+
+            /** SourceChange branch. */
+            branch?: (string|null);
+
+            /** SourceChange directory. */
+            directory?: (string|null);
+
+            /** SourceChange files. */
+            files: string[];
+
+            /** SourceChange username. */
+            username?: (string|null);
+
+            /** SourceChange password. */
+            password?: (string|null);
+
+            /** SourceChange caCertificate. */
+            caCertificate?: (string|null);
+
+            /** SourceChange hostKeys. */
+            hostKeys: string[];
+
+            /** SourceChange variables. */
+            variables: { [k: string]: string };
+
+            /** SourceChange removedVariables. */
+            removedVariables: string[];
+
+            /**
+             * Creates a new SourceChange instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SourceChange instance
+             */
+            static create(properties: skep.v1.SourceChange.$Shape): skep.v1.SourceChange & skep.v1.SourceChange.$Shape;
+            static create(properties?: skep.v1.SourceChange.$Properties): skep.v1.SourceChange;
+
+            /**
+             * Encodes the specified SourceChange message. Does not implicitly {@link skep.v1.SourceChange.verify|verify} messages.
+             * @param message SourceChange message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SourceChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SourceChange message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SourceChange & skep.v1.SourceChange.$Shape} SourceChange
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SourceChange & skep.v1.SourceChange.$Shape;
+        }
+
+        namespace SourceChange {
+
+            /** Properties of a SourceChange. */
+            interface $Properties {
+
+                /** SourceChange stack */
+                stack?: (string|null);
+
+                /** SourceChange url */
+                url?: (string|null);
+
+                /** SourceChange branch */
+                branch?: (string|null);
+
+                /** SourceChange directory */
+                directory?: (string|null);
+
+                /** SourceChange files */
+                files?: (string[]|null);
+
+                /** SourceChange username */
+                username?: (string|null);
+
+                /** SourceChange password */
+                password?: (string|null);
+
+                /** SourceChange caCertificate */
+                caCertificate?: (string|null);
+
+                /** SourceChange hostKeys */
+                hostKeys?: (string[]|null);
+
+                /** SourceChange variables */
+                variables?: ({ [k: string]: string }|null);
+
+                /** SourceChange removedVariables */
+                removedVariables?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SourceChange. */
+            type $Shape = skep.v1.SourceChange.$Properties;
+        }
+
+        /**
+         * Properties of a SyncRequest.
+         * @deprecated Use skep.v1.SyncRequest.$Properties instead.
+         */
+        interface ISyncRequest extends skep.v1.SyncRequest.$Properties {
+        }
+
+        /** Represents a SyncRequest. */
+        class SyncRequest {
+
+            /**
+             * Constructs a new SyncRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SyncRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SyncRequest stack. */
+            stack: string;
+
+            /** SyncRequest force. */
+            force: boolean;
+
+            /** SyncRequest approvedPlan. */
+            approvedPlan?: (string|null);
+
+            /**
+             * Creates a new SyncRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SyncRequest instance
+             */
+            static create(properties: skep.v1.SyncRequest.$Shape): skep.v1.SyncRequest & skep.v1.SyncRequest.$Shape;
+            static create(properties?: skep.v1.SyncRequest.$Properties): skep.v1.SyncRequest;
+
+            /**
+             * Encodes the specified SyncRequest message. Does not implicitly {@link skep.v1.SyncRequest.verify|verify} messages.
+             * @param message SyncRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SyncRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SyncRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SyncRequest & skep.v1.SyncRequest.$Shape} SyncRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SyncRequest & skep.v1.SyncRequest.$Shape;
+        }
+
+        namespace SyncRequest {
+
+            /** Properties of a SyncRequest. */
+            interface $Properties {
+
+                /** SyncRequest stack */
+                stack?: (string|null);
+
+                /** SyncRequest force */
+                force?: (boolean|null);
+
+                /** SyncRequest approvedPlan */
+                approvedPlan?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SyncRequest. */
+            type $Shape = skep.v1.SyncRequest.$Properties;
+        }
+
+        /**
+         * Properties of a SourceSummary.
+         * @deprecated Use skep.v1.SourceSummary.$Properties instead.
+         */
+        interface ISourceSummary extends skep.v1.SourceSummary.$Properties {
+        }
+
+        /** Represents a SourceSummary. */
+        class SourceSummary {
+
+            /**
+             * Constructs a new SourceSummary.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SourceSummary.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SourceSummary url. */
+            url: string;
+
+            /** SourceSummary branch. */
+            branch: string;
+
+            /** SourceSummary directory. */
+            directory: string;
+
+            /** SourceSummary commit. */
+            commit: string;
+
+            /** SourceSummary state. */
+            state: string;
+
+            /**
+             * Creates a new SourceSummary instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SourceSummary instance
+             */
+            static create(properties: skep.v1.SourceSummary.$Shape): skep.v1.SourceSummary & skep.v1.SourceSummary.$Shape;
+            static create(properties?: skep.v1.SourceSummary.$Properties): skep.v1.SourceSummary;
+
+            /**
+             * Encodes the specified SourceSummary message. Does not implicitly {@link skep.v1.SourceSummary.verify|verify} messages.
+             * @param message SourceSummary message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SourceSummary.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SourceSummary message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SourceSummary & skep.v1.SourceSummary.$Shape} SourceSummary
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SourceSummary & skep.v1.SourceSummary.$Shape;
+        }
+
+        namespace SourceSummary {
+
+            /** Properties of a SourceSummary. */
+            interface $Properties {
+
+                /** SourceSummary url */
+                url?: (string|null);
+
+                /** SourceSummary branch */
+                branch?: (string|null);
+
+                /** SourceSummary directory */
+                directory?: (string|null);
+
+                /** SourceSummary commit */
+                commit?: (string|null);
+
+                /** SourceSummary state */
+                state?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SourceSummary. */
+            type $Shape = skep.v1.SourceSummary.$Properties;
+        }
+
+        /**
+         * Properties of a SourceDetails.
+         * @deprecated Use skep.v1.SourceDetails.$Properties instead.
+         */
+        interface ISourceDetails extends skep.v1.SourceDetails.$Properties {
+        }
+
+        /** Represents a SourceDetails. */
+        class SourceDetails {
+
+            /**
+             * Constructs a new SourceDetails.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SourceDetails.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SourceDetails summary. */
+            summary?: (skep.v1.SourceSummary.$Properties|null);
+
+            /** SourceDetails files. */
+            files: string[];
+
+            /** SourceDetails variables. */
+            variables: string[];
+
+            /** SourceDetails deployKey. */
+            deployKey: string;
+
+            /** SourceDetails request. */
+            request: number;
+
+            /** SourceDetails answered. */
+            answered: number;
+
+            /** SourceDetails newestCommit. */
+            newestCommit: string;
+
+            /** SourceDetails subject. */
+            subject: string;
+
+            /** SourceDetails message. */
+            message: string;
+
+            /** SourceDetails planId. */
+            planId: string;
+
+            /** SourceDetails revision. */
+            revision?: (number|null);
+
+            /**
+             * Creates a new SourceDetails instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SourceDetails instance
+             */
+            static create(properties: skep.v1.SourceDetails.$Shape): skep.v1.SourceDetails & skep.v1.SourceDetails.$Shape;
+            static create(properties?: skep.v1.SourceDetails.$Properties): skep.v1.SourceDetails;
+
+            /**
+             * Encodes the specified SourceDetails message. Does not implicitly {@link skep.v1.SourceDetails.verify|verify} messages.
+             * @param message SourceDetails message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SourceDetails.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SourceDetails message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SourceDetails & skep.v1.SourceDetails.$Shape} SourceDetails
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SourceDetails & skep.v1.SourceDetails.$Shape;
+        }
+
+        namespace SourceDetails {
+
+            /** Properties of a SourceDetails. */
+            interface $Properties {
+
+                /** SourceDetails summary */
+                summary?: (skep.v1.SourceSummary.$Properties|null);
+
+                /** SourceDetails files */
+                files?: (string[]|null);
+
+                /** SourceDetails variables */
+                variables?: (string[]|null);
+
+                /** SourceDetails deployKey */
+                deployKey?: (string|null);
+
+                /** SourceDetails request */
+                request?: (number|null);
+
+                /** SourceDetails answered */
+                answered?: (number|null);
+
+                /** SourceDetails newestCommit */
+                newestCommit?: (string|null);
+
+                /** SourceDetails subject */
+                subject?: (string|null);
+
+                /** SourceDetails message */
+                message?: (string|null);
+
+                /** SourceDetails planId */
+                planId?: (string|null);
+
+                /** SourceDetails revision */
+                revision?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SourceDetails. */
+            type $Shape = skep.v1.SourceDetails.$Properties;
         }
 
         /**

@@ -12433,6 +12433,880 @@ export const skep = $root.skep = (() => {
             return StackEntry;
         })();
 
+        v1.StackSource = (function() {
+
+            const StackSource = function (properties) {
+                this.failedDigests = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            StackSource.prototype.id = "";
+            StackSource.prototype.meta = null;
+            StackSource.prototype.settings = null;
+            StackSource.prototype.request = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            StackSource.prototype.answered = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            StackSource.prototype.error = "";
+            StackSource.prototype.head = null;
+            StackSource.prototype.applied = null;
+            StackSource.prototype.failedDigests = $util.emptyArray;
+            StackSource.prototype.approval = null;
+
+            StackSource.create = function(properties) {
+                return new StackSource(properties);
+            };
+
+            StackSource.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && message.id !== "")
+                    writer.uint32(10).string(message.id);
+                if (message.meta != null)
+                    $root.skep.v1.Meta.encode(message.meta, writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.settings != null)
+                    $root.skep.v1.SourceSettings.encode(message.settings, writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.request != null && (typeof message.request === "object" ? message.request.low || message.request.high : message.request !== 0))
+                    writer.uint32(32).uint64(message.request);
+                if (message.answered != null && (typeof message.answered === "object" ? message.answered.low || message.answered.high : message.answered !== 0))
+                    writer.uint32(40).uint64(message.answered);
+                if (message.error != null && message.error !== "")
+                    writer.uint32(50).string(message.error);
+                if (message.head != null)
+                    $root.skep.v1.SourceHead.encode(message.head, writer.uint32(58).fork(), _depth + 1).ldelim();
+                if (message.applied != null)
+                    $root.skep.v1.AppliedCommit.encode(message.applied, writer.uint32(66).fork(), _depth + 1).ldelim();
+                if (message.failedDigests != null && message.failedDigests.length)
+                    for (let i = 0; i < message.failedDigests.length; ++i)
+                        writer.uint32(74).string(message.failedDigests[i]);
+                if (message.approval != null)
+                    $root.skep.v1.SourceApproval.encode(message.approval, writer.uint32(82).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            StackSource.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.StackSource();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.meta = $root.skep.v1.Meta.decode(reader, reader.size(), $undefined, _depth + 1, message.meta);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.settings = $root.skep.v1.SourceSettings.decode(reader, reader.size(), $undefined, _depth + 1, message.settings);
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.request = value;
+                            else
+                                delete message.request;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.answered = value;
+                            else
+                                delete message.answered;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.error = value;
+                            else
+                                delete message.error;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            message.head = $root.skep.v1.SourceHead.decode(reader, reader.size(), $undefined, _depth + 1, message.head);
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            message.applied = $root.skep.v1.AppliedCommit.decode(reader, reader.size(), $undefined, _depth + 1, message.applied);
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.failedDigests && message.failedDigests.length))
+                                message.failedDigests = [];
+                            message.failedDigests.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            message.approval = $root.skep.v1.SourceApproval.decode(reader, reader.size(), $undefined, _depth + 1, message.approval);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return StackSource;
+        })();
+
+        v1.SourceSettings = (function() {
+
+            const SourceSettings = function (properties) {
+                this.files = [];
+                this.variables = {};
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SourceSettings.prototype.repository = null;
+            SourceSettings.prototype.branch = "";
+            SourceSettings.prototype.directory = "";
+            SourceSettings.prototype.files = $util.emptyArray;
+            SourceSettings.prototype.variables = $util.emptyObject;
+
+            SourceSettings.create = function(properties) {
+                return new SourceSettings(properties);
+            };
+
+            SourceSettings.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.repository != null)
+                    $root.skep.v1.SourceRepository.encode(message.repository, writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.branch != null && message.branch !== "")
+                    writer.uint32(18).string(message.branch);
+                if (message.directory != null && message.directory !== "")
+                    writer.uint32(26).string(message.directory);
+                if (message.files != null && message.files.length)
+                    for (let i = 0; i < message.files.length; ++i)
+                        writer.uint32(34).string(message.files[i]);
+                if (message.variables != null)
+                    for (let keys = $Object.keys(message.variables), i = 0; i < keys.length; ++i)
+                        writer.uint32(42).fork().uint32(10).string(keys[i]).uint32(18).string(message.variables[keys[i]]).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            SourceSettings.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, key, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.SourceSettings();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.repository = $root.skep.v1.SourceRepository.decode(reader, reader.size(), $undefined, _depth + 1, message.repository);
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.branch = value;
+                            else
+                                delete message.branch;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.directory = value;
+                            else
+                                delete message.directory;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.files && message.files.length))
+                                message.files = [];
+                            message.files.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (message.variables === $util.emptyObject)
+                                message.variables = {};
+                            let end2 = reader.size() + reader.pos;
+                            if (end2 > reader.len)
+                                throw $RangeError("index out of range");
+                            reader.len = end2;
+                            key = "";
+                            value = "";
+                            while (reader.pos < end2) {
+                                let tag2 = reader.tag();
+                                wireType = tag2 & 7;
+                                switch (tag2 >>>= 3) {
+                                case 1:
+                                    if (wireType !== 2)
+                                        break;
+                                    key = reader.stringVerify();
+                                    continue;
+                                case 2:
+                                    if (wireType !== 2)
+                                        break;
+                                    value = reader.stringVerify();
+                                    continue;
+                                }
+                                reader.skipType(wireType, _depth, tag2);
+                            }
+                            if (reader.pos !== end2)
+                                throw $RangeError("index out of range");
+                            reader.len = end;
+                            if (key === "__proto__")
+                                $util.makeProp(message.variables, key);
+                            message.variables[key] = value;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SourceSettings;
+        })();
+
+        v1.SourceRepository = (function() {
+
+            const SourceRepository = function (properties) {
+                this.hostKeys = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SourceRepository.prototype.url = "";
+            SourceRepository.prototype.username = "";
+            SourceRepository.prototype.password = "";
+            SourceRepository.prototype.caCertificate = "";
+            SourceRepository.prototype.hostKeys = $util.emptyArray;
+            SourceRepository.prototype.privateKey = "";
+            SourceRepository.prototype.publicKey = "";
+
+            SourceRepository.create = function(properties) {
+                return new SourceRepository(properties);
+            };
+
+            SourceRepository.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.url != null && message.url !== "")
+                    writer.uint32(10).string(message.url);
+                if (message.username != null && message.username !== "")
+                    writer.uint32(18).string(message.username);
+                if (message.password != null && message.password !== "")
+                    writer.uint32(26).string(message.password);
+                if (message.caCertificate != null && message.caCertificate !== "")
+                    writer.uint32(34).string(message.caCertificate);
+                if (message.hostKeys != null && message.hostKeys.length)
+                    for (let i = 0; i < message.hostKeys.length; ++i)
+                        writer.uint32(42).string(message.hostKeys[i]);
+                if (message.privateKey != null && message.privateKey !== "")
+                    writer.uint32(50).string(message.privateKey);
+                if (message.publicKey != null && message.publicKey !== "")
+                    writer.uint32(58).string(message.publicKey);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            SourceRepository.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.SourceRepository();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.url = value;
+                            else
+                                delete message.url;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.username = value;
+                            else
+                                delete message.username;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.password = value;
+                            else
+                                delete message.password;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.caCertificate = value;
+                            else
+                                delete message.caCertificate;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.hostKeys && message.hostKeys.length))
+                                message.hostKeys = [];
+                            message.hostKeys.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.privateKey = value;
+                            else
+                                delete message.privateKey;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.publicKey = value;
+                            else
+                                delete message.publicKey;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SourceRepository;
+        })();
+
+        v1.SourceHead = (function() {
+
+            const SourceHead = function (properties) {
+                this.concerns = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SourceHead.prototype.commit = "";
+            SourceHead.prototype.subject = "";
+            SourceHead.prototype.digest = "";
+            SourceHead.prototype.state = "";
+            SourceHead.prototype.message = "";
+            SourceHead.prototype.planId = "";
+            SourceHead.prototype.concerns = $util.emptyArray;
+
+            SourceHead.create = function(properties) {
+                return new SourceHead(properties);
+            };
+
+            SourceHead.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.commit != null && message.commit !== "")
+                    writer.uint32(10).string(message.commit);
+                if (message.subject != null && message.subject !== "")
+                    writer.uint32(18).string(message.subject);
+                if (message.digest != null && message.digest !== "")
+                    writer.uint32(26).string(message.digest);
+                if (message.state != null && message.state !== "")
+                    writer.uint32(34).string(message.state);
+                if (message.message != null && message.message !== "")
+                    writer.uint32(42).string(message.message);
+                if (message.planId != null && message.planId !== "")
+                    writer.uint32(50).string(message.planId);
+                if (message.concerns != null && message.concerns.length)
+                    for (let i = 0; i < message.concerns.length; ++i)
+                        writer.uint32(58).string(message.concerns[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            SourceHead.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.SourceHead();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.commit = value;
+                            else
+                                delete message.commit;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.subject = value;
+                            else
+                                delete message.subject;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.digest = value;
+                            else
+                                delete message.digest;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.state = value;
+                            else
+                                delete message.state;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.message = value;
+                            else
+                                delete message.message;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.planId = value;
+                            else
+                                delete message.planId;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.concerns && message.concerns.length))
+                                message.concerns = [];
+                            message.concerns.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SourceHead;
+        })();
+
+        v1.AppliedCommit = (function() {
+
+            const AppliedCommit = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            AppliedCommit.prototype.commit = "";
+            AppliedCommit.prototype.digest = "";
+            AppliedCommit.prototype.revision = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(AppliedCommit.prototype, "_revision", {
+                get: $util.oneOfGetter($oneOfFields = ["revision"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            AppliedCommit.create = function(properties) {
+                return new AppliedCommit(properties);
+            };
+
+            AppliedCommit.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.commit != null && message.commit !== "")
+                    writer.uint32(10).string(message.commit);
+                if (message.digest != null && message.digest !== "")
+                    writer.uint32(18).string(message.digest);
+                if (message.revision != null)
+                    writer.uint32(24).uint64(message.revision);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            AppliedCommit.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.AppliedCommit();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.commit = value;
+                            else
+                                delete message.commit;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.digest = value;
+                            else
+                                delete message.digest;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            message.revision = reader.uint64();
+                            message._revision = "revision";
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return AppliedCommit;
+        })();
+
+        v1.SourceApproval = (function() {
+
+            const SourceApproval = function (properties) {
+                this.concerns = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SourceApproval.prototype.digest = "";
+            SourceApproval.prototype.concerns = $util.emptyArray;
+
+            SourceApproval.create = function(properties) {
+                return new SourceApproval(properties);
+            };
+
+            SourceApproval.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.digest != null && message.digest !== "")
+                    writer.uint32(10).string(message.digest);
+                if (message.concerns != null && message.concerns.length)
+                    for (let i = 0; i < message.concerns.length; ++i)
+                        writer.uint32(18).string(message.concerns[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            SourceApproval.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.SourceApproval();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.digest = value;
+                            else
+                                delete message.digest;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.concerns && message.concerns.length))
+                                message.concerns = [];
+                            message.concerns.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SourceApproval;
+        })();
+
         v1.Problem = (function() {
 
             const Problem = function (properties) {
@@ -13034,6 +13908,7 @@ export const skep = $root.skep = (() => {
             StoreAction.prototype.stack = null;
             StoreAction.prototype.stackEntry = null;
             StoreAction.prototype.stackGrants = null;
+            StoreAction.prototype.stackSource = null;
             StoreAction.prototype.problem = null;
             StoreAction.prototype.serviceRestarts = null;
             StoreAction.prototype.alertChannel = null;
@@ -13046,7 +13921,7 @@ export const skep = $root.skep = (() => {
             let $oneOfFields;
 
             $Object.defineProperty(StoreAction.prototype, "object", {
-                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "secret", "config", "volume", "cluster", "volumeLocation", "volumeMove", "volumeBackup", "volumeStandby", "httpCertificate", "acmeAccount", "httpAuthority", "progress", "stack", "stackEntry", "stackGrants", "problem", "serviceRestarts", "alertChannel", "alertSilence", "alert", "event", "directoryLocation", "user"]),
+                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "secret", "config", "volume", "cluster", "volumeLocation", "volumeMove", "volumeBackup", "volumeStandby", "httpCertificate", "acmeAccount", "httpAuthority", "progress", "stack", "stackEntry", "stackGrants", "stackSource", "problem", "serviceRestarts", "alertChannel", "alertSilence", "alert", "event", "directoryLocation", "user"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -13121,6 +13996,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.User.encode(message.user, writer.uint32(242).fork(), _depth + 1).ldelim();
                 if (message.stackGrants != null)
                     $root.skep.v1.StackGrants.encode(message.stackGrants, writer.uint32(258).fork(), _depth + 1).ldelim();
+                if (message.stackSource != null)
+                    $root.skep.v1.StackSource.encode(message.stackSource, writer.uint32(322).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -13312,6 +14189,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.stackGrants = $root.skep.v1.StackGrants.decode(reader, reader.size(), $undefined, _depth + 1, message.stackGrants);
                             message.object = "stackGrants";
+                            continue;
+                        }
+                    case 40: {
+                            if (wireType !== 2)
+                                break;
+                            message.stackSource = $root.skep.v1.StackSource.decode(reader, reader.size(), $undefined, _depth + 1, message.stackSource);
+                            message.object = "stackSource";
                             continue;
                         }
                     case 22: {
@@ -33479,12 +34363,19 @@ export const skep = $root.skep = (() => {
             PlannedChange.prototype.waitsFor = "";
             PlannedChange.prototype.warnings = $util.emptyArray;
             PlannedChange.prototype.afterCanary = null;
+            PlannedChange.prototype.startsEmpty = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(PlannedChange.prototype, "_afterCanary", {
                 get: $util.oneOfGetter($oneOfFields = ["afterCanary"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(PlannedChange.prototype, "_startsEmpty", {
+                get: $util.oneOfGetter($oneOfFields = ["startsEmpty"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -33529,6 +34420,8 @@ export const skep = $root.skep = (() => {
                         writer.uint32(106).string(message.warnings[i]);
                 if (message.afterCanary != null)
                     writer.uint32(112).uint64(message.afterCanary);
+                if (message.startsEmpty != null)
+                    writer.uint32(120).bool(message.startsEmpty);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -33682,6 +34575,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.afterCanary = reader.uint64();
                             message._afterCanary = "afterCanary";
+                            continue;
+                        }
+                    case 15: {
+                            if (wireType !== 0)
+                                break;
+                            message.startsEmpty = reader.bool();
+                            message._startsEmpty = "startsEmpty";
                             continue;
                         }
                     }
@@ -33871,6 +34771,7 @@ export const skep = $root.skep = (() => {
             StackDetails.prototype.revisions = $util.emptyArray;
             StackDetails.prototype.rollbackTo = null;
             StackDetails.prototype.whyNoHistory = null;
+            StackDetails.prototype.source = null;
 
             let $oneOfFields;
 
@@ -33921,6 +34822,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(64).uint64(message.rollbackTo);
                 if (message.whyNoHistory != null)
                     writer.uint32(74).string(message.whyNoHistory);
+                if (message.source != null)
+                    $root.skep.v1.SourceSummary.encode(message.source, writer.uint32(82).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -34023,6 +34926,12 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.whyNoHistory = reader.stringVerify();
                             message._whyNoHistory = "whyNoHistory";
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            message.source = $root.skep.v1.SourceSummary.decode(reader, reader.size(), $undefined, _depth + 1, message.source);
                             continue;
                         }
                     }
@@ -34833,6 +35742,731 @@ export const skep = $root.skep = (() => {
             };
 
             return SkippedService;
+        })();
+
+        v1.SourceChange = (function() {
+
+            const SourceChange = function (properties) {
+                this.files = [];
+                this.hostKeys = [];
+                this.variables = {};
+                this.removedVariables = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SourceChange.prototype.stack = "";
+            SourceChange.prototype.url = null;
+            SourceChange.prototype.branch = null;
+            SourceChange.prototype.directory = null;
+            SourceChange.prototype.files = $util.emptyArray;
+            SourceChange.prototype.username = null;
+            SourceChange.prototype.password = null;
+            SourceChange.prototype.caCertificate = null;
+            SourceChange.prototype.hostKeys = $util.emptyArray;
+            SourceChange.prototype.variables = $util.emptyObject;
+            SourceChange.prototype.removedVariables = $util.emptyArray;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SourceChange.prototype, "_url", {
+                get: $util.oneOfGetter($oneOfFields = ["url"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SourceChange.prototype, "_branch", {
+                get: $util.oneOfGetter($oneOfFields = ["branch"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SourceChange.prototype, "_directory", {
+                get: $util.oneOfGetter($oneOfFields = ["directory"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SourceChange.prototype, "_username", {
+                get: $util.oneOfGetter($oneOfFields = ["username"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SourceChange.prototype, "_password", {
+                get: $util.oneOfGetter($oneOfFields = ["password"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SourceChange.prototype, "_caCertificate", {
+                get: $util.oneOfGetter($oneOfFields = ["caCertificate"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            SourceChange.create = function(properties) {
+                return new SourceChange(properties);
+            };
+
+            SourceChange.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.stack != null && message.stack !== "")
+                    writer.uint32(10).string(message.stack);
+                if (message.url != null)
+                    writer.uint32(18).string(message.url);
+                if (message.branch != null)
+                    writer.uint32(26).string(message.branch);
+                if (message.directory != null)
+                    writer.uint32(34).string(message.directory);
+                if (message.files != null && message.files.length)
+                    for (let i = 0; i < message.files.length; ++i)
+                        writer.uint32(42).string(message.files[i]);
+                if (message.username != null)
+                    writer.uint32(50).string(message.username);
+                if (message.password != null)
+                    writer.uint32(58).string(message.password);
+                if (message.caCertificate != null)
+                    writer.uint32(66).string(message.caCertificate);
+                if (message.hostKeys != null && message.hostKeys.length)
+                    for (let i = 0; i < message.hostKeys.length; ++i)
+                        writer.uint32(74).string(message.hostKeys[i]);
+                if (message.variables != null)
+                    for (let keys = $Object.keys(message.variables), i = 0; i < keys.length; ++i)
+                        writer.uint32(82).fork().uint32(10).string(keys[i]).uint32(18).string(message.variables[keys[i]]).ldelim();
+                if (message.removedVariables != null && message.removedVariables.length)
+                    for (let i = 0; i < message.removedVariables.length; ++i)
+                        writer.uint32(90).string(message.removedVariables[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            SourceChange.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, key, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.SourceChange();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.stack = value;
+                            else
+                                delete message.stack;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.url = reader.stringVerify();
+                            message._url = "url";
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.branch = reader.stringVerify();
+                            message._branch = "branch";
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.directory = reader.stringVerify();
+                            message._directory = "directory";
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.files && message.files.length))
+                                message.files = [];
+                            message.files.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            message.username = reader.stringVerify();
+                            message._username = "username";
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            message.password = reader.stringVerify();
+                            message._password = "password";
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            message.caCertificate = reader.stringVerify();
+                            message._caCertificate = "caCertificate";
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.hostKeys && message.hostKeys.length))
+                                message.hostKeys = [];
+                            message.hostKeys.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            if (message.variables === $util.emptyObject)
+                                message.variables = {};
+                            let end2 = reader.size() + reader.pos;
+                            if (end2 > reader.len)
+                                throw $RangeError("index out of range");
+                            reader.len = end2;
+                            key = "";
+                            value = "";
+                            while (reader.pos < end2) {
+                                let tag2 = reader.tag();
+                                wireType = tag2 & 7;
+                                switch (tag2 >>>= 3) {
+                                case 1:
+                                    if (wireType !== 2)
+                                        break;
+                                    key = reader.stringVerify();
+                                    continue;
+                                case 2:
+                                    if (wireType !== 2)
+                                        break;
+                                    value = reader.stringVerify();
+                                    continue;
+                                }
+                                reader.skipType(wireType, _depth, tag2);
+                            }
+                            if (reader.pos !== end2)
+                                throw $RangeError("index out of range");
+                            reader.len = end;
+                            if (key === "__proto__")
+                                $util.makeProp(message.variables, key);
+                            message.variables[key] = value;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.removedVariables && message.removedVariables.length))
+                                message.removedVariables = [];
+                            message.removedVariables.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SourceChange;
+        })();
+
+        v1.SyncRequest = (function() {
+
+            const SyncRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SyncRequest.prototype.stack = "";
+            SyncRequest.prototype.force = false;
+            SyncRequest.prototype.approvedPlan = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SyncRequest.prototype, "_approvedPlan", {
+                get: $util.oneOfGetter($oneOfFields = ["approvedPlan"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            SyncRequest.create = function(properties) {
+                return new SyncRequest(properties);
+            };
+
+            SyncRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.stack != null && message.stack !== "")
+                    writer.uint32(10).string(message.stack);
+                if (message.force != null && message.force !== false)
+                    writer.uint32(16).bool(message.force);
+                if (message.approvedPlan != null)
+                    writer.uint32(26).string(message.approvedPlan);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            SyncRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.SyncRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.stack = value;
+                            else
+                                delete message.stack;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.force = value;
+                            else
+                                delete message.force;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.approvedPlan = reader.stringVerify();
+                            message._approvedPlan = "approvedPlan";
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SyncRequest;
+        })();
+
+        v1.SourceSummary = (function() {
+
+            const SourceSummary = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SourceSummary.prototype.url = "";
+            SourceSummary.prototype.branch = "";
+            SourceSummary.prototype.directory = "";
+            SourceSummary.prototype.commit = "";
+            SourceSummary.prototype.state = "";
+
+            SourceSummary.create = function(properties) {
+                return new SourceSummary(properties);
+            };
+
+            SourceSummary.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.url != null && message.url !== "")
+                    writer.uint32(10).string(message.url);
+                if (message.branch != null && message.branch !== "")
+                    writer.uint32(18).string(message.branch);
+                if (message.directory != null && message.directory !== "")
+                    writer.uint32(26).string(message.directory);
+                if (message.commit != null && message.commit !== "")
+                    writer.uint32(34).string(message.commit);
+                if (message.state != null && message.state !== "")
+                    writer.uint32(42).string(message.state);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            SourceSummary.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.SourceSummary();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.url = value;
+                            else
+                                delete message.url;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.branch = value;
+                            else
+                                delete message.branch;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.directory = value;
+                            else
+                                delete message.directory;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.commit = value;
+                            else
+                                delete message.commit;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.state = value;
+                            else
+                                delete message.state;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SourceSummary;
+        })();
+
+        v1.SourceDetails = (function() {
+
+            const SourceDetails = function (properties) {
+                this.files = [];
+                this.variables = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SourceDetails.prototype.summary = null;
+            SourceDetails.prototype.files = $util.emptyArray;
+            SourceDetails.prototype.variables = $util.emptyArray;
+            SourceDetails.prototype.deployKey = "";
+            SourceDetails.prototype.request = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            SourceDetails.prototype.answered = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            SourceDetails.prototype.newestCommit = "";
+            SourceDetails.prototype.subject = "";
+            SourceDetails.prototype.message = "";
+            SourceDetails.prototype.planId = "";
+            SourceDetails.prototype.revision = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SourceDetails.prototype, "_revision", {
+                get: $util.oneOfGetter($oneOfFields = ["revision"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            SourceDetails.create = function(properties) {
+                return new SourceDetails(properties);
+            };
+
+            SourceDetails.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.summary != null)
+                    $root.skep.v1.SourceSummary.encode(message.summary, writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.files != null && message.files.length)
+                    for (let i = 0; i < message.files.length; ++i)
+                        writer.uint32(18).string(message.files[i]);
+                if (message.variables != null && message.variables.length)
+                    for (let i = 0; i < message.variables.length; ++i)
+                        writer.uint32(26).string(message.variables[i]);
+                if (message.deployKey != null && message.deployKey !== "")
+                    writer.uint32(34).string(message.deployKey);
+                if (message.request != null && (typeof message.request === "object" ? message.request.low || message.request.high : message.request !== 0))
+                    writer.uint32(40).uint64(message.request);
+                if (message.answered != null && (typeof message.answered === "object" ? message.answered.low || message.answered.high : message.answered !== 0))
+                    writer.uint32(48).uint64(message.answered);
+                if (message.newestCommit != null && message.newestCommit !== "")
+                    writer.uint32(58).string(message.newestCommit);
+                if (message.subject != null && message.subject !== "")
+                    writer.uint32(66).string(message.subject);
+                if (message.message != null && message.message !== "")
+                    writer.uint32(74).string(message.message);
+                if (message.planId != null && message.planId !== "")
+                    writer.uint32(82).string(message.planId);
+                if (message.revision != null)
+                    writer.uint32(88).uint64(message.revision);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            SourceDetails.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.SourceDetails();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.summary = $root.skep.v1.SourceSummary.decode(reader, reader.size(), $undefined, _depth + 1, message.summary);
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.files && message.files.length))
+                                message.files = [];
+                            message.files.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.variables && message.variables.length))
+                                message.variables = [];
+                            message.variables.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.deployKey = value;
+                            else
+                                delete message.deployKey;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.request = value;
+                            else
+                                delete message.request;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.answered = value;
+                            else
+                                delete message.answered;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.newestCommit = value;
+                            else
+                                delete message.newestCommit;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.subject = value;
+                            else
+                                delete message.subject;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.message = value;
+                            else
+                                delete message.message;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.planId = value;
+                            else
+                                delete message.planId;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 0)
+                                break;
+                            message.revision = reader.uint64();
+                            message._revision = "revision";
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SourceDetails;
         })();
 
         v1.SessionRequest = (function() {

@@ -1,0 +1,121 @@
+import type { Actor } from '../access/actor.js'
+import type { Meta } from '../object.js'
+
+export const sourcesSince = '0.4.0'
+export const sourcesFeature = 'following a git repository'
+
+/** The git repository that a stack follows, and how far it has got. It exists before the stack's first deployment. */
+export interface StackSource {
+  /** The stack's name. */
+  id: string
+  meta: Meta
+  settings: SourceSettings
+  /** Counts the times that users have asked for a look at once. */
+  request: number
+  /** The last of those that the rest of this record answers. */
+  answered: number
+  /** Why the last attempt to read the repository has failed. Empty if it has not. */
+  error: string
+  /** The newest commit that was read with these settings. */
+  head?: SourceHead
+  /** The last change that reached the services. It is written in the transaction of its deployment. */
+  applied?: AppliedCommit
+  /** Earlier changes that failed or were rolled back, the oldest first. */
+  failedDigests: string[]
+  /** What a person has agreed to for the change with this digest. See `listConcerns`. */
+  approval?: { digest: string; concerns: string[] }
+}
+
+export interface SourceSettings {
+  repository: Repository
+  /** Empty for the repository's default branch. */
+  branch: string
+  /** Within the repository. Empty for its top. */
+  directory: string
+  /** The Compose files, relative to the directory. Without any, they are found as `stack deploy` finds them. */
+  files: string[]
+  variables: Record<string, string>
+}
+
+/** An address with all that is needed to read it. Fields that it does not need are empty. */
+export interface Repository {
+  /** It has no credentials. */
+  url: string
+  username: string
+  password: string
+  /** In PEM. It replaces the host's authorities. */
+  caCertificate: string
+  /** `ssh-ed25519 AAAA…`. The server must have one of them. */
+  hostKeys: string[]
+  /** The deploy key, in the formats of OpenSSH. */
+  privateKey: string
+  publicKey: string
+}
+
+export interface SourceHead {
+  commit: string
+  /** The first line of the commit's message. */
+  subject: string
+  /** Of the rendered stack and the inputs of its builds. It identifies a change. Empty if rendering has failed. */
+  digest: string
+  /**
+   * - `deploying`: it is being built and planned. Only in this state may it be applied.
+   * - `applied`: it was applied, or another commit with its digest.
+   * - `waiting`: its plan needs approval.
+   * - `held`: it waits for the end of the stack's hold.
+   * - `failed`: it cannot be fetched, rendered or built, or its plan was refused.
+   * - `skipped`: its digest is one of `failedDigests`.
+   */
+  state: 'deploying' | 'applied' | 'waiting' | 'held' | 'failed' | 'skipped'
+  /** Why it has failed, or the plan that waits. It may quote files, so it is not for viewers. */
+  message: string
+  /** These two are of the plan that waits. */
+  planId: string
+  concerns: string[]
+}
+
+export interface AppliedCommit {
+  commit: string
+  /** Empty once a user has asked to deploy it again. */
+  digest: string
+  /** Absent if the services were like that already. */
+  revision?: number
+}
+
+/** What everybody who sees the stack may know of its source. */
+export interface SourceSummary {
+  url: string
+  branch: string
+  directory: string
+  /** The last commit that was deployed. Empty before the first. */
+  commit: string
+  state: SourceState
+}
+
+/** `failed` and `rolled back` also stand for the verdict on the newest commit's revision. */
+export type SourceState =
+  | 'checking'
+  | 'unreadable'
+  | 'deploying'
+  | 'up to date'
+  | 'waiting for approval'
+  | 'held'
+  | 'failed'
+  | 'rolled back'
+
+/** A `SourceSummary` in the API's JSON. */
+export interface SourceSummaryJson {
+  URL: string
+  Branch: string
+  Directory: string
+  Commit: string
+  State: SourceState
+}
+
+export function encodeSourceSummary({ url, branch, directory, commit, state }: SourceSummary): SourceSummaryJson {
+  return { URL: url, Branch: branch, Directory: directory, Commit: commit, State: state }
+}
+
+export const gitFollower = (stack: string): Actor => ({ kind: 'follower', name: 'git', stack })
+export const isGitFollower = (actor: Actor | undefined): boolean => actor?.kind === 'follower' && actor.name === 'git'
+export const shortCommit = (commit: string): string => commit.slice(0, 7)
