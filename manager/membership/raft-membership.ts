@@ -102,12 +102,14 @@ export class RaftGroup implements Proposer, RaftMembership, Membership {
     let timer: Timer | undefined
     const checkMembers = (): void => {
       timer?.cancel()
-      const now = JSON.stringify(this.members())
+      const members = this.members()
+      const now = JSON.stringify(members)
       if (now !== last) {
         last = now
         listener()
       }
-      timer = this.clock.setTimer(reachabilityCheckPeriodMs, checkMembers)
+      // A manager always reaches itself.
+      if (members.length !== 1) timer = this.clock.setTimer(reachabilityCheckPeriodMs, checkMembers)
     }
     checkMembers()
     // A promoted node counts for the quorum as soon as it has its vote, so that is reported at once.

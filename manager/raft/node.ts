@@ -23,7 +23,7 @@ import { Reachability } from './reachability.js'
 import { refusalError } from './refusal.js'
 import { renewDataKey } from './renewal.js'
 import { Rivals } from './rivals.js'
-import { raftSettingsDefault, tickMsDefault, type RaftSettings } from './settings.js'
+import { loneLeaderTicks, raftSettingsDefault, tickMsDefault, type RaftSettings } from './settings.js'
 import { Snapshotter } from './snapshotter.js'
 import { Transport } from './transport/transport.js'
 import type { JoinResult, RaftReceiver } from './transport/service.js'
@@ -53,6 +53,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
   readonly rivals: Rivals
   private ticks = 0
   private ticker: Timer | undefined
+  private isResting = false
   private refusing = false
   private ending: Stopped | undefined
   private readonly running: Promise<void>
@@ -368,10 +369,13 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
   }
 
   private scheduleTick(): void {
-    this.ticker = this.options.clock.setTimer(this.options.tickMs ?? tickMsDefault, () => {
+    this.ticker?.cancel()
+    const count = this.isLeader && this.membership.list().length === 1 ? loneLeaderTicks : 1
+    this.isResting = count > 1
+    this.ticker = this.options.clock.setTimer(count * (this.options.tickMs ?? tickMsDefault), () => {
       if (this.ending) return
       this.scheduleTick()
-      this.ticks++
+      this.ticks += count
       this.callCore(() => {
         const settings = this.settings()
         this.raft.setTicks(settings)
@@ -460,6 +464,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
     this.transport.send(this.raft.takeMessages())
     this.transport.update(this.membership.list())
     if (change) this.reachability.recordContact(change.peer)
+    if (this.isResting && !this.ending) this.scheduleTick()
     for (const listener of this.memberListeners) listener()
     if (change?.kind === ConfChangeKind.remove && change.peer === this.raft.id) this.end({ reason: 'removed' })
   }

@@ -1,10 +1,12 @@
 import { strict as assert } from 'node:assert'
 import { readdir, rm, stat, truncate } from 'node:fs/promises'
 import { join } from 'node:path'
+import type { Clock } from '#base/clock.js'
 import { kindOf } from '#base/errors.js'
 import { assertManager } from '#manager/membership/role-manager.js'
 import type { Leadership } from '#manager/raft/node-types.js'
-import { raftSettingsDefault } from '#manager/raft/settings.js'
+import { loneLeaderTicks, raftSettingsDefault } from '#manager/raft/settings.js'
+import { systemClock } from '#sys/system-clock.js'
 import { eventually } from '#test/support/eventually.js'
 import { freePort } from '#test/support/free-port.js'
 import { node as nodeObject } from '#test/support/cluster/objects.js'
@@ -46,6 +48,24 @@ describe('a Raft member', () => {
       await node.propose(bytes('d'))
       await allHave(group.members.values(), ['a', 'b', 'c', 'd'])
     }
+  })
+
+  it('wakes rarely while it leads alone, and for each tick as soon as another member joins', async () => {
+    const tickMs = 101
+    const periods: number[] = []
+    const clock: Clock = {
+      ...systemClock,
+      setTimer(delayMs, callback) {
+        if (delayMs % tickMs === 0 && delayMs > 0) periods.push(delayMs / tickMs)
+        return systemClock.setTimer(delayMs, callback)
+      },
+    }
+    await using group = await LoopbackGroup.create({ tickMs })
+    const { node, address } = await group.start('m1', { kind: 'bootstrap' }, { clock })
+    await eventually('it rests', () => periods.at(-1) === loneLeaderTicks)
+    const atJoin = new Promise((resolve) => node.onMembers(() => resolve(periods.at(-1))))
+    await group.start('m2', { joinThrough: address })
+    assert.equal(await atJoin, 1)
   })
 
   it('replaces a leader that refuses connections without waiting for the election timeout', async () => {
