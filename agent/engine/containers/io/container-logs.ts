@@ -23,6 +23,8 @@ import type { EnginePaths } from '../paths.js'
 
 /** How often to check limited logs without notifications, in milliseconds. */
 const pollPeriodMs = 250
+/** How often to look for changes of the policy, while each log is watched or has no limit. */
+const restPeriodMs = 1_000
 /** How often to check a growing log, or sooner if it will be full before. One that does not grow is watched instead. */
 const growthCheckPeriodMs = 50
 /** The period for logs that the policy rotates, which are many, and have large files. */
@@ -78,20 +80,32 @@ export class ContainerLogs {
   private readonly timers = new Map<string, Timer>()
   /** Called on shutdown, so that log followers stop waiting for the container to exit. */
   private readonly followers = new Set<() => void>()
-  private round: Timer | undefined
+  private round: { timer: Timer; delayMs: number } | undefined
+  private listContainers: (() => readonly Container[]) | undefined
   private closed = false
 
   constructor(private readonly deps: ContainerLogsDeps) {}
 
   /** Starts to manage the logs of those containers in `all` that run. */
   begin(all: () => readonly Container[]): void {
-    this.round = this.deps.clock.setTimer(pollPeriodMs, () => {
-      for (const container of all()) {
+    this.listContainers = all
+    this.scheduleRound(pollPeriodMs)
+  }
+
+  /** Does nothing if a round is due sooner. */
+  private scheduleRound(delayMs: number): void {
+    const { listContainers, round } = this
+    if (!listContainers || this.closed || (round && round.delayMs <= delayMs)) return
+    round?.timer.cancel()
+    const timer = this.deps.clock.setTimer(delayMs, () => {
+      this.round = undefined
+      this.scheduleRound(restPeriodMs)
+      for (const container of listContainers()) {
         if (container.isUp) this.startChecks(container)
         else this.unwatch(container)
       }
-      if (!this.closed) this.begin(all)
     })
+    this.round = { timer, delayMs }
   }
 
   /** Removes the temporary files of an earlier daemon, and completes a rotation during which it was killed. */
@@ -292,7 +306,7 @@ export class ContainerLogs {
   /** Stops everything, including log followers. The next daemon sends the rest. */
   async close(): Promise<void> {
     this.closed = true
-    this.round?.cancel()
+    this.round?.timer.cancel()
     for (const timer of this.timers.values()) timer.cancel()
     this.timers.clear()
     for (const { watch } of this.known.values()) watch?.[Symbol.dispose]()
@@ -325,8 +339,11 @@ export class ContainerLogs {
   /** The kernel limits watches, so none is used for a log that nobody writes. */
   private unwatch(container: Container): void {
     const known = this.known.get(container.id)
-    known?.watch?.[Symbol.dispose]()
-    delete known?.watch
+    if (!known?.watch) return
+    known.watch[Symbol.dispose]()
+    delete known.watch
+    // It may be restarting.
+    this.scheduleRound(pollPeriodMs)
   }
 
   private checkSize(container: Container): void {
@@ -334,7 +351,7 @@ export class ContainerLogs {
     try {
       this.keepWithinLimits(container)
     } catch (err) {
-      // The periodic check tries again.
+      this.scheduleRound(pollPeriodMs)
       this.deps.log.warn('cannot manage the log of a container', { container: container.id, err })
     }
   }
@@ -358,6 +375,7 @@ export class ContainerLogs {
     if (grewBytes !== 0 || bytes > limit)
       this.scheduleCheck(container, Math.max(checkDelayMinMs, Math.min(periodMs, fullInMs)))
     else if (!segments.mayCompress) this.watchGrowth(container, known)
+    if (!known.watch && !this.timers.has(container.id)) this.scheduleRound(pollPeriodMs)
   }
 
   private scheduleCheck(container: Container, delayMs: number): void {

@@ -202,6 +202,14 @@ describe('the logs of a container', () => {
     assert.equal(watches(), 1)
   })
 
+  it('are looked at once a second while they are watched', async () => {
+    let rounds = 0
+    logs.ship(container)
+    logs.begin(() => (rounds++, [container]))
+    await clock.advance(4_250)
+    assert.equal(rounds, 5)
+  })
+
   it('are polled until their file exists', async () => {
     rmSync(path)
     logs.ship(container)
