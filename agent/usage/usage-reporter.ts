@@ -18,8 +18,8 @@ export type MeasurableTask = Pick<Task, 'id' | 'serviceId' | 'nodeId' | 'status'
 interface UsageReporterDeps {
   /** The tasks of this node, with their status. */
   tasks: () => MeasurableTask[]
-  /** Undefined if the container does not run or has no cgroup. */
-  readCounters: (containerId: string) => UsageCounters | undefined
+  /** Undefined if the container does not run or has no cgroup. May return `before` if it has not run since then. */
+  readCounters: (containerId: string, before?: UsageCounters) => UsageCounters | undefined
   /** Undefined while the swarm has no HTTP routes. */
   requests?: () => { measure(): Promise<ProxyReport>; acknowledge(): void } | undefined
   measureHost: () => Promise<HostUsage>
@@ -30,10 +30,16 @@ interface UsageReporterDeps {
 
 interface Sample extends UsageCounters {
   atMs: number
+  /** The number of samples in a row in which no counter has grown. */
+  restingFor: number
 }
+
+const growingCounters = ['cpuSeconds', 'receivedBytes', 'sentBytes'] as const
 
 /** The longest time for which sampling keeps the event loop. */
 const sliceMs = 2
+/** Of a task at rest, only every so many samples have more than its CPU time. The kernel may forward packets for it, or reclaim memory. */
+const fullSampleEvery = 8
 
 /**
  * Measures this host and its tasks and reports their usage. It sends rates, not counters, so the managers need neither this
@@ -91,10 +97,14 @@ export class UsageReporter implements Disposable {
     const measured: TaskUsage[] = []
     for (const { id, status } of this.activeTasks().slice(0, reportedTasksMax)) {
       await slice.pause()
-      const counters = status.container && this.deps.readCounters(status.container.containerId)
-      if (!counters) continue
-      const sample: Sample = { ...counters, atMs: this.deps.clock.monotonicMs() }
       const previous = this.samples.get(id)
+      const maySkip = previous !== undefined && previous.restingFor % fullSampleEvery !== 0
+      const counters =
+        status.container && this.deps.readCounters(status.container.containerId, maySkip ? previous : undefined)
+      if (!counters) continue
+      const restingFor =
+        previous && growingCounters.every((name) => counters[name] === previous[name]) ? previous.restingFor + 1 : 0
+      const sample: Sample = { ...counters, atMs: this.deps.clock.monotonicMs(), restingFor }
       samples.set(id, sample)
       if (previous?.startedMs === sample.startedMs) measured.push(usageBetween(id, previous, sample))
     }
@@ -106,7 +116,7 @@ export class UsageReporter implements Disposable {
 function usageBetween(taskId: string, previous: Sample, sample: Sample): TaskUsage {
   const seconds = (sample.atMs - previous.atMs) / 1_000
   // The sum over a container's interfaces falls when it loses one.
-  const rateOf = (counter: 'cpuSeconds' | 'receivedBytes' | 'sentBytes'): number | undefined => {
+  const rateOf = (counter: (typeof growingCounters)[number]): number | undefined => {
     const growth = (sample[counter] ?? Number.NaN) - (previous[counter] ?? Number.NaN)
     return growth >= 0 ? growth / seconds : undefined
   }

@@ -273,7 +273,7 @@ export class LocalAgent implements AgentSide, Disposable {
     this.worker.start()
     this.usage = new UsageReporter({
       tasks: () => this.worker?.tasks() ?? [],
-      readCounters: (containerId) => readUsageCounters(this.deps.parts.engine.context, containerId),
+      readCounters: (containerId, before) => readUsageCounters(this.deps.parts.engine.context, containerId, before),
       requests: () => this.proxy.requests,
       measureHost: createHostMeter(this.deps.config['data-root']),
       send: (report, signal) => swarm.reportUsage(report, signal),

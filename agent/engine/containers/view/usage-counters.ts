@@ -12,12 +12,25 @@ export interface UsageCounters extends CgroupUsage {
   sentBytes?: number
 }
 
-/** Much cheaper than a sample of `stats`. Undefined if the container does not run or has no cgroup. */
-export function readUsageCounters(context: EngineContext, containerId: string): UsageCounters | undefined {
+/**
+ * Much cheaper than a sample of `stats`. Undefined if the container does not run or has no cgroup. Returns `before` itself
+ * if the container has used no CPU time since then.
+ */
+export function readUsageCounters(
+  context: EngineContext,
+  containerId: string,
+  before?: UsageCounters,
+): UsageCounters | undefined {
   const container = context.store.byExactId(containerId)
-  const usage = container?.isUp && context.cgroups.usage(cgroupPath(context, container))
+  if (!container?.isUp) return undefined
+  const { startedMs } = container.record.state
+  const usage = context.cgroups.usage(
+    cgroupPath(context, container),
+    before?.startedMs === startedMs ? before : undefined,
+  )
   if (!usage) return undefined
-  const counters: UsageCounters = { ...usage, startedMs: container.record.state.startedMs }
+  if (usage === before) return before
+  const counters: UsageCounters = { ...usage, startedMs }
   const networks = readNetworks(context, container)
   if (networks) {
     counters.receivedBytes = Object.values(networks).reduce((sum, one) => sum + (one.rx_bytes ?? 0), 0)

@@ -100,11 +100,11 @@ export class Cgroups {
   }
 
   /** The CPU time and memory of `stats`, at a fraction of its cost. */
-  usage(path: string): CgroupUsage | undefined {
+  usage(path: string, before?: CgroupUsage): CgroupUsage | undefined {
     const { mode } = this
     if (mode.isForbidden) return undefined
     using files = new GroupFiles()
-    return readUsage(mode.version, (controller) => this.folderOf(controller, path), files.read)
+    return readUsage(mode.version, (controller) => this.folderOf(controller, path), files.read, before)
   }
 
   /** The directory with a group's files of one controller. Undefined if this host lacks its hierarchy. */

@@ -35,7 +35,8 @@ describe('the usage reports of a node', () => {
     const reports: UsageReport[] = []
     const reporter = new UsageReporter({
       tasks: () => state.tasks,
-      readCounters: () => state.counters,
+      readCounters: (_id, before) =>
+        before && before.cpuSeconds === state.counters?.cpuSeconds ? before : state.counters,
       measureHost: () => (state.hasDisk ? Promise.resolve(host) : Promise.reject(new Error('EIO'))),
       send: async (report) => {
         if (!state.isConnected) throw unavailable('no session')
@@ -66,6 +67,23 @@ describe('the usage reports of a node', () => {
       receivedBytesPerSecond: 100,
       sentBytesPerSecond: 0,
     })
+  })
+
+  it('read only the CPU time of a task at rest, until it runs or its turn for a full sample comes', async () => {
+    const { sample } = start()
+    const quiet = { receivedBytes: 0, memoryBytes: 7 }
+    for (let period = 0; period < 2; period++) await sample(quiet)
+    const seen = []
+    for (let period = 0; period < 8; period++) seen.push((await sample({ ...quiet, memoryBytes: 5 }))?.memoryBytes)
+    assert.deepEqual(seen, [7, 7, 7, 7, 7, 7, 7, 5])
+    assert.equal((await sample({ ...quiet, cpuSeconds: 1, memoryBytes: 9 }))?.memoryBytes, 9)
+  })
+
+  it('follow the traffic of a task for which only the kernel works', async () => {
+    const { sample } = start()
+    await sample({ receivedBytes: 0 })
+    for (const receivedBytes of [200, 400, 600])
+      assert.equal((await sample({ receivedBytes }))?.receivedBytesPerSecond, 100)
   })
 
   it('compare no counters of two runs of a container', async () => {
