@@ -156,7 +156,11 @@ export class Exchange {
   }
 
   json(status: number, value: unknown): void {
-    const text = `${JSON.stringify(value)}\n`
+    this.jsonText(status, JSON.stringify(value))
+  }
+
+  jsonText(status: number, json: string): void {
+    const text = `${json}\n`
     this.answer(status, { 'Content-Type': 'application/json', 'Content-Length': Buffer.byteLength(text) }, text)
   }
 

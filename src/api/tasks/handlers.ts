@@ -9,6 +9,7 @@ import type { SwarmBackend } from '../swarm/backend.js'
 import type { ApiDeps } from '../backends.js'
 import { encodeTask, isUpToDate } from './encode.js'
 import type { LoggedTasks } from './logged-tasks.js'
+import { TaskTexts } from './task-texts.js'
 
 export function taskRoutes({ swarm }: Pick<ApiDeps, 'swarm'>, loggedTasks: LoggedTasks): Route[] {
   const handlers = taskHandlers(swarm, loggedTasks)
@@ -22,6 +23,7 @@ const listFilters = ['_up-to-date', 'desired-state', 'id', 'label', 'name', 'nod
 const desiredStates = ['running', 'shutdown', 'accepted', 'ready', 'complete', 'remove']
 
 function taskHandlers(swarm: SwarmBackend, loggedTasks: LoggedTasks) {
+  const texts = new TaskTexts()
   const list: Handler = async (exchange) => {
     const filters = exchange.query.filters(listFilters)
     for (const state of filters.get('desired-state')) {
@@ -47,6 +49,7 @@ function taskHandlers(swarm: SwarmBackend, loggedTasks: LoggedTasks) {
     const found = serviceIds ? matching : await withoutRemains(control, matching)
     const upToDate = filters.flag('_up-to-date')
     const kept = upToDate === undefined ? found : await keepUpToDate(control, found, upToDate)
+    if (!exchange.scope) return exchange.jsonText(200, texts.list(kept, tasks))
     const seen = exchange
       .filter(kept, filterObjects)
       .map((task) => exchange.filter(encodeTask(task, tasks), filterTask))
