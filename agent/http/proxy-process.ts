@@ -7,6 +7,7 @@ import { internal } from '#base/errors.js'
 import { readBootRecord, writeBootRecord } from '#engine/kernel/boot-record.js'
 import { childrenOf, identify, isAlive, isStopped, sendSignal, type ProcessIdentity } from '#engine/kernel/process.js'
 import { spawnWithFds, type SpawnedProcess } from '#engine/kernel/spawn.js'
+import { isExecutable } from '#engine/runtime/programs.js'
 import { readIfPresent } from '#sys/files.js'
 import { accessLogFile } from './access-log.js'
 import { masterSocket, readMasterState, reloadMaster, waitForStart, type Master } from './master-socket.js'
@@ -102,9 +103,14 @@ export class ProxyProcess {
 
   /**
    * Starts HAProxy from its files, which have these ports, or reloads it. Resolves when the new worker serves. Rejects
-   * with HAProxy's alerts; after a failed reload, the old worker serves on.
+   * with HAProxy's alerts, or if it is no longer installed; after a failed reload, the old worker serves on.
    */
   async load(ports: ProxyPorts): Promise<void> {
+    // For a reload, the master runs its program again. Without the file, it would end.
+    if (this.isRunning && !(await this.isProgramInstalled())) {
+      await findHaproxy(this.deps.environment)
+      await this.kill()
+    }
     await (this.isRunning ? this.reload(ports) : this.start(ports))
   }
 
@@ -141,6 +147,12 @@ export class ProxyProcess {
   limitOutput(): void {
     if ((statSync(this.outputPath, { throwIfNoEntry: false })?.size ?? 0) > outputBytesMax)
       truncateSync(this.outputPath)
+  }
+
+  private isProgramInstalled(): Promise<boolean> {
+    const [program = ''] = (readIfPresent(`/proc/${this.record?.master.pid}/cmdline`) ?? '').split('\0')
+    // The command line is empty for a moment while a process begins a program.
+    return program.startsWith('/') ? isExecutable(program) : Promise.resolve(true)
   }
 
   private async start(ports: ProxyPorts): Promise<void> {

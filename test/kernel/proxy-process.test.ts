@@ -6,14 +6,17 @@ import {
   existsSync,
   mkdirSync,
   readFileSync,
+  rmSync,
   statfsSync,
   statSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
 import { AccessLog, accessLogFile } from '#agent/http/access-log.js'
 import { RequestMeter } from '#agent/http/request-meter.js'
 import { ProxyProcess } from '#agent/http/proxy-process.js'
+import { findHaproxy } from '#agent/http/proxy-program.js'
 import { stopProxyWithHost } from '#agent/http/proxy-shutdown.js'
 import { proxyUid } from '#agent/http/proxy-user.js'
 import { sampleWorkers } from '#agent/http/worker-samples.js'
@@ -117,6 +120,22 @@ describe('the process of the HTTP proxy', function () {
     }
     const { mode, uid, gid } = statSync(directory)
     assert.deepEqual([mode & 0o7777, uid, gid, statfsSync(directory).type], [0o2750, 0, proxyUid, 0x01021994])
+  })
+
+  it('serves on while its program is gone, and changes to one that is installed elsewhere', async () => {
+    const [first, second] = [join(host.folder, 'first'), join(host.folder, 'second')]
+    for (const folder of [first, second]) mkdirSync(folder)
+    symlinkSync(await findHaproxy(usualEnvironment), join(first, 'haproxy'))
+    writeFileSync(join(second, 'haproxy'), '#!/bin/sh\necho HAProxy version 1.8.0\n', { mode: 0o755 })
+    const proxy = open({ PATH: `${first}:${second}:${usualEnvironment['PATH']}` })
+    await load(proxy, answering('one'))
+    rmSync(first, { recursive: true })
+    await assert.rejects(load(proxy, answering('two')), /install HAProxy/)
+    assert.equal(await answer(), 'one')
+    rmSync(second, { recursive: true })
+    await load(proxy, answering('two'))
+    assert.equal(await answer(), 'two')
+    await proxy.remove()
   })
 
   it('is adopted and reloaded by the next daemon, and keeps the last configuration that it accepted', async () => {
