@@ -87,6 +87,10 @@ export class NodeProxy {
     return this.work.run(() => this.attempt())
   }
 
+  get isRunning(): boolean {
+    return this.process.isRunning
+  }
+
   /** Undefined unless the tables have routes, without which no open request can be assigned to its service. */
   get requests(): RequestMeter | undefined {
     return this.reader && this.ensureMeter()

@@ -6,7 +6,6 @@ import { NodeVolumes } from '#agent/data/csi/node-volumes.js'
 import { AttachedNetworks } from '#agent/executor/attached-networks.js'
 import { ClusterNames } from '#agent/network/tables/cluster-names.js'
 import { ClusterTables } from '#agent/network/tables/cluster-tables.js'
-import { must } from '#base/assert.js'
 import type { Clock } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
@@ -48,7 +47,8 @@ import { findRunningUsers } from '#node/volume-users.js'
 import { cacheGcSettings } from './builder-config.js'
 import { cdiFolders } from './cdi-folders.js'
 import { logOptionsOf, type DaemonConfig } from './config.js'
-import type { HostTools } from './host-check.js'
+import { findTools, hostCheckOptions, type HostTools } from './host-check.js'
+import { ProgramWatch } from './program-watch.js'
 import { openImageParts } from './image-parts.js'
 import { serveMetrics as startMetrics, type MetricsText } from './metrics/server.js'
 import { networkOptions } from './network-options.js'
@@ -73,6 +73,7 @@ export interface HostParts extends AgentHost {
   volumeArchives: VolumeArchives
   /** The cgroup of restic. */
   backupGroup: BackgroundGroup
+  programs: ProgramWatch
 }
 
 interface HostPartsDeps {
@@ -98,6 +99,12 @@ export async function openHostParts(
   scope: Scope,
   { config, rootless, tools, unitGroup, engineId, clock, rng, ids, log, metrics = noMetrics }: HostPartsDeps,
 ): Promise<HostParts> {
+  const programs = new ProgramWatch(tools, {
+    findTools: () => findTools(hostCheckOptions(config)),
+    environment: process.env,
+    clock,
+    log,
+  })
   const dataRoot = config['data-root']
   const execRoot = config['exec-root']
   const db = StateDb.open(join(dataRoot, 'engine.db'))
@@ -203,8 +210,7 @@ export async function openHostParts(
     onEvent: ({ action, id, name }) => events.publish('plugin', action, id, { name }),
     cgroupMode: tools.cgroupMode,
     ...(config['cgroup-parent'] !== undefined && { cgroupParent: config['cgroup-parent'] }),
-    runtime: must(tools.runtimes[0], 'the host was checked for a runtime'),
-    conmonProgram: tools.conmon,
+    findPrograms: () => programs.find(),
     serveMetrics,
   })
   scope.use(managedPlugins)
@@ -277,8 +283,7 @@ export async function openHostParts(
       ...(config['cgroup-parent'] !== undefined && { cgroupParent: config['cgroup-parent'] }),
     },
     cgroupMode: tools.cgroupMode,
-    runtimes: tools.runtimes,
-    conmonProgram: tools.conmon,
+    findPrograms: () => programs.find(),
     appArmor: tools.appArmor,
     logPlugins: plugins,
     onProcess: (pid) => unitGroup.release(pid),
@@ -337,6 +342,7 @@ export async function openHostParts(
     ...(router && { outside: router }),
     attached,
     engine,
+    programs,
     unitGroup,
     builder,
     volumeArchives,

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { readFileSync } from 'node:fs'
+import { readFileSync, statSync } from 'node:fs'
 import { whyChecksDoNotStart } from '#engine/containers/life/unstarted-checks.js'
 import { spawnWithFds } from '#engine/kernel/spawn.js'
 import { whileFrozen } from '#engine/containers/life/freeze.js'
@@ -226,6 +226,21 @@ describe('execs on the real kernel', function () {
       runtime.exec = exec
     }
     await eventually('it is unhealthy', () => health()?.status === 'unhealthy')
+    await engine.remove(id, { force: true, volumes: true, link: false })
+  })
+
+  it("gives an exec none of the host's files as the streams that nobody is attached to", async () => {
+    const { engine } = host
+    const request = { Image: 'busybox', Cmd: ['sleep', '1000'], HostConfig: { NetworkMode: 'none' } }
+    const { Id: id = '' } = await engine.create(undefined, request)
+    await engine.start(id)
+    const Cmd = ['sh', '-c', 'cat && echo unread && exec sleep 1000']
+    const execId = await engine.execs.create(id, { Cmd })
+    await engine.execs.startDetached(execId, {})
+    const { Pid: pid } = await engine.execs.inspect(execId)
+    await eventually('it has read and written', () => readFileSync(`/proc/${pid}/cmdline`, 'utf8').startsWith('sleep'))
+    const identityOf = (path: string): string => `${statSync(path).dev}:${statSync(path).ino}`
+    for (const fd of [0, 1, 2]) assert.notEqual(identityOf(`/proc/${pid}/fd/${fd}`), identityOf('/dev/null'), `${fd}`)
     await engine.remove(id, { force: true, volumes: true, link: false })
   })
 

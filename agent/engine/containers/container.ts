@@ -31,6 +31,8 @@ export class Container {
   readonly execs = new Map<string, ExecSession>()
   /** Variables for the next start that must not be stored: a build's secrets. */
   secretEnv: readonly string[] = []
+  /** The OCI runtime that has created its run. The next daemon learns it from the supervisor's command line. */
+  runtimeName: string | undefined
   /** Whether everything that a running container needs was removed, or never existed. */
   isTakenDown = false
   /** Whether it has no record in the state database, and goes with the daemon. */

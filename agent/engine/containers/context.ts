@@ -24,6 +24,7 @@ import type { MigrationWarmer } from '../runtime/cgroup/migration-warmer.js'
 import type { Conmon } from '../runtime/conmon.js'
 import type { ExitWatch } from '../runtime/exit-watch.js'
 import type { OciRuntimes } from '../runtime/oci-runtimes.js'
+import type { InstalledPrograms } from '../runtime/programs.js'
 import type { SeccompCache } from '../runtime/seccomp-cache.js'
 import type { StartNamespaces } from '../runtime/start-namespaces.js'
 
@@ -123,6 +124,10 @@ export interface EngineContext {
   volumes: VolumeProvider
   cdi: CdiRegistry
   network: NetworkProvider
+  /** The programs that are installed now: the same object for as long as they are unchanged. Never rejects. */
+  findPrograms: () => Promise<InstalledPrograms>
+  /** What `runtimes`, `conmon` and `startNamespaces` were made from. `refreshPrograms` replaces all four. */
+  programs: InstalledPrograms
   runtimes: OciRuntimes
   conmon: Conmon
   /** Called with each process that has to outlive the engine. Never rejects. */

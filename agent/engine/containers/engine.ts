@@ -44,6 +44,7 @@ import { handleExit } from './life/exit.js'
 import { longestStopSeconds, stopWithHost } from './life/host-stop.js'
 import { handleOutOfMemory } from './life/out-of-memory.js'
 import { announceStart, waitForStart } from './life/pending-start.js'
+import { openPrograms } from './life/installed-programs.js'
 import { recover } from './life/recover.js'
 import { removeContainer } from './life/remove.js'
 import { retireContainer, reviveContainer } from './life/retire.js'
@@ -74,27 +75,31 @@ import { Cgroups } from '../runtime/cgroup/cgroup.js'
 import { EndedGroups } from '../runtime/cgroup/ended-groups.js'
 import { MigrationWarmer, ownGroupFile } from '../runtime/cgroup/migration-warmer.js'
 import type { CgroupMode } from '../runtime/cgroup/mode.js'
-import { Conmon, resizeTerminal } from '../runtime/conmon.js'
+import { resizeTerminal } from '../runtime/conmon.js'
 import { ExitWatch } from '../runtime/exit-watch.js'
-import type { RuntimeChoice } from '../runtime/oci-runtime.js'
-import { OciRuntimes } from '../runtime/oci-runtimes.js'
 import { SeccompCache } from '../runtime/seccomp-cache.js'
-import { StartNamespaces } from '../runtime/start-namespaces.js'
 import { changesOf } from '../snapshot/diff.js'
 
 /** The parts of an engine. */
 export interface EngineOptions
   extends Pick<
     EngineContext,
-    'clock' | 'rng' | 'ids' | 'log' | 'paths' | 'images' | 'gate' | 'rootfs' | 'volumes' | 'network' | 'host'
+    | 'clock'
+    | 'rng'
+    | 'ids'
+    | 'log'
+    | 'paths'
+    | 'images'
+    | 'gate'
+    | 'rootfs'
+    | 'volumes'
+    | 'network'
+    | 'host'
+    | 'findPrograms'
   > {
   db: KeyValueStore
   settings?: Partial<EngineSettings>
   cgroupMode: CgroupMode
-  /** The available OCI runtimes. The first is the default. */
-  runtimes: readonly RuntimeChoice[]
-  /** The path of conmon. */
-  conmonProgram: string
   /** Called with the supervisors of containers and other processes that have to outlive the engine. */
   onProcess?: EngineContext['onProcess']
   /** By default, containers have no AppArmor profile. */
@@ -133,8 +138,6 @@ export class Engine implements AsyncDisposable {
       db,
       settings,
       cgroupMode,
-      runtimes: choices,
-      conmonProgram,
       onProcess = () => Promise.resolve(),
       appArmor = AppArmor.none,
       events,
@@ -148,7 +151,7 @@ export class Engine implements AsyncDisposable {
     const ending = new AbortController()
     // Every waiting client adds a listener.
     setMaxListeners(0, ending.signal)
-    const runtimes = OciRuntimes.open(choices, paths.runtimeRoot, paths.programsDir, log)
+    const programs = openPrograms({ ...shared, onProcess }, await shared.findPrograms())
     const allSettings = { ...defaultEngineSettings, ...settings }
     const cgroups = new Cgroups(cgroupMode, shared.clock)
     const context: EngineContext = {
@@ -159,20 +162,14 @@ export class Engine implements AsyncDisposable {
       cdi: new CdiRegistry(allSettings.cdiFolders, files),
       store: new ContainerStore(db.bucket<ContainerRecord>('containers')),
       events: events ?? new EventLog(shared.clock),
-      runtimes,
+      ...programs,
       seccomp: new SeccompCache(log),
       appArmor,
       background: new Background(log),
       stats: statsSampler(() => context, shared.clock),
       observer: { onAction: () => undefined, onNetworkAction: () => undefined, onHealthCheck: () => undefined },
       logs: new ContainerLogs({ paths, clock: shared.clock, rng: shared.rng, log, plugins: logPlugins }),
-      conmon: new Conmon(conmonProgram, paths.socketDir, (pid) => void onProcess(pid)),
       onProcess,
-      startNamespaces: new StartNamespaces(
-        [conmonProgram, runtimes.byDefault.program, ...paths.ofEveryStart],
-        shared.clock,
-        log,
-      ),
       cgroups,
       pressure: watchPressure(() => context, shared.host, shared.clock),
       endedGroups: new EndedGroups(cgroups, { clock: shared.clock, log }),

@@ -22,6 +22,10 @@ export class EnginePaths {
   get programsDir(): string {
     return join(this.execRoot, 'bin')
   }
+  /** See `SpareRuntimes`. The exec root is usually mounted `noexec`. */
+  get spareRuntimesDir(): string {
+    return join(this.dataRoot, 'runtimes')
+  }
   /** conmon writes exit codes here. */
   get exitDir(): string {
     return join(this.execRoot, 'exits')

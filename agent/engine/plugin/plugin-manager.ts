@@ -22,9 +22,7 @@ import { unmountAll } from '../kernel/mount.js'
 import type { ManagedPlugin, ManagedPlugins, PluginInterface } from '../plugin-protocol/plugins.js'
 import { Cgroups } from '../runtime/cgroup/cgroup.js'
 import type { CgroupMode } from '../runtime/cgroup/mode.js'
-import { Conmon } from '../runtime/conmon.js'
 import { ExitWatch } from '../runtime/exit-watch.js'
-import { OciRuntime, type RuntimeChoice } from '../runtime/oci-runtime.js'
 import { makePlugin } from './make-plugin.js'
 import { admitPlugin, verifyPlugin, type PluginAdmissionDeps } from './plugin-admission.js'
 import { parsePluginConfig, privilegesOf, refusalOf } from './plugin-config.js'
@@ -57,7 +55,7 @@ export interface PluginUsers {
 
 export interface PluginManagerOptions
   extends PluginAdmissionDeps,
-    Pick<PluginRunDeps, 'clock' | 'log' | 'host' | 'files' | 'serveMetrics'> {
+    Pick<PluginRunDeps, 'clock' | 'log' | 'host' | 'files' | 'serveMetrics' | 'findPrograms'> {
   execRoot: string
   dataRoot: string
   store: PluginStore
@@ -68,9 +66,6 @@ export interface PluginManagerOptions
   cgroupMode: CgroupMode
   /** The parent cgroup of containers and plugins. By default, derived from the exec root. */
   cgroupParent?: string
-  runtime: RuntimeChoice
-  /** Path of conmon. */
-  conmonProgram: string
 }
 
 /**
@@ -106,8 +101,7 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
       snapshots: deps.images.snapshots,
       cgroupParent: deps.cgroupParent ?? enginePaths.cgroupParent,
       cgroups: new Cgroups(cgroupMode, clock),
-      conmon: new Conmon(deps.conmonProgram, enginePaths.socketDir),
-      runtime: new OciRuntime(deps.runtime, paths.runtimeRoot),
+      socketDir: enginePaths.socketDir,
       exitWatch: new ExitWatch(
         paths.exitDir,
         (id, exitCode) => this.controls.get(id)?.onExit(exitCode),

@@ -15,9 +15,10 @@ import { identify, isAlive, sendSignal, type ProcessIdentity } from '../kernel/p
 import type { SeqpacketConnection } from '../kernel/seqpacket.js'
 import { commandLine } from '../runtime/bundle/process.js'
 import { type Cgroups, groupPath } from '../runtime/cgroup/cgroup.js'
-import { attachTo, type Conmon } from '../runtime/conmon.js'
+import { attachTo, Conmon } from '../runtime/conmon.js'
 import type { ExitWatch } from '../runtime/exit-watch.js'
-import type { OciRuntime } from '../runtime/oci-runtime.js'
+import { OciRuntime } from '../runtime/oci-runtime.js'
+import type { InstalledPrograms } from '../runtime/programs.js'
 import { removeFolder } from '../runtime/remove-folder.js'
 import type { Snapshotter } from '../snapshot/snapshotter.js'
 import { pluginBundle, streamsInPlugin } from './bundle.js'
@@ -40,8 +41,10 @@ export interface PluginRunDeps {
   /** Their parent cgroup. */
   cgroupParent: string
   cgroups: Cgroups
-  conmon: Conmon
-  runtime: OciRuntime
+  /** The programs that are installed now. A plugin needs them only for its start. */
+  findPrograms: () => Promise<InstalledPrograms>
+  /** See `Conmon`. */
+  socketDir: string
   exitWatch: ExitWatch
   snapshots: Snapshotter
   files: Pick<UserFiles, 'find'>
@@ -83,13 +86,15 @@ export class PluginRun {
       mkdirSync(paths.streams(id), { mode: 0o700 })
       const rootfs = await deps.snapshots.mount(record.rootfs)
       sharePropagated(paths.propagatedMount(id), record)
-      const supervised = await create(deps, record, rootfs)
+      const programs = await deps.findPrograms()
+      const runtime = new OciRuntime(must(programs.runtimes[0], 'a host has a runtime'), paths.runtimeRoot)
+      const supervised = await create(deps, record, rootfs, new Conmon(programs.conmon, deps.socketDir), runtime)
       const process = identify(supervised.pid)
       const conmon = identify(supervised.conmonPid)
       if (!process || !conmon) throw internal(`plugin ${record.name} ended before it was started`)
       const run = new PluginRun(deps, record, process, conmon, clock.monotonicMs())
       await run.follow()
-      await deps.runtime.start(id)
+      await runtime.start(id)
       await run.waitUntilListening()
       await run.notifyIfCollector('StartMetrics')
       return run
@@ -234,9 +239,9 @@ export function unmountPlugin(
   snapshots.unmount(record.rootfs)
 }
 
-async function cleanUp({ paths, runtime, cgroups, cgroupParent, exitWatch }: PluginRunDeps, id: string): Promise<void> {
+async function cleanUp({ paths, cgroups, cgroupParent, exitWatch }: PluginRunDeps, id: string): Promise<void> {
   await cgroups.remove(cgroupPath(cgroupParent, id))
-  removeFolder(join(runtime.root, id))
+  removeFolder(join(paths.runtimeRoot, id))
   rmSync(dirname(paths.bundle(id)), { recursive: true, force: true })
   exitWatch.forget(id)
 }
@@ -279,8 +284,10 @@ async function create(
   deps: PluginRunDeps,
   record: PluginRecord,
   rootfs: string,
+  conmon: Conmon,
+  runtime: OciRuntime,
 ): Promise<{ pid: number; conmonPid: number }> {
-  const { paths, conmon, runtime } = deps
+  const { paths } = deps
   const { id, config, settings } = record
   const spec = pluginBundle(record, {
     rootfs,

@@ -4,6 +4,7 @@ import { basename, dirname, join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { onAbort } from '#base/abort.js'
 import { internal, messageOf } from '#base/errors.js'
+import { readIfPresent } from '#sys/files.js'
 import { connectSeqpacket, type SeqpacketConnection } from '../kernel/seqpacket.js'
 import { spawnWithFds } from '../kernel/spawn.js'
 import { runtimeEnv, type OciRuntime } from './oci-runtime.js'
@@ -246,6 +247,12 @@ function commonArgs(
     pidFile,
     '--full-attach',
   ]
+}
+
+/** The path of the runtime with which a running conmon has created its container. Empty if conmon has ended. */
+export function runtimeProgramOf(conmonPid: number): string {
+  const words = (readIfPresent(`/proc/${conmonPid}/cmdline`) ?? '').split('\0')
+  return words[words.indexOf('-r') + 1] ?? ''
 }
 
 /** Output of an attached container or exec, in packets. */

@@ -1,12 +1,13 @@
 import { closeSync, constants, openSync, rmSync, writeFileSync, writeSync, mkdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { internal } from '#base/errors.js'
+import { internal, messageOf, unavailable } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { exec } from '#sys/exec.js'
 import { spawnWithFds, type DescriptorUse, type SpawnedProcess } from '../kernel/spawn.js'
 import { bindMount, unmountAll } from '../kernel/mount.js'
 import type { OciHooks } from './bundle/spec.js'
-import { failureLogArgs } from './runtime-error.js'
+import { fileStamp, knownRuntimes } from './programs.js'
+import { brokenRuntimePrefix, failureLogArgs } from './runtime-error.js'
 
 /** An OCI runtime that containers can request. */
 export interface RuntimeChoice {
@@ -24,6 +25,7 @@ export class OciRuntime implements Disposable {
    * saves the start of another program.
    */
   readonly isCrun: boolean
+  private readonly stamp: string
 
   constructor(
     private readonly choice: RuntimeChoice,
@@ -32,6 +34,7 @@ export class OciRuntime implements Disposable {
     private readonly mounted?: ReadOnlyProgram,
   ) {
     this.isCrun = basename(choice.path) === 'crun'
+    this.stamp = fileStamp(choice.path)
   }
 
   /**
@@ -59,6 +62,17 @@ export class OciRuntime implements Disposable {
   /** The path of the program. */
   get program(): string {
     return this.mounted?.path ?? this.choice.path
+  }
+
+  /** Whether the installed file was replaced or removed since this object was made. */
+  get hasChanged(): boolean {
+    return fileStamp(this.choice.path) !== this.stamp
+  }
+
+  /** Whether it is crun or runc under its own name, without arguments from the configuration. */
+  get isPlain(): boolean {
+    const { name, path, args = [] } = this.choice
+    return knownRuntimes.includes(name) && basename(path) === name && args.length === 0
   }
 
   /** The arguments before the command. */
@@ -90,12 +104,16 @@ export class OciRuntime implements Disposable {
   /**
    * Starts `exec` with the OCI `process.json` of a directory. The program stays until the command ends, and returns its
    * exit code. After the start, `pid` appears in the directory. If the start fails, `execFailure` reads the reason
-   * there.
+   * there. Throws `unavailable` if the runtime itself cannot be started.
    */
   exec(id: string, folder: string, descriptors: readonly DescriptorUse[]): SpawnedProcess {
     const files = ['--process', join(folder, 'process.json'), '--pid-file', join(folder, 'pid')]
     const args = [...this.globalArgs, ...failureLogArgs, 'exec', ...files, id]
-    return spawnWithFds(this.program, args, { descriptors, env: runtimeEnv, cwd: folder })
+    try {
+      return spawnWithFds(this.program, args, { descriptors, env: runtimeEnv, cwd: folder })
+    } catch (thrown) {
+      throw unavailable(`${brokenRuntimePrefix} ${this.name}: ${messageOf(thrown)}`, thrown)
+    }
   }
 
   private writeStartByte(id: string): boolean {

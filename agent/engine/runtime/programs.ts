@@ -1,8 +1,17 @@
-import { constants } from 'node:fs'
+import { constants, statSync } from 'node:fs'
 import { access } from 'node:fs/promises'
 import { delimiter, join } from 'node:path'
 import { hostPrograms } from '#model/hosts/host-programs.js'
 import { exec } from '#sys/exec.js'
+import type { RuntimeChoice } from './oci-runtime.js'
+
+/** The programs that run containers. */
+export interface InstalledPrograms {
+  /** The first is the default. */
+  runtimes: readonly RuntimeChoice[]
+  /** Its path. */
+  conmon: string
+}
 
 /** The default OCI runtimes, best first. */
 export const knownRuntimes: readonly string[] = hostPrograms.runtime.files.flat()
@@ -19,10 +28,13 @@ const programFolders = [
   '/usr/lib/podman',
 ]
 
+export function searchedFolders(environment: NodeJS.ProcessEnv): string[] {
+  return [...new Set([...(environment['PATH'] ?? '').split(delimiter), ...programFolders])].filter(Boolean)
+}
+
 /** The path of a program. Undefined if it is not installed. */
 export async function findProgram(name: string, environment: NodeJS.ProcessEnv): Promise<string | undefined> {
-  for (const folder of [...(environment['PATH'] ?? '').split(delimiter), ...programFolders]) {
-    if (folder === '') continue
+  for (const folder of searchedFolders(environment)) {
     const path = join(folder, name)
     if (await isExecutable(path)) return path
   }
@@ -34,6 +46,16 @@ export function isExecutable(path: string): Promise<boolean> {
     () => true,
     () => false,
   )
+}
+
+/** A text that changes when the file is replaced, rewritten or given another mode. Empty if there is no file. */
+export function fileStamp(path: string): string {
+  try {
+    const file = statSync(path, { throwIfNoEntry: false })
+    return file ? `${file.dev}:${file.ino}:${file.size}:${file.mtimeMs}:${file.mode}` : ''
+  } catch {
+    return ''
+  }
 }
 
 /** The output of a program with `--version`. Undefined if it cannot be run. */

@@ -14,6 +14,9 @@ export class RuntimeError extends Error {
   }
 }
 
+/** Begins the message for a runtime whose own program is gone or cannot be started. */
+export const brokenRuntimePrefix = 'cannot run the OCI runtime'
+
 /** Docker's prefix of the message for each runtime command, and the default exit code. */
 const occasions = {
   create: {

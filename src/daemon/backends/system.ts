@@ -52,6 +52,7 @@ export function systemBackend(deps: SystemDeps): SystemBackend {
         volumes.driverNames({ own: false }),
         networks.pluginNames({ own: false }),
         engine.context.cdi.read(),
+        deps.parts.programs.find(),
       ])
       return systemInfo(deps, { volume, network }, cdi)
     },

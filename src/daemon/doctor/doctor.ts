@@ -8,6 +8,8 @@ import { withoutSession, type DoctorReport, type Finding, type HostReport } from
 import type { Node } from '#model/node.js'
 import type { ProblemsJson } from '#model/monitoring/problem-json.js'
 import type { NodeProxy } from '#agent/http/node-proxy.js'
+import { wantsInit } from '#engine/containers/life/container-spec.js'
+import { refreshPrograms } from '#engine/containers/life/installed-programs.js'
 import { containerMark } from '#engine/network/firewall/host-ruleset.js'
 import { holdMsOf } from '#manager/monitoring/alerts/lifecycle.js'
 import { judgeSwarm } from '#manager/monitoring/problems/judge.js'
@@ -43,19 +45,20 @@ import { networkFindings } from './network-findings.js'
 import { pressureFindings, unstartedCheckFindings } from './pressure-findings.js'
 import { noLeaderFinding, quorumFindings } from './quorum-findings.js'
 import { rivalFindings } from './rival-findings.js'
+import { raiseIfInUse, runtimeFindings } from './runtime-findings.js'
 import { snapshotFindings } from './snapshot-findings.js'
 import { swarmReport } from './swarm-report.js'
 
 interface DoctorDeps {
   config: DaemonConfig
-  parts: Pick<HostParts, 'networks' | 'networkTables' | 'engine' | 'managedPlugins' | 'volumes'>
+  parts: Pick<HostParts, 'networks' | 'networkTables' | 'engine' | 'managedPlugins' | 'volumes' | 'programs'>
   tools: HostTools
   swarm: Pick<SwarmNode, 'membership' | 'error' | 'locked' | 'control' | 'portsBesideDocker' | 'formerStates'>
   schedules: Pick<DaemonBackupSchedules, 'listHere'>
   swarmSchedule: Pick<SwarmBackupSchedule, 'status'>
   lastSwarmBackup: Pick<LastSwarmBackup, 'listFindings'>
   audit: Pick<AuditLog, 'problem' | 'recentLoss'>
-  proxy: Pick<NodeProxy, 'problem'>
+  proxy: Pick<NodeProxy, 'problem' | 'isRunning'>
   disk: Pick<DiskHealth, 'check'>
   migration: { listFindings(): Promise<Finding[]> }
   users: { readonly portFailure: string | undefined }
@@ -158,8 +161,16 @@ export class Doctor {
   /** `except` leaves out the backups of services' volumes and the proxy, which a manager reports with the services. */
   async examine(except?: 'services'): Promise<HostReport> {
     const { config, parts, tools, swarm, clock } = this.deps
-    const report = await hostReport(config, clock, tools, () => this.deps.disk.check())
-    const { pressure, store, logs } = parts.engine.context
+    const { context } = parts.engine
+    await refreshPrograms(context)
+    const report = await hostReport(config, clock, { missing: parts.programs.missing, tools }, () =>
+      this.deps.disk.check(),
+    )
+    const inUse = {
+      haproxy: () => this.deps.proxy.isRunning,
+      init: () => parts.engine.all().some((one) => !one.isOver && wantsInit(context, one.record.hostConfig)),
+    }
+    const { pressure, store, logs } = context
     const alertDelayMs = holdMsOf({ alertHoldMs: config['alert-delay'] && config['alert-delay'] / 1e6 })
     const ofLoad = pressureFindings(pressure.measure(), (id) => store.byExactId(id), alertDelayMs)
     const { firewall, kernel } = parts.networks
@@ -170,7 +181,8 @@ export class Doctor {
         status === 'restarting' && state.error !== '' ? [{ name, reason: state.error }] : [],
       )
     const findings = [
-      ...report.Findings,
+      ...report.Findings.map((one) => raiseIfInUse(one, inUse)),
+      ...runtimeFindings(context.runtimes, parts.engine.all()),
       ...(await this.disks.listFindings()),
       ...ofLoad,
       ...unstartedCheckFindings(parts.engine.all()),

@@ -7,6 +7,7 @@ import { messageOf } from '#base/errors.js'
 import { asSentence } from '#base/sentence.js'
 import type { Finding, HostReport } from '#model/monitoring/doctor-report.js'
 import { explainDiskProblem } from '#model/monitoring/disk-problem.js'
+import type { ProblemCode } from '#model/monitoring/problem-codes.js'
 import { probeDisk } from '#node/disk-health.js'
 import { Links } from '#engine/kernel/link.js'
 import { isInUserNamespace } from '#engine/kernel/own-users.js'
@@ -24,23 +25,21 @@ import {
 } from './host-findings.js'
 import { programFindings } from './program-findings.js'
 
-/** Checks what every host needs, whether the daemon runs or not. A daemon that runs has found its tools already. */
+/** Checks what every host needs, whether the daemon runs or not. A daemon that runs hands in what it has `found`. */
 export async function hostReport(
   config: DaemonConfig,
   clock: Clock,
-  found?: HostTools,
+  found?: { missing: readonly string[]; tools: HostTools },
   findDiskProblem = probeDisk,
 ): Promise<HostReport> {
   const dataRoot = existingFolder(config['data-root'])
   const findings = [
-    ...toolFindings(
-      found ? { missing: [], tools: found } : await findTools({ ...hostCheckOptions(config), dataRoot }),
-    ).map((one) => withCode('host-limited', one, one.Check)),
+    ...toolFindings(found ?? (await findTools({ ...hostCheckOptions(config), dataRoot }))),
     ...(await programFindings(config['init-path'] ?? '', process.env)),
     withCode(
       'host-limited',
       found && isInUserNamespace()
-        ? delegatedFinding(readCgroupSupport(found.cgroupMode))
+        ? delegatedFinding(readCgroupSupport(found.tools.cgroupMode))
         : controllerFinding(await readFile('/proc/cgroups', 'utf8').catch(() => '')),
       'limits',
     ),
@@ -59,14 +58,21 @@ async function checkDisk(dataRoot: string, diskProblem: string | undefined): Pro
   return withCode('disk-filling', diskFinding(dataRoot, await statfs(dataRoot)))
 }
 
-function toolFindings({ missing, tools }: Awaited<ReturnType<typeof findTools>>): Finding[] {
-  if (!tools) return missing.map(missingPart)
+function toolFindings({ missing, tools }: { missing: readonly string[]; tools?: HostTools }): Finding[] {
+  const coded = (code: ProblemCode, one: Finding): Finding => withCode(code, one, one.Check)
+  if (!tools) return missing.map((text) => coded('host-limited', missingPart(text)))
+  if (missing.length > 0)
+    return missing
+      .map(missingPart)
+      .map(({ Message, ...one }) =>
+        coded('program-missing', { ...one, Message: `${Message} Containers may not start, and skepd cannot restart.` }),
+      )
   const [runtime] = tools.runtimes
   return [
     ok('runtime', `${runtime?.name ?? ''} ${runtime?.version ?? ''}, conmon ${tools.conmonVersion}`),
     ok('kernel', `${release()}, cgroup version ${tools.cgroupMode.version}`),
-    ...tools.warnings.map(
-      (warning): Finding => ({ Check: 'kernel', Level: 'warning', Message: warning.replace(/^WARNING: /, '') }),
+    ...tools.warnings.map((warning) =>
+      coded('host-limited', { Check: 'kernel', Level: 'warning', Message: warning.replace(/^WARNING: /, '') }),
     ),
   ]
 }

@@ -2,7 +2,7 @@ import { humanSize } from '#base/byte-size.js'
 import { listSome } from '#base/list-some.js'
 import { TaskLabel } from '#agent/executor/container-spec.js'
 import type { Container } from '#engine/containers/container.js'
-import { whyChecksDoNotStart } from '#engine/containers/life/unstarted-checks.js'
+import { brokenRuntimeReason, whyChecksDoNotStart } from '#engine/containers/life/unstarted-checks.js'
 import type { Pressure, Resource } from '#engine/containers/pressure.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import { problem, withCode } from './finding.js'
@@ -61,5 +61,9 @@ export function unstartedCheckFindings(containers: readonly Container[]): Findin
   const [first] = blocked
   if (!first) return []
   const message = `This host cannot start the health checks of ${listSome(blocked.map(({ name }) => name))} (${first.reason}).`
-  return [withCode('health-unknown', problem('health checks', message))]
+  const remedy =
+    first.reason === brokenRuntimeReason
+      ? `See the error in "skep inspect ${first.name}", and reinstall the runtime.`
+      : undefined
+  return [withCode('health-unknown', problem('health checks', message, remedy))]
 }

@@ -329,7 +329,7 @@ export const problemCodes = {
   'program-missing': {
     section: 'host',
     check: 'programs',
-    meaning: 'A node lacks a program that a feature needs.',
+    meaning: 'A node lacks a program that its containers or a feature need.',
     remedy: 'Install its package.',
   },
   'host-limited': {

@@ -26,8 +26,7 @@ import { NetworkController } from '#engine/network/controller.js'
 import type { NetworkOptions } from '#engine/network/options.js'
 import { Cgroups } from '#engine/runtime/cgroup/cgroup.js'
 import { prepareCgroups } from '#engine/runtime/cgroup/mode.js'
-import type { RuntimeChoice } from '#engine/runtime/oci-runtime.js'
-import { findProgram, knownRuntimes } from '#engine/runtime/programs.js'
+import { findProgram, knownRuntimes, type InstalledPrograms } from '#engine/runtime/programs.js'
 import { OverlaySnapshotter } from '#engine/snapshot/overlay.js'
 import { VolumeStore } from '#engine/volume/volume-store.js'
 import { must } from '#base/assert.js'
@@ -107,12 +106,14 @@ export function makeEngineFolder(): string {
   return folder
 }
 
-/** The known runtimes that are installed. */
-async function runtimesHere(): Promise<RuntimeChoice[]> {
+/** conmon and the known runtimes that are installed, which never change. */
+async function findProgramsHere(): Promise<() => Promise<InstalledPrograms>> {
   const found = await Promise.all(
     knownRuntimes.map(async (name) => ({ name, path: (await findProgram(name, process.env)) ?? '' })),
   )
-  return found.filter(({ path }) => path !== '')
+  const conmon = must(await findProgram('conmon', process.env), 'conmon is installed')
+  const programs = { runtimes: found.filter(({ path }) => path !== ''), conmon }
+  return () => Promise.resolve(programs)
 }
 
 /** Opens the engine of a directory. Its images are `busybox` with this configuration, and `images`. */
@@ -121,10 +122,11 @@ export async function openEngine(
   images: Record<string, ImageConfig> = {},
   networkOptions: NetworkOptions = {},
   settings: Partial<EngineSettings> = {},
+  findPrograms?: () => Promise<InstalledPrograms>,
 ): Promise<EngineHost> {
   const scope = new Scope()
   try {
-    return await openIn(scope, folder, images, networkOptions, settings)
+    return await openIn(scope, folder, images, networkOptions, settings, findPrograms ?? (await findProgramsHere()))
   } catch (thrown) {
     await scope[Symbol.asyncDispose]()
     throw thrown
@@ -137,6 +139,7 @@ async function openIn(
   images: Record<string, ImageConfig>,
   networkOptions: NetworkOptions,
   settings: Partial<EngineSettings>,
+  findPrograms: () => Promise<InstalledPrograms>,
 ): Promise<EngineHost> {
   const log = process.env['SKEP_TEST_LOG'] ? createLogger('debug') : nullLogger
   const ids = idSource(systemRng)
@@ -203,8 +206,7 @@ async function openIn(
     gate,
     host: readHostFacts(),
     paths: new EnginePaths(join(folder, runName), join(folder, dataName)),
-    runtimes: await runtimesHere(),
-    conmonProgram: must(await findProgram('conmon', process.env), 'conmon is installed'),
+    findPrograms,
   })
   scope.use(engine)
   holder.engine = engine

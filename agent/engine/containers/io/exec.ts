@@ -7,7 +7,7 @@ import { detachKeysDefault, parseDetachKeys } from '#base/detach-keys.js'
 import { conflict, invalid, notFound } from '#base/errors.js'
 import { readIfPresent } from '#sys/files.js'
 import { identify, sendSignal, setOomScoreAdj, withOomScoreAdj, type ProcessIdentity } from '../../kernel/process.js'
-import type { DescriptorUse, SpawnedProcess } from '../../kernel/spawn.js'
+import type { SpawnedProcess } from '../../kernel/spawn.js'
 import { effectiveCapabilities } from '../../runtime/bundle/capabilities.js'
 import { capabilitySets, environment, processLimits } from '../../runtime/bundle/process.js'
 import type { OciProcess } from '../../runtime/bundle/spec.js'
@@ -21,11 +21,13 @@ import type { Container } from '../container.js'
 import type { EngineContext } from '../context.js'
 import { ExecSession } from './exec-session.js'
 import { inputTo } from './input-stream.js'
+import { refreshPrograms, runtimeOf } from '../life/installed-programs.js'
 import { suitsStartNamespaces } from '../life/start-namespace.js'
 import { runningLinkEnvironment } from '../net/links.js'
 import { OutputQueue } from './output-queue.js'
 import { readInRoot } from '../files/rootfs-path.js'
 import type { TerminalSize } from '../types.js'
+import { openEmptyInput, openOwnNull } from './unattached-streams.js'
 
 /** The number of ended execs that can still be inspected, for each container. */
 const endedExecsMax = 64
@@ -124,13 +126,14 @@ async function startOnTerminal(
   folder: string,
 ): Promise<AttachSession> {
   const { request } = session
+  await refreshPrograms(context)
   const hub = new AttachHub(() => true)
   session.hub = hub
   const queue = hub.read({ stdout: true, stderr: true })
   const { hostConfig } = container.record
   const supervised = {
     containerId: container.id,
-    runtime: context.runtimes.of(hostConfig.Runtime),
+    runtime: runtimeOf(context, container),
     folder,
     program: request.Cmd?.[0] ?? '',
     terminal: true,
@@ -159,6 +162,27 @@ async function startOnTerminal(
   return { tty: true, output: followedBy(queue, ended), ...(input && { input }), close: () => hub.removeReader(queue) }
 }
 
+/** Starts the runtime with a pipe for each attached stream, and always for stderr, where its own errors appear too. */
+function spawnRuntime(
+  context: EngineContext,
+  container: Container,
+  { id, request }: ExecSession,
+  detached: boolean,
+): SpawnedProcess {
+  const runtime = runtimeOf(context, container)
+  const isOutputUnread = detached || !request.AttachStdout
+  using input = detached || !request.AttachStdin ? openEmptyInput() : undefined
+  using output = isOutputUnread ? openOwnNull(join(context.paths.container(container.id), `null-${id}`)) : undefined
+  const descriptors = [input?.fd ?? 'input', output?.fd ?? 'output', 'output'] as const
+  const spawn = (): SpawnedProcess => runtime.exec(container.id, context.paths.exec(container.id, id), descriptors)
+  // Runtimes set the score only for a container's first process.
+  const spawned = withOomScoreAdj(container.record.hostConfig.OomScoreAdj ?? 0, () =>
+    suitsStartNamespaces(context, runtime) ? context.startNamespaces.run(spawn) : spawn(),
+  )
+  if (isOutputUnread && !output) spawned.reader(1).resume()
+  return spawned
+}
+
 async function startOnPipes(
   context: EngineContext,
   container: Container,
@@ -167,21 +191,7 @@ async function startOnPipes(
   detached: boolean,
 ): Promise<AttachSession> {
   const { request } = session
-  const { hostConfig } = container.record
-  const useIfAttached = <Use extends DescriptorUse>(wanted: boolean | undefined, use: Use) =>
-    wanted && !detached ? use : 'ignore'
-  // Always read stderr, because the runtime's own errors appear there too.
-  const descriptors = [
-    useIfAttached(request.AttachStdin, 'input'),
-    useIfAttached(request.AttachStdout, 'output'),
-    'output',
-  ] as const
-  const runtime = context.runtimes.of(hostConfig.Runtime)
-  const spawn = (): SpawnedProcess => runtime.exec(container.id, folder, descriptors)
-  // Runtimes set the score only for a container's first process.
-  const spawned = withOomScoreAdj(hostConfig.OomScoreAdj ?? 0, () =>
-    suitsStartNamespaces(context, runtime) ? context.startNamespaces.run(spawn) : spawn(),
-  )
+  const spawned = spawnRuntime(context, container, session, detached)
   session.spawned = spawned
   const streams = [
     ...(request.AttachStdout && !detached ? [{ name: 'stdout' as const, stream: spawned.reader(1) }] : []),

@@ -28,6 +28,7 @@ import { checkUserNamespace, takeOwnUsers } from '../user-namespaces.js'
 import { validateConfig, validateNetworking } from '../validate.js'
 import { wantsInit } from './container-spec.js'
 import { createWarnings, hostDefaults, joinByIdentifier, findJoinedContainer } from './host-config.js'
+import { refreshPrograms } from './installed-programs.js'
 
 /** Options for callers within the daemon, besides the request. */
 export interface CreateOptions {
@@ -55,6 +56,7 @@ export async function createContainer(
   if (!asked.Image) throw invalid('No image specified')
   await reachNamedPaths(context.files, askedHost)
   await requireLogDriver(askedHost.LogConfig?.Type || context.settings.logDriver, context.logPlugins)
+  await refreshPrograms(context)
   const hostConfig = hostDefaults(context, askedHost)
   const discarded = discardUnsupported(hostConfig, context.cgroups.support)
   // Check the settings before the image, because clients pull a missing image and would do so in vain.

@@ -5,6 +5,7 @@ import type { EngineContext } from '../context.js'
 import { saveWithRetry } from '../late-record.js'
 import type { AdmittedContainer } from './admission.js'
 import { startHealthChecks } from './health.js'
+import { runtimeOf } from './installed-programs.js'
 import { removeContainer } from './remove.js'
 import { removeStaged } from './staged-mounts.js'
 import { shouldRestart } from './restart-policy.js'
@@ -39,7 +40,7 @@ export async function launch(context: EngineContext, container: AdmittedContaine
     }
     await container.hub?.connect(context.paths.bundle(container.id))
     const startedMs = context.clock.nowMs()
-    await context.runtimes.of(container.record.hostConfig.Runtime).start(container.id, draft.spec?.hooks)
+    await runtimeOf(context, container).start(container.id, draft.spec?.hooks)
     container.move(ContainerStatus.running)
     container.upSinceMs = context.clock.monotonicMs()
     Object.assign(state, { starting: false, startedMs, error: '', exitCode: 0, oomKilled: false })

@@ -3,12 +3,14 @@ import { join } from 'node:path'
 import { messageOf } from '#base/errors.js'
 import { identify, isAlive, sendSignal, type ProcessIdentity } from '../../kernel/process.js'
 import { exitCodeUnknown } from '#model/hosts/host-shutdown.js'
+import { runtimeProgramOf } from '../../runtime/conmon.js'
 import type { Container } from '../container.js'
 import { ContainerStatus } from '../container-state.js'
 import type { EngineContext } from '../context.js'
 import { dropStoppedMark, readStoppedMark, saveWithRetry } from '../late-record.js'
 import { thawAdopted } from './freeze.js'
 import { startHealthChecks } from './health.js'
+import { groupByRuntime } from './installed-programs.js'
 import { ranOutOfMemory } from './out-of-memory.js'
 import { isMarkedRemoved, removeContainer } from './remove.js'
 import { shouldStartWithDaemon } from './restart-policy.js'
@@ -26,6 +28,7 @@ export async function recover(context: EngineContext): Promise<void> {
   const containers = context.store.all()
   const live = new Set<string>()
   for (const container of containers) if (adopt(context, container)) live.add(container.id)
+  await context.runtimes.keepOnlySpares(new Set(groupByRuntime(containers).keys()))
   await context.network.recover(live)
   await removeLeftovers(context, new Set(containers.map((container) => container.id)))
   // A failure of one must not affect the others.
@@ -58,6 +61,8 @@ function adopt(context: EngineContext, container: Container): boolean {
   if (!state.process || !isAlive(state.process) || !state.conmon || !isAlive(state.conmon)) return false
   // Undo an interrupted start: its program does not run yet, or no client knows that it does.
   if (state.starting) return false
+  const program = runtimeProgramOf(state.conmon.pid)
+  container.runtimeName = context.runtimes.nameOfRun(container.record.hostConfig.Runtime, program)
   // The daemon may have ended while a slow reader made the container wait.
   sendSignal(state.conmon, signalNumber('CONT'))
   return true

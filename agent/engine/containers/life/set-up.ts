@@ -31,6 +31,7 @@ import { containerSpec } from './container-spec.js'
 import { whileSourcesAnswer } from './silent-sources.js'
 import { fillVolume, fillVolumes } from './fill-volumes.js'
 import { removeStaged, StagedMounts } from './staged-mounts.js'
+import { refreshPrograms, runtimeOf } from './installed-programs.js'
 import { openStartNamespace } from './start-namespace.js'
 import { checkParts, partOf, type VolumePart } from './volume-parts.js'
 
@@ -316,7 +317,10 @@ const supervisor: SetUpStep = {
     const { id, record } = container
     const { config } = record
     const folder = context.paths.bundle(id)
-    const runtime = context.runtimes.of(record.hostConfig.Runtime)
+    await refreshPrograms(context)
+    container.runtimeName = context.runtimes.nameForStart(record.hostConfig.Runtime)
+    await context.runtimes.keepSpare(container.runtimeName)
+    const runtime = runtimeOf(context, container)
     const spec = must(draft.spec, 'the bundle is built before it is used')
     const withFilter = await context.seccomp.withFilter(runtime, spec)
     writeFileSync(join(folder, 'config.json'), JSON.stringify(withFilter), { mode: 0o600 })
@@ -348,15 +352,18 @@ const supervisor: SetUpStep = {
   },
   down: async (context, container) => {
     endProcesses(context, container)
-    const { DeviceRequests, Runtime } = container.record.hostConfig
+    const { DeviceRequests } = container.record.hostConfig
     // Only devices add hooks.
     const config = DeviceRequests?.length
       ? readIfPresent(join(context.paths.bundle(container.id), 'config.json'))
       : undefined
-    if (config && (JSON.parse(config) as OciSpec).hooks?.poststop) {
-      await context.runtimes.of(Runtime).runLastHooks(container.id)
+    try {
+      if (config && (JSON.parse(config) as OciSpec).hooks?.poststop)
+        await runtimeOf(context, container).runLastHooks(container.id)
+    } finally {
+      // Even if the runtime is gone: another one would refuse to create the container beside this state.
+      context.runtimes.forget(container.id)
     }
-    context.runtimes.forget(container.id)
   },
 }
 

@@ -1,10 +1,11 @@
 import type { HealthcheckResult } from '#model/engine-api/container.js'
 import { readLoad } from '../../runtime/cgroup/load.js'
+import { brokenRuntimePrefix } from '../../runtime/runtime-error.js'
 import type { Container } from '../container.js'
 import type { EngineContext } from '../context.js'
 import { cgroupPath } from './set-up.js'
 
-/* A health check that the host lacks the resources to start says nothing about the container, so it is no failure. */
+/* A health check that the host cannot start, for want of resources or of a runtime, says nothing about the container, so it is no failure. */
 
 /** Marks such a check in the container's health log, at the start of its output. */
 export const unstartedPrefix = 'The host could not start the check, so it does not count: '
@@ -16,6 +17,16 @@ export const startTimeoutText = 'timed out starting health check'
  */
 const shortage =
   /\b(EAGAIN|ENOMEM|EMFILE|ENFILE|ENOSPC)\b|resource temporarily unavailable|cannot allocate memory|too many open files|no space left/i
+/**
+ * The errors of a runtime that does not work: those of ld.so(8), its silence, and the words of crun and runc for a state
+ * that they cannot read.
+ */
+const runtimeFailure =
+  /error while loading shared libraries|symbol lookup error|version `\S+' not found|the runtime does not say why|error opening file \S+\/status|container (\S+ )?does not exist/
+const isRuntimeBroken = (output: string): boolean =>
+  output.startsWith(brokenRuntimePrefix) || runtimeFailure.test(output)
+/** The result of `whyChecksDoNotStart` if the cause is no shortage. */
+export const brokenRuntimeReason = 'their OCI runtime does not work'
 /** Matches the output of a health check that could not create a process or thread. */
 const forkFailure = /fork|thread|resource temporarily unavailable/i
 /**
@@ -26,7 +37,7 @@ const ownPidsSlack = 4
 /** After so many checks in a row that could not start, the host reports a problem. */
 const unstartedInARow = 3
 
-/** Whether a check has failed because the host is short of resources. The container's own process limit does not count. */
+/** Whether a check has failed because of the host. The container's own process limit does not count. */
 export function isFaultOfHost(
   context: EngineContext,
   container: Container,
@@ -35,12 +46,12 @@ export function isFaultOfHost(
   const isShort = hasStarted
     ? forkFailure.test(output) && context.pressure.isOutOfPids()
     : shortage.test(output) || output.startsWith(startTimeoutText)
-  if (!isShort) return false
+  if (!isShort) return !hasStarted && isRuntimeBroken(output)
   const own = readLoad(context.cgroups, cgroupPath(context, container))
   return !own || own.pids + ownPidsSlack < own.pidsMax
 }
 
-/** The shortage that has kept the latest checks in a health log from starting. Undefined if one of them has started. */
+/** The cause that has kept the latest checks in a health log from starting. Undefined if one of them has started. */
 export function whyChecksDoNotStart(log: readonly HealthcheckResult[]): string | undefined {
   const latest = log.slice(-unstartedInARow)
   const isUnstarted = ({ ExitCode, Output = '' }: HealthcheckResult): boolean =>
@@ -48,5 +59,6 @@ export function whyChecksDoNotStart(log: readonly HealthcheckResult[]): string |
   if (latest.length < unstartedInARow || !latest.every(isUnstarted)) return undefined
   const output = latest.at(-1)?.Output?.slice(unstartedPrefix.length) ?? ''
   // This goes into alerts, so it leaves out the rest of the output, which may have secrets.
-  return shortage.exec(output)?.[0] ?? (output.startsWith(startTimeoutText) ? 'timeout' : 'no free process id')
+  if (output.startsWith(startTimeoutText)) return 'timeout'
+  return shortage.exec(output)?.[0] ?? (isRuntimeBroken(output) ? brokenRuntimeReason : 'no free process id')
 }

@@ -9,6 +9,7 @@ import { blockDeviceNumbers } from '../host-devices.js'
 import { changedResources, liftedLimits, mergeResources } from '../resource-changes.js'
 import { discardUnsupported, validateResources } from '../resources.js'
 import { validateRestartPolicy } from '../validate.js'
+import { runtimeOf } from './installed-programs.js'
 import { cgroupPath } from './set-up.js'
 
 /**
@@ -55,7 +56,7 @@ function merge({ id, record }: Container, resources: Resources, policy: RestartP
 /** Sets the limits of a running container, or keeps the old ones if the kernel refuses one. Throws `internal`. */
 async function applyLimits(context: EngineContext, container: Container, updated: HostConfig): Promise<void> {
   const { id, record } = container
-  const runtime = context.runtimes.of(record.hostConfig.Runtime)
+  const runtime = runtimeOf(context, container)
   const set = (limits: HostConfig): Promise<void> =>
     runtime.update(id, ociResources(limits, blockDeviceNumbers), join(context.paths.bundle(id), 'update.json'))
   await reachNamedPaths(context.files, updated)
