@@ -90,7 +90,8 @@ function ociMount(mount: BundleMount): OciMount {
     const cautious = ['exec', 'suid', 'dev'].filter((flag) => !mount.options.includes(flag)).map((flag) => `no${flag}`)
     return { destination: mount.target, type: 'tmpfs', source: 'tmpfs', options: [...cautious, ...mount.options] }
   }
-  const readOnly = mount.readOnly ? [mount.recursiveReadOnly ? 'rro' : 'ro'] : ['rw']
+  // A runtime that does not know "rro" ignores it, so "ro" is always there.
+  const readOnly = mount.readOnly ? ['ro', ...(mount.recursiveReadOnly ? ['rro'] : [])] : ['rw']
   return {
     destination: mount.target,
     type: 'bind',

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { buildBundle } from '#engine/runtime/bundle/build.js'
 import { allCapabilities } from '#engine/runtime/bundle/capabilities.js'
+import { mounts } from '#engine/runtime/bundle/mounts.js'
 import { resolveUser } from '#engine/runtime/bundle/user.js'
 import type { IdRange } from '#model/containers/id-mapping.js'
 import type { ContainerConfig, HostConfig } from '#model/engine-api/container.js'
@@ -102,4 +103,13 @@ describe('the runtime bundle matches the transcript', () => {
       else assert.equal(`${got}\n`, expected)
     })
   }
+})
+
+describe('a recursively read-only mount', () => {
+  it('is read-only also for a runtime that ignores "rro"', () => {
+    const bind = { source: '/srv', target: '/data', propagation: 'rprivate', recursive: true }
+    const wanted = [{ kind: 'bind', ...bind, readOnly: true, recursiveReadOnly: true } as const]
+    const options = mounts({ hostConfig: {}, mounts: wanted, shm: 'own' }).at(-1)?.options
+    assert.deepEqual(options, ['rbind', 'rprivate', 'ro', 'rro'])
+  })
 })
