@@ -6,11 +6,16 @@ import type { Context } from './context.js'
 const secretBytesMax = 64 * 1024
 
 /** Reads one line from the terminal, visibly or not. Throws `invalid` for Ctrl-C. */
-export async function prompt({ stdin, stdout }: Context, question: string, shown: boolean): Promise<string> {
-  stdout.write(question)
+export async function prompt(
+  { stdin, stdout }: Pick<Context, 'stdin' | 'stdout'>,
+  question: string,
+  shown: boolean,
+): Promise<string> {
   // Readline echoes to its output, so nothing is visible without one.
   const nowhere = new Writable({ write: (_chunk, _encoding, done) => done() })
   const lines = createInterface({ input: stdin, output: shown ? stdout : nowhere, terminal: true })
+  // Only now has the terminal stopped echoing.
+  stdout.write(question)
   try {
     return await new Promise<string>((resolve, reject) => {
       lines.once('line', resolve)

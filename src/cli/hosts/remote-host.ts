@@ -6,14 +6,27 @@ import { LoginError } from '#client/config/contexts/login-error.js'
 import { createSharedSshDialer, type SharedSshDialer } from '#client/config/contexts/shared-ssh.js'
 import { EngineApi } from '#client/engine.js'
 import { hostText, parseHost, type SshHost } from '#client/host.js'
-import type { Context } from '../context.js'
+import type { Context, InputStream } from '../context.js'
+import { prompt } from '../prompt.js'
 
 const outputCharactersMax = 1_000_000
 const quotedCharactersMax = 200
 /** Root's current context on the host may lead to another daemon. */
 const withOwnDaemon = ['sh', '-c', 'SKEP_CONTEXT=default exec skep "$@"', 'sh']
-const refusedSudo = /sudo(?:-rs)?: .*(?:required|not found|tty|afraid).*|.*(?:sudoers|not allowed to execute).*/
-const asRoot = '[ "$(id -u)" = 0 ] || exec sudo -n -- "$@"; exec "$@"'
+const refusedSudo =
+  /sudo(?:-rs)?: .*(?:required|not found|tty|afraid|incorrect|Authentication failed).*|.*(?:sudoers|not allowed to execute).*/
+/** The words of sudo and of sudo-rs. */
+const neededPassword = /a password is required|interactive authentication is required/
+const wrongPassword = /incorrect (?:password|authentication) attempt|Authentication failed/
+const passwordAttemptsMax = 3
+const asRoot = '[ "$(id -u)" = 0 ] || LC_ALL=C exec sudo -n -- "$@"; exec "$@"'
+/** sudo reads the password as the first line of the input. With -k it always does, so the program never gets that line. */
+const asRootWithPassword = 'LC_ALL=C exec sudo -S -k -p "" -- "$@"'
+
+/** The passwords that sudo has accepted, by the command's input and the host's address. A command may log in several times. */
+const sudoPasswords = new WeakMap<InputStream, Map<string, string>>()
+
+type Terminal = Pick<Context, 'stdin' | 'stdout'>
 
 /** A host on which commands run as root, through the system's ssh and, for other users, sudo. */
 export class RemoteHost {
@@ -23,23 +36,36 @@ export class RemoteHost {
   /** The host's own daemon, which may restart between two requests. */
   readonly api: EngineApi
   private readonly dial: SharedSshDialer
+  private readonly terminal: Terminal | undefined
+  private password: string | undefined
 
   /** Throws `invalid` unless `url` begins with `ssh://`. Nothing connects yet. */
-  constructor({ clock, environment }: Pick<Context, 'clock' | 'environment'>, url: string) {
+  constructor(
+    { clock, environment, stdin, stdout }: Pick<Context, 'clock' | 'environment'> & Partial<Terminal>,
+    url: string,
+  ) {
     const address = url.startsWith('ssh://') ? parseHost(url, false) : undefined
     if (address?.kind !== 'ssh') throw invalid(`"${url}" is not an ssh address: write ssh://[USER@]HOST[:PORT]`)
     this.address = address
     this.url = hostText(address)
+    this.terminal = stdin?.isTTY && stdout ? { stdin, stdout } : undefined
+    this.password = stdin && sudoPasswords.get(stdin)?.get(this.url)
     this.dial = createSharedSshDialer({ clock, environment })
     const socket = address.path === undefined ? [] : ['--host', `unix://${address.path}`]
     const dialSsh = (): Promise<Duplex> => this.start([...withOwnDaemon, ...socket, 'system', 'dial-stdio'])
     this.api = new EngineApi(new Client({ host: this.url, dialSsh, reusesSessions: true }))
   }
 
-  /** Throws `unavailable` unless commands run as root, and the login adds nothing to their output. */
+  /**
+   * Throws `unavailable` unless commands run as root, and the login adds nothing to their output. On a terminal, asks for
+   * the password if sudo needs one.
+   */
   async checkLogin(): Promise<void> {
     // The line break finds the C shells, which cannot pass on a script.
-    const greeting = await this.run('true\n')
+    const greeting = await this.run('true\n').catch((thrown: unknown) => {
+      if (!this.terminal || !neededPassword.test(messageOf(thrown))) throw thrown
+      return this.logInWithPassword(this.terminal, thrown)
+    })
     if (greeting === '') return
     throw unavailable(
       `its login prints ${quote(greeting)}, which would corrupt the daemon's answers: let files such as ~/.bashrc print only in interactive shells`,
@@ -47,8 +73,12 @@ export class RemoteHost {
   }
 
   /** Starts a program as root, and returns its standard input and output. Each word stays one argument. */
-  start(words: readonly string[]): Promise<Duplex> {
-    return this.dial(this.address, joinWords(['sh', '-c', asRoot, 'sh', ...words]))
+  async start(words: readonly string[]): Promise<Duplex> {
+    const { password } = this
+    const script = password === undefined ? asRoot : asRootWithPassword
+    const session = await this.dial(this.address, joinWords(['sh', '-c', script, 'sh', ...words]))
+    if (password !== undefined) session.write(`${password}\n`)
+    return session
   }
 
   /**
@@ -68,6 +98,27 @@ export class RemoteHost {
       throw unavailable(explainFailure(this.url, message, output), cause)
     }
   }
+
+  /** Asks until sudo accepts the password, and returns the output of that login. An empty answer throws `refusal`. */
+  private async logInWithPassword(terminal: Terminal, refusal: unknown): Promise<string> {
+    const { stdin, stdout } = terminal
+    for (let attempt = 1; ; attempt++) {
+      const password = await prompt(terminal, `Password for sudo on ${this.url}: `, false).finally(() =>
+        stdout.write('\n'),
+      )
+      if (password === '') throw refusal
+      this.password = password
+      try {
+        const output = await this.run('true')
+        sudoPasswords.set(stdin, new Map(sudoPasswords.get(stdin)).set(this.url, password))
+        return output
+      } catch (thrown) {
+        this.password = undefined
+        if (attempt === passwordAttemptsMax || !wrongPassword.test(messageOf(thrown))) throw thrown
+        stdout.write('Sorry, try again.\n')
+      }
+    }
+  }
 }
 
 const quote = (output: string): string => JSON.stringify(output.trim().slice(-quotedCharactersMax))
@@ -81,7 +132,12 @@ function explainFailure(url: string, message: string, output: string): string {
     return `its host key is unknown: run "ssh ${url}" once, and compare the fingerprint`
   if (said.includes('Permission denied (')) return `it refuses the login: make "ssh ${url}" work, or name another user`
   const sudo = refusedSudo.exec(said)
-  if (sudo) return `the user cannot become root (${sudo[0]}): log in as root, or allow sudo without a password`
+  if (sudo) {
+    let remedy = 'allow this user to run sudo'
+    if (wrongPassword.test(sudo[0])) remedy = "enter this user's password"
+    else if (neededPassword.test(sudo[0])) remedy = 'enter the password on a terminal, or allow sudo without one'
+    return `the user cannot become root (${sudo[0]}): log in as root, or ${remedy}`
+  }
   if (/^Unmatched '/m.test(said)) return 'its login shell is csh or tcsh: name a user with another shell'
   if (!/^ssh ended with exit code \d+$/.test(said)) return said
   // Cloud images print the right user's name in place of root's command, and `LogLevel QUIET` hides ssh's reasons.

@@ -38,7 +38,7 @@ export const add = verb({
   name: 'add',
   summary: 'Install skep on hosts over ssh, and join them to the swarm',
   details:
-    'Checks all hosts, and the ports between them and the nodes, before changing anything. The ssh user must be root or have passwordless sudo. After a failure, run the same command again.',
+    'Checks all hosts, and the ports between them and the nodes, before changing anything. The ssh user must be root or have sudo, whose password is asked for on a terminal. After a failure, run the same command again.',
   usage: 'ssh://[USER@]HOST[:PORT]...',
   minArgs: 1,
   maxArgs: Infinity,

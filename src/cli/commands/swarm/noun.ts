@@ -35,7 +35,7 @@ const init = verb({
   name: 'init',
   summary: 'Initialize a swarm',
   details:
-    'With an ssh address, checks that host, installs skep on it, and makes the new swarm the current context. The ssh user must be root or have passwordless sudo. After a failure, run the same command again.',
+    'With an ssh address, checks that host, installs skep on it, and makes the new swarm the current context. The ssh user must be root or have sudo, whose password is asked for on a terminal. After a failure, run the same command again.',
   usage: '[ssh://[USER@]HOST[:PORT]]',
   maxArgs: 1,
   flags: {
