@@ -14,8 +14,17 @@ cd ${packageCache}
 exec 9>lock
 flock 9
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
+# A host often runs apt by itself, and DPkg::Lock::Timeout covers neither the lock of the lists nor that of the downloads.
+retried() {
+  for attempt in $(seq 150); do
+    LC_ALL=C "$@" >>install.log 2>&1 </dev/null 9>&- && return
+    tail -n 3 install.log | grep -q 'Unable to lock directory' || break
+    sleep 2
+  done
+  return 1
+}
 logged() {
-  "$@" >>install.log 2>&1 </dev/null 9>&- && return
+  retried "$@" && return
   echo "$1 has failed. ${packageCache}/install.log ends with:" >&2
   tail -n 8 install.log | tail -c 900 >&2
   exit 1
@@ -30,13 +39,9 @@ apt_install() {
 const stageScript = `${preamble}
 cat >new.deb
 echo "$1  new.deb" | sha256sum --check --status || { echo "the package was damaged on its way" >&2; exit 1; }
-# A new host often runs apt by itself, and DPkg::Lock::Timeout does not cover the lock of the lists.
-for attempt in $(seq 150); do
-  # A host without a mirror may have all that the package needs.
-  LC_ALL=C apt-get update -q >install.log 2>&1 || true
-  grep -q 'Could not get lock' install.log || break
-  sleep 2
-done
+: >install.log
+# A host without a mirror may have all that the package needs.
+retried apt-get update -q || true
 # apt refuses to work after a power cut in the middle of dpkg.
 [ -z "$(ls /var/lib/dpkg/updates)" ] || dpkg --force-confold --configure -a >>install.log 2>&1 || true
 is_half_installed || apt_install --download-only ./new.deb`
