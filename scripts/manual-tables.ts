@@ -11,6 +11,7 @@ import { helps as usageHelps } from '#daemon/metrics/usage-metrics.js'
 import { helps as swarmBackupHelps } from '#daemon/swarm-backups/reports.js'
 import { unsupportedSettings } from '#daemon/unsupported-settings.js'
 import { describePackages, hostPrograms, type HostProgram } from '#model/hosts/host-programs.js'
+import { findVersionName, hostVersions, type HostVersion } from '#model/hosts/host-versions.js'
 import { problemCodes } from '#model/monitoring/problem-codes.js'
 import { shownLabel } from '#model/settings/advice.js'
 import { ownLabels } from '#model/settings/own-labels.js'
@@ -46,10 +47,15 @@ function replaceTable(update: Update): Update {
 function programsTable(): string {
   const needs = { required: 'required', feature: 'recommended', someHosts: 'some hosts', rare: 'optional' }
   const rows = Object.values<HostProgram>(hostPrograms).map((program) => {
-    const name = describePackages(program) + (program.versionMin === undefined ? '' : ` ${program.versionMin}+`)
-    return [name, needs[program.need], program.purpose]
+    const versions = program.packages.debian
+      .flatMap((one) => findVersionName(one) ?? [])
+      .map((one) => hostVersions[one].min)
+    return [describePackages(program), versions.join(' or '), needs[program.need], program.purpose]
   })
-  return formatTable(['package', 'need', 'used for'], rows)
+  const libraries = Object.entries<HostVersion>(hostVersions)
+    .filter(([, { symbols }]) => symbols)
+    .map(([name, { min }]) => [name, min, needs.required, 'the programs in the packages'])
+  return formatTable(['package', 'lowest version', 'need', 'used for'], [...libraries, ...rows])
 }
 
 function unsupportedSettingsTable(): string {

@@ -2,11 +2,12 @@
 //   npm run package                  for amd64 and arm64, into dist/packages
 //   npm run package -- amd64         for one of them
 //   npm run package -- --deb amd64   only the .deb
-//   npm run package -- client        only the command line, which needs no tools of Linux
+//   npm run package -- client        only the command line
 import { mkdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { packClient } from './package/client.mjs'
-import { architectures, packLinux } from './package/linux.mjs'
+import { packLinux } from './package/linux.mjs'
+import { architectures } from './package/programs.mjs'
 
 const root = join(import.meta.dirname, '..')
 const out = join(root, 'dist/packages')
@@ -27,7 +28,7 @@ try {
   if (!isDebOnly) announce(await packClient(root, work, out))
   for (const arch of architectures.filter((one) => wanted.length === 0 || wanted.includes(one))) {
     console.log(`packing for ${arch}: about a minute`)
-    for (const one of packLinux(work, out, arch, { isDebOnly })) announce(one)
+    for (const one of await packLinux(work, out, arch, { isDebOnly })) announce(one)
   }
 } catch (thrown) {
   console.error(thrown.message)

@@ -4,7 +4,8 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { architectures, download } from './package/linux.mjs'
+import { download } from './package/linux.mjs'
+import { architectures } from './package/programs.mjs'
 
 const root = join(import.meta.dirname, '..')
 const work = join(root, '.cache/release')

@@ -1,10 +1,10 @@
 import { unavailable } from '#base/errors.js'
 import { findProgram } from '#engine/runtime/programs.js'
-import { hostPrograms } from '#model/hosts/host-programs.js'
+import { hostVersions } from '#model/hosts/host-versions.js'
 import { isAtLeast } from '#model/release.js'
 import { execOk } from '#sys/exec.js'
 
-const { versionMin } = hostPrograms.haproxy
+const versionMin = hostVersions.haproxy.min
 const howToInstall = '`apt install haproxy` on Debian 12 and Ubuntu 24.04 or later, `dnf install haproxy` on Fedora'
 
 /** The path of HAProxy, as it is installed now. Throws `unavailable` with the remedy if it is missing or too old. */

@@ -21,7 +21,13 @@ case "${1:-install}" in
     [ ! -e /usr/lib/skep/skepd ] || old=older
     lacks_required=
     each_missing_program report_missing
+    if [ -z "$old" ]; then check_versions new; else check_versions installed; fi
     [ -z "$lacks_required" ] || exit 1
+    # This finds another CPU and an old libstdc++. It is left out on a file system that runs no programs.
+    if [ -x usr/lib/skep/node ] && ! (cd usr/lib/skep && ./node -e 'try { require("lmdb") } catch ({ message }) { console.error(message); process.exit(1) }'); then
+      echo "install.sh: the programs of this archive do not run on this host. skep supports $supported_systems." >&2
+      exit 1
+    fi
     # Replaced by renames: the programs may be running.
     files | while read -r path; do
       mkdir -p "$(dirname "$path")"

@@ -2,7 +2,6 @@
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import {
-  chmodSync,
   cpSync,
   lstatSync,
   mkdirSync,
@@ -18,7 +17,9 @@ import { downloadNode } from '../download-node.mjs'
 import { describeNode, findBundledComponents, mergeComponents } from '../licences/components.mjs'
 import { collectLicences } from '../licences/notices.mjs'
 import { copyNativePackages, findNativeComponents, listPackagesWithoutBinary, native } from '../native-packages.mjs'
-import { debianRelations, shellChecks } from './programs.mjs'
+import { writeDeb, writeTarGz } from './archives.mjs'
+import { checkLinkedVersions } from './linked-versions.mjs'
+import { debianRelations, shellChecks, shellVersionChecks } from './programs.mjs'
 import { isNeededAtRuntime } from './runtime-files.mjs'
 
 const root = join(import.meta.dirname, '../..')
@@ -27,12 +28,9 @@ const downloads = join(root, '.cache/package')
 /** The line with long-term support that starts fastest. */
 const nodeVersion = '24.24.0'
 const cpus = { amd64: 'x64', arm64: 'arm64' }
-export const architectures = Object.keys(cpus)
 const home = '/usr/lib/skep'
-/** `SKEP_DEB_COMPRESSION=none` saves tests the minutes that xz takes. */
-const compression = process.env.SKEP_DEB_COMPRESSION ?? 'xz'
-/** What Node.js is linked with. */
-const libraries = ['libc6 (>= 2.28)', 'libstdc++6 (>= 5)', 'libgcc-s1 | libgcc1']
+/** `SKEP_DEB_COMPRESSION=none` saves tests the time that gzip takes. */
+const isCompressed = process.env.SKEP_DEB_COMPRESSION !== 'none'
 /** The control group above the containers of a daemon with the default exec root. */
 const cgroup = `skep-${createHash('sha256').update('/run/skep').digest('hex').slice(0, 8)}`
 
@@ -107,7 +105,6 @@ function tree(work, arch) {
   prune(at(`${home}/node_modules`))
   if (runsHere) run(program, ['-e', native.map((name) => `require('${name}')`).join()], { cwd: at(`${home}/.`) })
   cpSync(program, at(`${home}/node`))
-  chmodSync(at(`${home}/node`), 0o755)
   symlinkSync(`..${home.slice(4)}/skep`, at('/usr/bin/skep'))
   mkdirSync(at('/usr/sbin/.'), { recursive: true })
   symlinkSync(`..${home.slice(4)}/skepd`, at('/usr/sbin/skepd'))
@@ -157,63 +154,53 @@ function prune(modules) {
 const service = readFileSync(join(root, 'scripts/package/service.sh'), 'utf8')
 const script = (body) => `#!/bin/sh\nset -e\nCGROUP=${cgroup}\n${service}\n${body}\n`
 
-function deb(out, arch, folder) {
-  const size = Number(run('du', ['-sk', folder]).split('\t')[0])
-  const control = join(folder, 'DEBIAN')
-  mkdirSync(control)
+async function deb(out, arch, folder) {
   const fields = {
     Package: 'skep',
     Version: version,
     Architecture: arch,
     Maintainer: 'skep <noreply@skep.invalid>',
-    'Installed-Size': size,
-    Depends: [...libraries, ...debianRelations('required')].join(', '),
+    Depends: debianRelations('required').join(', '),
     Recommends: debianRelations('feature', 'someHosts').join(', '),
     Suggests: debianRelations('rare').join(', '),
     Section: 'admin',
     Priority: 'optional',
     Description: description,
   }
-  writeFileSync(
-    join(control, 'control'),
-    `${Object.entries(fields)
-      .map(([key, value]) => `${key}: ${value}`)
-      .join('\n')}\n`,
-  )
-  writeFileSync(join(control, 'conffiles'), '/etc/skep/daemon.json\n')
-  const scripts = {
-    postinst: 'if [ "$1" = configure ]; then add_group; start_service "$2"; fi',
-    prerm: 'if [ "$1" = remove ]; then stop_service; fi',
-    postrm:
+  const files = {
+    conffiles: '/etc/skep/daemon.json\n',
+    // Its second argument is the version that the host had before.
+    preinst: `#!/bin/sh\nset -e\n${shellVersionChecks()}\nif [ "$1" = install ] && [ -z "$2" ]; then check_versions new; fi\n`,
+    postinst: script('if [ "$1" = configure ]; then add_group; start_service "$2"; fi'),
+    prerm: script('if [ "$1" = remove ]; then stop_service; fi'),
+    postrm: script(
       'case "$1" in\n  remove)\n    ! has_systemd || systemctl daemon-reload\n    clean_kernel\n    say_what_stays "apt purge skep"\n    ;;\n  purge) purge_host ;;\nesac',
+    ),
   }
-  for (const [name, body] of Object.entries(scripts)) writeFileSync(join(control, name), script(body), { mode: 0o755 })
   const path = join(out, `skep_${version}_${arch}.deb`)
-  // An interrupted run must leave no package that a later command would take.
-  run('dpkg-deb', ['--root-owner-group', `-Z${compression}`, '--build', folder, `${path}.partial`])
-  renameSync(`${path}.partial`, path)
-  rmSync(control, { recursive: true })
+  await writeDeb(path, folder, { fields, files, isCompressed })
   return path
 }
 
 /** The same files with a script that installs and removes them, for other distributions. */
-function archive(work, out, arch, folder) {
+async function archive(work, out, arch, folder) {
   const name = `skep-${version}-linux-${arch}`
   const staging = join(work, name)
   rmSync(staging, { recursive: true, force: true })
   mkdirSync(staging)
   renameSync(folder, join(staging, 'files'))
   const installer = readFileSync(join(root, 'scripts/package/install.sh'), 'utf8')
-  writeFileSync(join(staging, 'install.sh'), script(`${shellChecks()}\n${installer}`), { mode: 0o755 })
+  writeFileSync(join(staging, 'install.sh'), script(`${shellChecks()}\n${shellVersionChecks()}\n${installer}`))
   const path = join(out, `${name}.tar.gz`)
-  run('tar', ['--owner=0', '--group=0', '-czf', path, '-C', work, name])
+  await writeTarGz(path, staging, name)
   rmSync(staging, { recursive: true })
   return path
 }
 
 /** Builds in the directory `work`, writes the packages into `out`, and returns their paths and components. */
-export function packLinux(work, out, arch, { isDebOnly = false } = {}) {
+export async function packLinux(work, out, arch, { isDebOnly = false } = {}) {
   const { folder, components } = tree(work, arch)
-  const paths = [deb(out, arch, folder), ...(isDebOnly ? [] : [archive(work, out, arch, folder)])]
+  checkLinkedVersions(folder)
+  const paths = [await deb(out, arch, folder), ...(isDebOnly ? [] : [await archive(work, out, arch, folder)])]
   return paths.map((path) => ({ path, components }))
 }

@@ -1,19 +1,39 @@
-// The list of programs that skep needs, in the forms that the packages and set-up use. It needs no npm package.
+// The list of what skep needs from a host, in the forms that the packages and set-up use. It needs no npm package.
 import { readFileSync } from 'node:fs'
 
-/** src/model/hosts/host-programs.ts describes the fields. */
-const programs = Object.values(
-  JSON.parse(readFileSync(new URL('../../src/model/hosts/host-programs.json', import.meta.url), 'utf8')),
-)
+/** host-programs.ts and host-versions.ts in src/model/hosts describe the fields. */
+const list = JSON.parse(readFileSync(new URL('../../src/model/hosts/host-programs.json', import.meta.url), 'utf8'))
+export const { architectures } = list
+const programs = Object.values(list.programs)
+const versions = Object.entries(list.versions).map(([name, entry]) => ({ name, ...entry }))
+/** What the packaged binaries are linked with. */
+export const libraries = versions.filter(({ symbols }) => symbols)
 const withNeed = (...needs) => programs.filter(({ need }) => needs.includes(need))
 const usual = withNeed('required', 'feature')
 const quote = (word) => `'${word.replaceAll("'", `'\\''`)}'`
+const readScript = (name) => readFileSync(new URL(name, import.meta.url), 'utf8')
+
+/** A package with its lowest usable version, so that apt still upgrades a host that works. preinst checks new hosts. */
+function relation(name) {
+  const entry = versions.find(({ packages }) => packages.includes(name))
+  return entry ? `${name} (>= ${entry.usableMin ?? entry.min})` : name
+}
+
+/**
+ * Docker's package containerd.io provides runc, without a version, and takes it away when it is removed. So crun is always
+ * installed, except on a release that is too old to have a usable one, which its conmon shows.
+ */
+const runtimeRelations = [`${relation('crun')} | conmon (<< ${list.versions.conmon.min})`, `${relation('crun')} | runc`]
 
 /** Entries for a field of Debian's control file, such as `haproxy (>= 2.6)` and `catatonit | tini`. */
 export function debianRelations(...needs) {
-  return withNeed(...needs).map(({ packages, versionMin }) =>
-    packages.debian.map((name) => (versionMin ? `${name} (>= ${versionMin})` : name)).join(' | '),
+  const linked = needs.includes('required')
+    ? [...libraries.map(({ packages }) => relation(packages[0])), 'libgcc-s1']
+    : []
+  const others = withNeed(...needs).flatMap((program) =>
+    program === list.programs.runtime ? runtimeRelations : program.packages.debian.map(relation).join(' | '),
   )
+  return [...linked, ...others]
 }
 
 /** The packages that every host of a distribution should have. */
@@ -35,6 +55,18 @@ export function shellChecks() {
       return `  has_file ${choices.map(quote).join(' ')} || "$1" ${words.map(quote).join(' ')}`
     }),
   )
-  const hasFile = readFileSync(new URL('has-file.sh', import.meta.url), 'utf8')
-  return `${hasFile}\neach_missing_program() {\n${lines.join('\n')}\n}\n`
+  return `${readScript('has-file.sh')}\neach_missing_program() {\n${lines.join('\n')}\n}\n`
+}
+
+/** Shell code that defines `check_versions`, which check-versions.sh describes. */
+export function shellVersionChecks() {
+  const lines = versions
+    .filter(({ command }) => command)
+    .map(({ name, packages: [debian], command, min, usableMin = min }) => {
+      const program = programs.find(({ packages }) => packages.debian.includes(debian))
+      const need = program === list.programs.runtime ? 'runtime' : (program?.need ?? 'required')
+      return `  "$1" ${[name, debian, command, min, usableMin, need].map(quote).join(' ')}`
+    })
+  const systems = list.systems.map(({ name, releases }) => `${name} ${releases.join(' and ')}`).join(', and ')
+  return `supported_systems=${quote(systems)}\neach_version() {\n${lines.join('\n')}\n}\n${readScript('check-versions.sh')}`
 }

@@ -16,11 +16,8 @@ export async function packRelease(root, work, out, architectures) {
   const draft = `${out}.partial`
   rmSync(draft, { recursive: true, force: true })
   mkdirSync(draft, { recursive: true })
-  const packages = [
-    packForNpm(root, join(draft, `skep-${version}.tgz`)),
-    await packClient(root, work, draft),
-    ...architectures.flatMap((arch) => packLinux(work, draft, arch)),
-  ]
+  const packages = [packForNpm(root, join(draft, `skep-${version}.tgz`)), await packClient(root, work, draft)]
+  for (const arch of architectures) packages.push(...(await packLinux(work, draft, arch)))
   for (const { path, components } of packages) {
     const subject = { name: basename(path), version, license, sha256: hashFile(path) }
     writeFileSync(`${path}.cdx.json`, formatSbom(subject, components))

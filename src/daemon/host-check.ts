@@ -1,8 +1,10 @@
 import { release } from 'node:os'
 import { readFile } from 'node:fs/promises'
+import { basename } from 'node:path'
 import { must } from '#base/assert.js'
 import { messageOf, StatusError } from '#base/errors.js'
 import { hostPrograms, installAdvice } from '#model/hosts/host-programs.js'
+import { describeOldVersion, isUsableVersion } from '#model/hosts/host-versions.js'
 import { exec } from '#sys/exec.js'
 import { isInChroot } from '#engine/kernel/chroot.js'
 import { isInUserNamespace } from '#engine/kernel/own-users.js'
@@ -15,6 +17,7 @@ import type { DaemonConfig } from './config.js'
 import { encryptionCheck } from '#node/encryption-check.js'
 import { findMissingFiles } from './missing-files.js'
 import { findOutdatedComponents } from './outdated-components.js'
+import { readProgramVersion } from './program-versions.js'
 import { findMeans } from './rootless/requirements.js'
 
 /** The settings that the check needs. */
@@ -101,11 +104,24 @@ export async function findTools(options: HostCheckOptions): Promise<{ missing: s
   const { runtimes, absent } = await findRuntimes(options, recordProblem)
   const conmon = await findProgram('conmon', options.environment)
   if (conmon === undefined) recordProblem(`conmon: it is not installed; ${installAdvice(hostPrograms.conmon)}`)
+  const conmonVersion = (conmon && (await versionOf(conmon))) ?? ''
+  const old: string[] = []
+  for (const [name, version] of [
+    ...runtimes.slice(0, 1).map(({ path, version }) => [basename(path), version] as const),
+    ['conmon', conmonVersion],
+    ['nftables', (await readProgramVersion('nftables', options.environment)) ?? ''],
+  ] as const) {
+    const fault = describeOldVersion(name, version)
+    if (fault === undefined) continue
+    if (isUsableVersion(name, version)) old.push(fault)
+    else recordProblem(`${name}: ${fault}`)
+  }
   if (missing.length > 0 || !cgroupMode || conmon === undefined) return { missing }
   const appArmor = isInUserNamespace() ? AppArmor.none : await AppArmor.open()
   const problem = await encryptionCheck(options).problem()
   const warnings = [
     ...absent,
+    ...old,
     ...(problem === undefined ? [] : [`Encrypted overlay networks cannot be used on this host: ${problem}`]),
     ...(appArmor.problem === undefined ? [] : [`AppArmor does not confine containers: ${appArmor.problem}`]),
     ...((await selinuxEnforces())
@@ -117,7 +133,6 @@ export async function findTools(options: HostCheckOptions): Promise<{ missing: s
       dataRoot: { path: options.dataRoot, hasFileTypes: hasFileTypes(options.dataRoot) },
     }),
   ].map((text) => `WARNING: ${text}`)
-  const conmonVersion = (await versionOf(conmon)) ?? ''
   return { missing, tools: { cgroupMode, runtimes, conmon, conmonVersion, appArmor, warnings } }
 }
 
@@ -150,11 +165,14 @@ async function findRuntimes(
   ]
   const found: HostTools['runtimes'] = []
   const absent: string[] = []
+  const tooOld = new Map<string, string>()
   for (const { name, path, args } of candidates) {
     if (found.some((one) => one.name === name)) continue
     const program = path.includes('/') ? path : await findProgram(path, environment)
     const version = program === undefined ? undefined : await versionOf(program)
-    if (program !== undefined && version !== undefined) found.push({ name, path: program, args, version })
+    const fault = describeOldVersion(basename(path), version ?? '')
+    if (fault && !isUsableVersion(basename(path), version ?? '')) tooOld.set(name, fault)
+    else if (program !== undefined && version !== undefined) found.push({ name, path: program, args, version })
     else if (name !== defaultRuntime && !knownRuntimes.includes(name))
       absent.push(`Containers cannot use the OCI runtime ${name}: ${path} cannot be run; install it and restart skepd`)
     else if (path.includes('/')) recordProblem(`OCI runtime ${name}: ${path} cannot be run`)
@@ -164,13 +182,15 @@ async function findRuntimes(
     defaultRuntime === '' ? knownRuntimes.includes(name) : name === defaultRuntime || path === defaultRuntime,
   )
   if (at >= 0) found.unshift(...found.splice(at, 1))
+  else if (tooOld.has(defaultRuntime) || (tooOld.size > 0 && found.length === 0))
+    for (const fault of tooOld.values()) recordProblem(`OCI runtime: ${fault}`)
   else if (defaultRuntime !== '')
     recordProblem(
       `OCI runtime: specified default runtime '${defaultRuntime}' does not exist; install it or give its path with --add-runtime`,
     )
   else if (found.length === 0)
     recordProblem(`OCI runtime: neither crun nor runc is installed; ${installAdvice(hostPrograms.runtime)}`)
-  return { runtimes: found, absent }
+  return { runtimes: found, absent: [...absent, ...tooOld.values()] }
 }
 
 /** Undefined for anything but a path or the configuration file's object. */

@@ -3,6 +3,7 @@ import { addressAttemptMs } from '#base/address-attempt.js'
 import { messageOf } from '#base/errors.js'
 import { flagHelp } from '#base/flag-help.js'
 import { parseFlags, UsageError } from '#base/flags.js'
+import { describeSystems } from '#model/hosts/host-versions.js'
 import { checkHostCommand } from '#model/monitoring/doctor-report.js'
 import { createLogger, type LogFormat } from '#sys/logger.js'
 import { systemClock } from '#sys/system-clock.js'
@@ -135,9 +136,13 @@ async function main(words: readonly string[]): Promise<number> {
   const stopping = new Promise<string>((resolve) => {
     for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => resolve(signal))
   })
-  // Loaded late, so that `--help` and `--version` answer at once.
-  const { startDaemon } = await import('./daemon.js')
   try {
+    // Loaded late, so that `--help` and `--version` answer at once.
+    const { startDaemon } = await import('./daemon.js').catch((thrown: unknown) => {
+      throw new Error(`cannot load a module: ${messageOf(thrown)}\nskep supports ${describeSystems()}.`, {
+        cause: thrown,
+      })
+    })
     const daemon = await startDaemon(config, log, loadAgain, rootless)
     process.on('SIGHUP', () => daemon.reload())
     process.on(
@@ -172,4 +177,10 @@ function outliveTerminal(): void {
 }
 
 holdYoungGeneration()
-void main(process.argv.slice(2)).then((code) => process.exit(code))
+main(process.argv.slice(2)).then(
+  (code) => process.exit(code),
+  (thrown: unknown) => {
+    process.stderr.write(`skepd: ${messageOf(thrown)}\n`)
+    process.exit(1)
+  },
+)

@@ -30,8 +30,6 @@ export class Laptop {
     const env = {
       ...environment(this.folder),
       PATH: `${this.folder}:${process.env['PATH']}`,
-      // An emulated CPU is slow to unpack xz, and to receive and hash an uncompressed package.
-      SKEP_DEB_COMPRESSION: 'zstd',
     }
     const child = spawn(join(programsFolder, 'skep'), words, { env, stdio: ['ignore', 'inherit', 'inherit'] })
     const [code] = (await once(child, 'exit')) as [number | null]

@@ -6,12 +6,12 @@ import { internal, StatusError } from '#base/errors.js'
 import { spawnWithFds } from '#engine/kernel/spawn.js'
 import { envProgram, programEnvironment } from '#engine/volume/programs.js'
 import type { Credentials, Repository } from '#model/data/backup-repository.js'
-import { hostPrograms } from '#model/hosts/host-programs.js'
+import { hostVersions } from '#model/hosts/host-versions.js'
 import { isAtLeast } from '#model/release.js'
 import { exec } from '#sys/exec.js'
 import { stallMinutes, StallWatch } from './stall-watch.js'
 
-const oldestVersion = hostPrograms.restic.versionMin
+const oldestVersion = hostVersions.restic.min
 /** restic removes its lock after SIGINT. One that hangs on a server is killed after this time. */
 const stopTimeoutMs = 5_000
 const messageCharactersMax = 4_000
@@ -91,7 +91,9 @@ export async function checkRestic(environment: NodeJS.ProcessEnv): Promise<strin
   let problem = `cannot run restic (${stderr.trim()})`
   if (/restic: No such file/.test(stderr)) problem = 'restic is not installed'
   else if (version !== undefined) problem = `restic ${version} is too old`
-  const remedy = `install restic ${oldestVersion} or later and util-linux on the volume's host, for example with "apt install restic"`
+  // The distribution's own package is the one that is too old.
+  const source = version === undefined ? 'with "apt install restic"' : 'from https://restic.net'
+  const remedy = `install restic ${oldestVersion} or later and util-linux on the volume's host, for example ${source}`
   throw new StatusError('unsupported', `${problem}: ${remedy}`)
 }
 

@@ -1,10 +1,10 @@
 import { StatusError } from '#base/errors.js'
-import { hostPrograms } from '#model/hosts/host-programs.js'
+import { hostVersions } from '#model/hosts/host-versions.js'
 import { isAtLeast } from '#model/release.js'
 import { exec } from '#sys/exec.js'
 import { envProgram, launcher, programEnvironment } from './programs.js'
 
-const oldestVersion = hostPrograms.rsync.versionMin
+const oldestVersion = hostVersions.rsync.min
 
 /** Throws `unsupported` with the remedy unless this host has an rsync that copies everything. */
 export async function checkRsync(environment: NodeJS.ProcessEnv): Promise<void> {

@@ -1,26 +1,28 @@
 import { kindOf } from '#base/errors.js'
 import type { SystemInfo } from '#model/engine-api/system.js'
+import { hostVersions, parseVersion } from '#model/hosts/host-versions.js'
 import { innerInterfaces } from '#model/networks/inner-interfaces.js'
 import { errorText } from '../errors.js'
 import type { RemoteHost } from './remote-host.js'
 
 /** Where a host keeps the installed package, and the one before it as the way back. */
 export const packageCache = '/var/cache/skep'
-/** Room for the package, its unpacked files and the programs that it depends on. */
-const freeMibMin = 500
-export const architectures: readonly string[] = ['amd64', 'arm64']
 
 /** The result of a read-only inspection of a host over ssh. */
 export interface HostFacts {
   /** Such as `Debian GNU/Linux 13 (trixie)`. */
   system: string
+  /** ID and VERSION_ID of os-release(5), such as `debian` and `13`. */
+  systemId: string
+  release: string
   /** Debian's name of the CPU, or the kernel's on other systems. */
   architecture: string
   /** Which of apt-get, perl, ip, ss, systemd and skep it has. */
   programs: ReadonlySet<string>
-  /** Such as `2.36`. */
-  glibc: string
-  freeMib: number
+  /** By the names in `hostVersions`: the installed version, or else the one that apt would install, if it knows one. */
+  versions: ReadonlyMap<string, string>
+  /** Undefined if `df` does not tell. */
+  freeMib: number | undefined
   /** The user who logs in. Empty for root. */
   sudoUser: string
   /** dpkg's word for skep's package, such as `installed` or `half-configured`. Empty without the package. */
@@ -37,13 +39,21 @@ export interface HostFacts {
   silence: string
 }
 
+const versionLines = Object.entries(hostVersions).flatMap(([name, { command, packages }]) =>
+  command
+    ? `echo "version ${name} $({ ${command} || LC_ALL=C apt-cache policy ${packages[0]} | grep Candidate:; } | sed -n 1p)"`
+    : [],
+)
+
 const script = `exec 2>/dev/null
 echo "system $(. /etc/os-release && echo "$PRETTY_NAME")"
+echo "release $(. /etc/os-release && echo "$ID $VERSION_ID")"
 echo "architecture $(dpkg --print-architecture || uname -m)"
 for program in apt-get perl ip ss skep; do command -v $program >/dev/null && echo "program $program"; done
 [ -d /run/systemd/system ] && echo "program systemd"
-getconf GNU_LIBC_VERSION
-df -Pm /usr /var | awk 'NR > 1 { print "free", $4 }'
+${versionLines.join('\n')}
+# The df of uutils has no -m.
+df -Pk /usr /var | awk 'NR > 1 { printf "free %d\\n", $4 / 1024 }'
 echo "user $SUDO_USER"
 dpkg-query -W -f 'package \${db:Status-Status}\\n' skep
 for path in ${packageCache}/skep_*.deb; do [ -f "$path" ] && echo "kept $path"; done
@@ -73,12 +83,20 @@ export function parseFacts(output: string): HostFacts {
   const all = (key: string): string[] =>
     lines.flatMap((line) => (line.startsWith(`${key} `) ? [line.slice(key.length + 1)] : []))
   const one = (key: string): string => all(key)[0] ?? ''
+  const [systemId = '', release = ''] = one('release').split(' ')
   return {
     system: one('system') || 'an unknown system',
+    systemId,
+    release,
     architecture: one('architecture'),
     programs: new Set(all('program')),
-    glibc: one('glibc'),
-    freeMib: Math.min(...all('free').map(Number)),
+    versions: new Map(
+      Object.keys(hostVersions).flatMap((name) => {
+        const version = parseVersion(one(`version ${name}`))
+        return version === undefined ? [] : [[name, version]]
+      }),
+    ),
+    freeMib: one('free') === '' ? undefined : Math.min(...all('free').map(Number)),
     sudoUser: one('user'),
     packageState: one('package').replace(/^(?:not-installed|config-files)$/, ''),
     keptPackages: all('kept'),
@@ -92,18 +110,4 @@ export function parseFacts(output: string): HostFacts {
     info: undefined,
     silence: 'it is not installed',
   }
-}
-
-/** Why the package cannot be installed on the host. */
-export function listInstallFaults({ system, architecture, programs, glibc, freeMib }: HostFacts): string[] {
-  const faults: string[] = []
-  const byHand = 'install skep by hand, as docs/install.md says'
-  if (!programs.has('apt-get')) faults.push(`it runs ${system}, and the package is for Debian and Ubuntu: ${byHand}`)
-  else if (Number(glibc.split('.')[1]) < 28)
-    faults.push(`${system} has glibc ${glibc}, and skep needs 2.28: upgrade it`)
-  if (![...architectures, 'x86_64', 'aarch64'].includes(architecture))
-    faults.push(`its CPU is ${architecture}: use a host with ${architectures.join(' or ')}`)
-  if (!programs.has('systemd')) faults.push(`it does not run systemd, which starts skepd: ${byHand}`)
-  if (freeMib < freeMibMin) faults.push(`/usr or /var has ${freeMib} MiB free: make room for ${freeMibMin} MiB`)
-  return faults
 }

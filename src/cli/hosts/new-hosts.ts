@@ -42,7 +42,7 @@ export async function examineNewHosts(
     const { info, packageState, programs } = facts
     const isOutdated = packageState !== 'installed' || !isAtLeast(info?.ServerVersion ?? '0.0.0', packages.version)
     const needsPackage = packageState === '' ? !programs.has('skep') : isOutdated && !isInSwarm(facts)
-    if (needsPackage) packages.check(one, faults)
+    if (needsPackage) packages.check(context, one, faults)
     if (!info && facts.hasSwarmFiles)
       faults.add(
         name,

@@ -5,11 +5,13 @@ import { fileURLToPath } from 'node:url'
 import { must } from '#base/assert.js'
 import { invalid, messageOf } from '#base/errors.js'
 import { flag } from '#base/flags.js'
+import { architectures } from '#model/hosts/host-versions.js'
 import { currentRelease } from '#model/release.js'
 import { execOk } from '#sys/exec.js'
 import type { Context } from '../context.js'
-import type { Faults } from './faults.js'
-import { architectures, listInstallFaults, type HostFacts } from './host-facts.js'
+import { warn, type Faults } from './faults.js'
+import type { HostFacts } from './host-facts.js'
+import { listInstallFaults, listInstallWarnings } from './install-checks.js'
 import type { RemoteHost } from './remote-host.js'
 
 export const packageFlags = {
@@ -69,10 +71,12 @@ export class Packages {
     return [...this.known.values()][0]?.version ?? currentRelease
   }
 
-  /** Adds the reasons why the host cannot get a package. */
-  check({ name, facts }: ExaminedHost, faults: Faults): void {
+  /** Adds the reasons why the host cannot get a package, and warns of what speaks against it. */
+  check(context: Context, { name, facts }: ExaminedHost, faults: Faults): void {
     const { architecture } = facts
-    for (const fault of listInstallFaults(facts)) faults.add(name, fault)
+    const found = listInstallFaults(facts)
+    for (const fault of found) faults.add(name, fault)
+    if (found.length === 0) for (const text of listInstallWarnings(facts)) warn(context, name, text)
     if (!architectures.includes(architecture) || this.known.has(architecture)) return
     if (this.areNamed || !existsSync(locateInClone('scripts/package.mjs')))
       faults.add(

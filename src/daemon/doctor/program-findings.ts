@@ -2,13 +2,15 @@ import { capitalize } from '#base/sentence.js'
 import { isExecutable } from '#engine/runtime/programs.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import { describeFiles, hostPrograms, installAdvice, type HostProgram } from '#model/hosts/host-programs.js'
+import { describeOldVersion, findVersionName } from '#model/hosts/host-versions.js'
 import { findMissingFiles } from '../missing-files.js'
+import { readProgramVersion } from '../program-versions.js'
 
 /** skepd does not start without these, so the host check reports them as problems. */
 const checkedAtStart: readonly HostProgram[] = [hostPrograms.runtime, hostPrograms.conmon, hostPrograms.libnftables]
 
 /**
- * Names missing programs before a feature needs them. These are warnings, because the host may never use the feature.
+ * Names missing and old programs before a feature needs them. These are warnings, because the host may never use the feature.
  * `initPath` is empty unless it was set.
  */
 export async function programFindings(initPath: string, environment: NodeJS.ProcessEnv): Promise<Finding[]> {
@@ -31,6 +33,12 @@ export async function programFindings(initPath: string, environment: NodeJS.Proc
     }
     const missing = await findMissingFiles(program, environment)
     if (missing.length > 0) warn(`Cannot find ${describeFiles(missing)}`, `${capitalize(installAdvice(program))}.`)
+    // The start of skepd has checked the versions of required programs.
+    const name = program.need === 'feature' ? findVersionName(program.packages.debian[0] ?? '') : undefined
+    if (name === undefined || missing.length > 0) continue
+    const [fault, remedy] =
+      describeOldVersion(name, (await readProgramVersion(name, environment)) ?? '')?.split('; ') ?? []
+    if (fault && remedy) warn(fault, `${capitalize(remedy)}.`)
   }
   return findings
 }

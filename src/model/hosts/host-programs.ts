@@ -15,7 +15,6 @@ export interface HostProgram {
   purpose: string
   /** One file of each inner list is needed, the first by preference: a program's name, or a path with at most one `*`. */
   files: string[][]
-  versionMin?: string
   /** The setting of skepd that names another program in its place. */
   setting?: string
   /** Any one of a distribution's packages will do. A distribution that is left out uses Debian's names. */
@@ -24,9 +23,11 @@ export interface HostProgram {
 
 /**
  * The programs that skep needs, for skepd, the packages, set-up and the manual. The list is JSON because set-up reads
- * it before anything can run TypeScript. rsync 3.2 brought `--atimes` and xxHash, and restic 0.14 compression.
+ * it before anything can run TypeScript. `host-versions.ts` has their versions.
  */
-export const hostPrograms = list as { [Id in keyof typeof list]: HostProgram & Omit<(typeof list)[Id], 'need'> }
+export const hostPrograms = list.programs as {
+  [Id in keyof typeof list.programs]: HostProgram & Omit<(typeof list.programs)[Id], 'need'>
+}
 
 const distributionNames: Record<Distribution, string> = {
   debian: 'Debian',

@@ -329,7 +329,7 @@ export const problemCodes = {
   'program-missing': {
     section: 'host',
     check: 'programs',
-    meaning: 'A node lacks a program that its containers or a feature need.',
+    meaning: 'A program that containers or a feature need is missing on a node, or too old.',
     remedy: 'Install its package.',
   },
   'host-limited': {

@@ -1,7 +1,8 @@
 import { strict as assert } from 'node:assert'
 import { PassThrough } from 'node:stream'
 import { unavailable } from '#base/errors.js'
-import { listInstallFaults, parseFacts } from '#cli/hosts/host-facts.js'
+import { parseFacts } from '#cli/hosts/host-facts.js'
+import { listInstallFaults, listInstallWarnings } from '#cli/hosts/install-checks.js'
 import { resolveAddress, splitPort } from '#cli/hosts/new-hosts.js'
 import { listAddresses } from '#cli/hosts/node-hosts.js'
 import { keepsQuorumWithout, listRegressions, waitForHost } from '#cli/hosts/one-at-a-time.js'
@@ -22,9 +23,42 @@ describe('the checks of a host', () => {
   it('name another distribution, CPU and init system, and a full disk', () => {
     const faults = listInstallFaults(parseFacts('system Alpine Linux\narchitecture armv7l\nfree 9000\nfree 12'))
     assert.match(faults.join('\n'), /^it runs Alpine Linux.*\nits CPU is armv7l.*\n.*systemd.*\n.* 12 MiB free.*$/)
-    const debian = 'architecture arm64\nprogram apt-get\nprogram systemd\nfree 9000\nglibc '
-    assert.deepEqual(listInstallFaults(parseFacts(`${debian}2.28`)), [])
-    assert.match(listInstallFaults(parseFacts(`${debian}2.27`)).join(), /has glibc 2.27/)
+    const debian = 'architecture arm64\nprogram apt-get\nprogram systemd\nfree 9000\nversion glibc glibc '
+    assert.deepEqual(listInstallFaults(parseFacts(`${debian}2.34`)), [])
+    assert.match(listInstallFaults(parseFacts(`${debian}2.31`)).join(), /lacks glibc 2.34 \(it has 2.31\)/)
+  })
+
+  const usual = 'architecture amd64\nprogram apt-get\nprogram systemd\nfree 9000'
+  const jammy = `${usual}\nsystem Ubuntu 22.04\nrelease ubuntu 22.04\nversion glibc glibc 2.35`
+  const offered =
+    'version crun   Candidate: 0.17+dfsg-1.1\nversion conmon conmon version 2.0.25\nversion nftables nftables v1.0.2'
+  const judge = (...lines: string[]): string => listInstallFaults(parseFacts(lines.join('\n'))).join()
+  const warnings = (...lines: string[]): string => listInstallWarnings(parseFacts(lines.join('\n'))).join('\n')
+
+  it('tell an old release what it lacks, also before apt has its lists, and also under another name', () => {
+    assert.match(judge(jammy), /lacks crun 1.8.1, conmon 2.1.6, nftables 1.0.6: .* Ubuntu 24.04 and 26.04$/)
+    assert.match(
+      judge(usual, 'release linuxmint 21', offered, 'version restic   Candidate: 0.12.1-2'),
+      /lacks crun 1.8.1 \(it has 0.17\), conmon 2.1.6 \(it has 2.0.25\), .* restic 0.14.0 \(it has 0.12.1\)/,
+    )
+    assert.match(judge(usual, 'release debian 11'), /lacks glibc/)
+  })
+
+  it('only warn an old host that has skep, unless its containers would fail', () => {
+    const working = [jammy, offered, 'package installed', 'version runc runc version 1.1.12']
+    assert.equal(judge(...working), '')
+    assert.match(warnings(...working), /^it runs Ubuntu 22.04, but [^]*conmon 2.0.25 is older than skep is tested with/)
+    assert.match(judge(...working.slice(0, -1)), /lacks crun/)
+  })
+
+  it('accept the supported releases in silence, and later ones with a warning', () => {
+    for (const release of ['debian 12', 'debian 13', 'ubuntu 24.04', 'ubuntu 26.04'])
+      assert.equal(judge(usual, `release ${release}`) + warnings(usual, `release ${release}`), '')
+    for (const release of ['debian ', 'debian 14', 'ubuntu 25.10']) {
+      assert.equal(judge(usual, `release ${release}`, 'version crun   Candidate: (none)'), '')
+      assert.match(warnings(usual, `release ${release}`), /but skep supports Debian 12 and 13/)
+    }
+    assert.match(warnings('release debian 12'), /^df does not tell its free space/)
   })
 
   it("find its only address beside Docker's bridges, and ask which of several is meant", () => {

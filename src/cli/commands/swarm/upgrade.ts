@@ -119,7 +119,7 @@ async function checkSwarm(
         name,
         `it runs skep ${release}, which does not work with ${packages.version}: first upgrade the swarm to ${previous} with --package`,
       )
-    else if (isPackaged(target)) packages.check(target, faults)
+    else if (isPackaged(target)) packages.check(context, target, faults)
     else if (release !== packages.version) faults.add(name, `its skep is not from the Debian package: ${byHand}`)
     else warn(context, name, `its skep ${release} is not from the Debian package, and stays as it is`)
   }

@@ -1,0 +1,101 @@
+import { strict as assert } from 'node:assert'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { exec, execOk } from '#sys/exec.js'
+import { withPrograms } from '../support/skip.js'
+
+interface Scripts {
+  writeDeb(path: string, folder: string, options: object): Promise<void>
+  checkLinkedVersions(folder: string): void
+  debianRelations(need: string): string[]
+}
+const load = (name: string): Promise<Scripts> =>
+  import(join(import.meta.dirname, `../../scripts/package/${name}.mjs`)) as Promise<Scripts>
+
+withPrograms(
+  describe,
+  'dpkg',
+  'apt-get',
+)('the Debian package', () => {
+  let folder: string
+  const at = (...path: string[]): string => join(folder, ...path)
+  beforeEach(() => {
+    folder = mkdtempSync(join(tmpdir(), 'skep-deb-'))
+    mkdirSync(at('tree'))
+  })
+  afterEach(() => rmSync(folder, { recursive: true }))
+
+  const fields = { Package: 'skep', Version: '1', Architecture: 'all', Maintainer: 'skep', Description: 'skep' }
+
+  for (const isCompressed of [true, false])
+    it(`is written ${isCompressed ? 'with' : 'without'} compression so that dpkg installs it`, async () => {
+      const deep = `${'d'.repeat(70)}/${'e'.repeat(70)}`
+      mkdirSync(at('tree', deep), { recursive: true })
+      writeFileSync(at('tree', deep, 'odd'), 'odd', { mode: 0o600 })
+      writeFileSync(at('tree/program'), '#!/bin/sh\n', { mode: 0o600 })
+      symlinkSync('program', at('tree/link'))
+      const files = { postinst: `#!/bin/sh\necho "$1" >${at('ran')}\n` }
+      await (await load('archives')).writeDeb(at('a.deb'), at('tree'), { fields, files, isCompressed })
+
+      const listing = await execOk('dpkg-deb', ['--contents', at('a.deb')])
+      assert.match(
+        listing,
+        /^-rw-r--r-- root\/root .*\/odd\nlrwxrwxrwx .*link -> program\n-rwxr-xr-x root\/root .*program$/m,
+      )
+      mkdirSync(at('root/var/lib/dpkg'), { recursive: true })
+      const flags = [`--root=${at('root')}`, '--log=/dev/null', '--force-not-root,script-chrootless,bad-path']
+      await execOk('dpkg', [...flags, '--install', at('a.deb')])
+      assert.equal(readFileSync(at('root', deep, 'odd'), 'utf8'), 'odd')
+      assert.equal(readFileSync(at('ran'), 'utf8'), 'configure\n')
+    })
+
+  it('is not written with a name that dpkg could not read', async () => {
+    writeFileSync(at('tree', 'n'.repeat(101)), '')
+    const { writeDeb } = await load('archives')
+    await assert.rejects(writeDeb(at('a.deb'), at('tree'), { fields, files: {} }), /cannot hold .\/n{101}/)
+  })
+
+  it('has no binary that needs a newer library than it asks for', async () => {
+    const { checkLinkedVersions } = await load('linked-versions')
+    checkLinkedVersions(join(import.meta.dirname, '../../node_modules/@lmdb'))
+    for (const symbol of ['GLIBC_2.38', 'GLIBCXX_3.4.100']) {
+      writeFileSync(at('tree/a.node'), `\x7fELF\0GLIBC_2.4\0${symbol}\0`)
+      assert.throws(() => checkLinkedVersions(at('tree')), new RegExp(`a.node needs ${symbol}`))
+    }
+  })
+
+  /** What apt would do on a host with Docker's runc, whose mirror has these versions. Other packages have a late one. */
+  async function simulate(versions: Record<string, string>): Promise<string> {
+    const relations = (await load('programs')).debianRelations('required').join(', ')
+    const entry = (name: string, more: string): string =>
+      `Package: ${name}\nVersion: ${versions[name] ?? 99}\nArchitecture: all\n${more}\n\n`
+    const offered = [...new Set(relations.match(/(?<=^|[,|] )[\w+-]+/g))].map((name) =>
+      entry(name, 'Filename: a\nSize: 1'),
+    )
+    writeFileSync(at('Packages'), [...offered, entry('skep', `Depends: ${relations}\nFilename: a\nSize: 1`)].join(''))
+    writeFileSync(at('status'), entry('containerd.io', 'Status: install ok installed\nProvides: runc\nConflicts: runc'))
+    writeFileSync(at('apt.conf'), `Dir "${folder}";\nDir::State::status "${at('status')}";\nDir::Cache "";\n`)
+    const words = ['--simulate', `--with-source=${at('Packages')}`, 'install', 'skep']
+    const { stdout } = await exec('apt-get', words, {
+      env: { ...process.env, APT_CONFIG: at('apt.conf'), LC_ALL: 'C' },
+    })
+    return stdout
+  }
+
+  it("brings crun also beside Docker's runc, which stays", async () => {
+    const said = await simulate({ crun: '1.8.1-1', conmon: '2.1.6+ds1-1' })
+    assert.match(said, /^Inst crun [^]*^Inst skep /m)
+    assert.doesNotMatch(said, /^Remv /m)
+  })
+
+  it("still upgrades an Ubuntu 22.04 that works with Docker's runc, without its crun", async () => {
+    const said = await simulate({ crun: '0.17+dfsg-1.1', conmon: '2.0.25+ds1-1.1', nftables: '1.0.2', libc6: '2.35' })
+    assert.match(said, /^Inst skep /m)
+    assert.doesNotMatch(said, /^Inst crun |^Remv /m)
+  })
+
+  it('is refused by apt on Debian 11', async () => {
+    assert.match(await simulate({ libc6: '2.31-13' }), /Depends: libc6 \(>= 2.34\) but /)
+  })
+})
