@@ -17,6 +17,11 @@ if command -v apt-get >/dev/null 2>&1 && [ "$(id -u)" = 0 ]; then
       exit 1
     }
   done
+  # Its rsync is the lowest accepted one, and its other programs and libraries must be refused.
+  if [ ! -d .cache/debian-11 ]; then
+    say "unpacking programs of Debian 11 into .cache/debian-11"
+    bash scripts/fetch-debian-11.sh .cache/debian-11 || say "they could not be unpacked"
+  fi
 fi
 
 # from_conda_forge DIRECTORY PROGRAM PACKAGE...

@@ -112,6 +112,7 @@ if [ $with_long = 1 ] || [ $with_bench = 1 ]; then
 fi
 if [ $with_long = 1 ]; then
   need libnss3-tools certutil
+  need sudo sudo
   need unbound /usr/sbin/unbound
   need mariadb-server-core /usr/sbin/mariadbd
   need mariadb-client-core mariadb

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { delimiter, join, relative, resolve } from 'node:path'
+import { pathWithDebian11 } from '../support/hosts/debian-11.js'
 import { haproxyDirectory, otherHaproxys } from '../support/http/haproxy.js'
 
 export const root = resolve(import.meta.dirname, '../..')
@@ -71,6 +72,15 @@ const suites: Suite[] = [
     needsRoot: true,
     env: { TEST_HAPROXY: name, PATH: [join(haproxyDirectory(name), 'bin'), process.env['PATH']].join(delimiter) },
   })),
+  // The other programs have their lowest accepted versions in Debian 12, which test/kernel/old-programs.test.ts checks.
+  {
+    name: 'lowest-rsync',
+    paths: ['test/kernel/tree-copy.test.ts', 'test/e2e/volumes/standby-copy.test.ts'],
+    timeoutMs: 600_000,
+    usualSeconds: 20,
+    needsRoot: true,
+    env: { PATH: pathWithDebian11('rsync') },
+  },
   { name: 'e2e', paths: ['test/e2e'], timeoutMs: 600_000, usualSeconds: 120, needsRoot: true, env: withCurrentDocker },
   { name: 'host', paths: ['test/host'], timeoutMs: 60_000, usualSeconds: 1800, needsRoot: true, isOneJob: true },
 ]

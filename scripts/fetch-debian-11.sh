@@ -1,0 +1,32 @@
+#!/usr/bin/env bash
+# Unpacks programs of Debian 11. Each has a directory for PATH: DIRECTORY/NAME/NAME runs it.
+# DIRECTORY/run PROGRAM runs any program with the libraries of that release.
+#
+#   scripts/fetch-debian-11.sh DIRECTORY
+set -euo pipefail
+draft=$1.partial
+umask 022
+rm -rf "$draft"
+bash "$(dirname "$0")/unpack-debian.sh" bullseye "$draft/root" crun runc conmon nftables rsync libstdc++6
+
+cd "$draft"
+libraries=$(dirname root/lib/*/libc.so.6)
+cat >run <<END
+#!/bin/sh
+top=\${0%/*}
+exec "\$top/$libraries/ld-2.31.so" --library-path "\$top/$libraries:\$top/root/usr/${libraries#root/}" "\$@"
+END
+chmod +x run
+for program in bin/crun sbin/runc bin/conmon sbin/nft bin/rsync; do
+  name=${program#*/}
+  mkdir "$name"
+  cat >"$name/$name" <<END
+#!/bin/sh
+top=\${0%/*}/..
+exec "\$top/run" "\$top/root/usr/$program" "\$@"
+END
+  chmod +x "$name/$name"
+done
+cd "$OLDPWD"
+rm -rf "$1"
+mv "$draft" "$1"
