@@ -76,7 +76,10 @@ export async function pinImage(
     const { Descriptor: descriptor, Platforms: platforms } = await lookUp(image)
     if (!descriptor?.digest || !digestPattern.test(descriptor.digest)) return []
     container.Image = `${withLatestTag(image)}@${descriptor.digest}`
-    if (platforms && platforms.length > 0) {
+    const { ContainerSpec: before, Placement: placement } = current?.TaskTemplate ?? {}
+    // Docker's client spells the platforms of the same image differently, and a change of them would run jobs again.
+    if (before?.Image === container.Image && placement?.Platforms?.length) keepImage(spec, current)
+    else if (platforms && platforms.length > 0) {
       const offered = platforms.map(({ architecture = '', os = '' }) => ({ Architecture: architecture, OS: os }))
       spec.TaskTemplate = { ...spec.TaskTemplate, Placement: { ...spec.TaskTemplate?.Placement, Platforms: offered } }
     }

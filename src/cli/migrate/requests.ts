@@ -66,6 +66,9 @@ export function translateSpec(service: Service, networks: readonly Network[]): S
   for (const secret of container?.Secrets ?? []) secret.SecretID = secret.SecretName ?? ''
   for (const config of container?.Configs ?? []) config.ConfigID = config.ConfigName ?? ''
   if (spec.Labels?.[stackLabel] !== undefined) spec.Labels[ignoreKeysLabel] = 'true'
+  // Docker lists an image's attestations as the platform unknown/unknown, and skep does not.
+  const { Placement: placement } = spec.TaskTemplate ?? {}
+  if (placement?.Platforms) placement.Platforms = placement.Platforms.filter(({ OS }) => OS !== 'unknown')
   // Docker adds this to every spec.
   if (container?.Isolation === 'default') delete container.Isolation
   return spec
