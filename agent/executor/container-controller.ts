@@ -130,9 +130,7 @@ export class ContainerController implements Controller {
     await this.ensureProofs(signal)
     signal.throwIfAborted()
     const request = containerRequest(this.task, this.deps.node(), network, files, volumes)
-    for (const mount of request.HostConfig?.Mounts ?? [])
-      if (mount.Type === 'bind' && this.deps.bindSource)
-        mount.Source = this.deps.bindSource(this.task, mount.Source ?? '')
+    this.data.resolveMounts(this.task, request.HostConfig.Mounts ?? [])
     try {
       const imageId = this.pinnedImageId
       const create = () => engine.create(this.name, request, undefined, imageId === undefined ? {} : { imageId })

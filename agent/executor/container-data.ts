@@ -58,6 +58,8 @@ export class ContainerDataKeeper {
     for (const { name, path } of hasRun(container) ? findImageVolumes(container) : [])
       await this.changes.run(async () => {
         if (!volumes.isPlainFolder(name) || (await isEmptyFolder(volumes.folder(name)))) return
+        // It would vanish under another container that has it, and is not removed with this one anyway.
+        if ((await volumes.users()).get(name)?.some((id) => id !== container.Id)) return
         const former = { name: `${service}${path}`.replace(/[^\w.-]/g, '-'), createdMs: volumes.createdMsOf(name) }
         const keptAs = asideName(former.name, name)
         await volumes.setAside(name, keptAs, clock.nowMs() + keepMs, former)

@@ -1,7 +1,8 @@
+import { posix } from 'node:path'
 import type { Logger } from '#base/log.js'
 import { isLocalVolumeMount } from '#model/data/local-volumes.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
-import type { ContainerInspectResponse } from '#model/engine-api/container.js'
+import type { ContainerInspectResponse, Mount } from '#model/engine-api/container.js'
 import { fillIn, taskTemplateValues, type TemplateNode } from '#model/services/task-template-values.js'
 import type { ContainerData, Task } from '#model/task.js'
 import type { ContainerDataKeeper } from './container-data.js'
@@ -14,6 +15,8 @@ export interface LocalDataDeps {
   volumeObstacle?: (task: Task) => Promise<string | undefined>
   /** The path that this node gives the task for the source of a bind mount. */
   bindSource?: (task: Task, source: string) => string
+  /** The volumes that the task gets in place of empty anonymous ones, because it comes from another engine. */
+  carriedVolumes?: (task: Task) => { Path: string; Name: string }[]
   /** Without it, bind mounts are not examined, and the image's volumes go with the container. */
   data?: ContainerDataKeeper
 }
@@ -36,6 +39,18 @@ export class LocalData {
   async checkBeforeStart(task: Task): Promise<void> {
     const obstacle = await this.deps.volumeObstacle?.(withNodeVolumeNames(task, this.deps.node()))
     if (obstacle !== undefined) throw new TemporaryError(obstacle)
+  }
+
+  /** Changes the mounts of a new container to what this node has for them. */
+  resolveMounts(task: Task, mounts: Mount[]): void {
+    const { bindSource, carriedVolumes } = this.deps
+    for (const mount of mounts)
+      if (mount.Type === 'bind' && bindSource) mount.Source = bindSource(task, mount.Source ?? '')
+    for (const { Path: path, Name: name } of carriedVolumes?.(task) ?? []) {
+      const own = mounts.find(({ Target = '' }) => posix.resolve('/', Target) === path)
+      if (!own) mounts.push({ Type: 'volume', Source: name, Target: path })
+      else if (own.Type === 'volume' && !own.Source) own.Source = name
+    }
   }
 
   async examine(task: Task, container: ContainerInspectResponse): Promise<ContainerData | undefined> {

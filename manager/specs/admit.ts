@@ -13,6 +13,7 @@ import { checkBackupLabels, checkBackupSecrets } from './backups.js'
 import { checkCanary } from './canaries.js'
 import type { Check, CheckContext, FormCheck } from './check.js'
 import { checkCopyLabels } from './copies.js'
+import { dockerSocketWarnings } from './docker-socket.js'
 import { withoutExternalVolumeLabels } from './external-volumes.js'
 import { checkFeatures } from './features.js'
 import { hostnameWarnings } from './hostnames.js'
@@ -146,6 +147,7 @@ function lastingWarnings(tx: ReadTx, spec: ServiceSpec, alongside?: CheckContext
     ...hostnameWarnings(spec, { tx, alongside }),
     ...sharedVolumeWarnings(tx, spec),
     ...routeWarnings(tx, spec),
+    ...dockerSocketWarnings(tx, spec),
   ]
 }
 

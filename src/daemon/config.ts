@@ -171,7 +171,7 @@ export function proxySettings(config: DaemonConfig, environment: NodeJS.ProcessE
   }
 }
 
-function readConfigFile(path: string, required: boolean): Record<string, unknown> {
+export function readConfigFile(path: string, required: boolean): Record<string, unknown> {
   let text: string
   try {
     text = readTextFile(path)
@@ -191,7 +191,8 @@ function readConfigFile(path: string, required: boolean): Record<string, unknown
   }
 }
 
-function convert(key: string, value: unknown, kind: FlagTable[string]['kind']): unknown {
+/** Turns a value of the file into that of its flag. Throws `invalid`. */
+export function convert(key: string, value: unknown, kind: FlagTable[string]['kind']): unknown {
   const typeError = (what: string) => invalid(`the configuration file's ${JSON.stringify(key)} must be ${what}`)
   switch (kind) {
     case 'bool':

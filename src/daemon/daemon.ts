@@ -305,6 +305,7 @@ export async function startDaemon(
     }
     const migration = new NodeMigration({
       parts,
+      config,
       ownSocket: (config.host.find((host) => host.startsWith('unix:///')) ?? defaultHost).slice('unix://'.length),
       hasService: (name) => swarm.membership?.manager?.store.view().byName('service', name) !== undefined,
       environment: process.env,

@@ -5,6 +5,7 @@ import type { Worker } from '#agent/worker.js'
 import type { Answers } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { SwarmAccess } from './agent-side.js'
+import { findCarriedVolumes } from './carried-volumes.js'
 import { resolveBindSource } from './migration-record.js'
 import { VolumeTransfers, type VolumeTransfersDeps } from './volume-transfers.js'
 
@@ -41,10 +42,17 @@ export class TaskDataParts implements Disposable {
     answers.set(questions.volumeMove, (step) => this.transfers.moves.runStep(step))
     answers.set(questions.volumeStandby, (step) => this.transfers.standbys.runStep(step))
     answers.set(questions.volumeContents, (queries) => this.guard.report(queries))
+    const isInUse = (volume: string): boolean =>
+      engine
+        .all()
+        .some(({ status, record }) => status === 'running' && record.mounts.some(({ name }) => name === volume))
     this.forExecutor = {
       volumeObstacle: (task) => this.guard.findObstacle(task),
       volumeProblem: (task) => this.transfers.moves.departures.findProblem(task),
       bindSource: (task, source) => resolveBindSource(deps.parts.db, task, source),
+      // A task that starts beside its predecessor must not write to the same files.
+      carriedVolumes: (task) =>
+        findCarriedVolumes(deps.parts.db, task).filter(({ Name }) => volumes.has(Name) && !isInUse(Name)),
       data: keeper,
     }
   }

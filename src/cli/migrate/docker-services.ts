@@ -7,6 +7,7 @@ import { deepEqual } from '#model/schema/equality.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { defined } from '../compose/defined.js'
 import { retryUpdate } from '../retry-update.js'
+import { listCarriedMounts, withCarriedMounts } from './carried-mounts.js'
 import type { Swarms } from './hosts.js'
 import {
   hasEnded,
@@ -54,7 +55,8 @@ export function withOwnStack(spec: Spec): Spec {
 }
 
 /** The spec as its owner has written it. */
-export function originalSpec(spec: Spec): Spec {
+export function originalSpec(given: Spec): Spec {
+  const spec = withCarriedMounts(given, [])
   const { [undoLabel]: json, ...labels } = withOwnStack(spec).Labels ?? {}
   if (json === undefined) return spec
   const { added, replaced } = JSON.parse(json) as Undo
@@ -96,13 +98,17 @@ function restrict(spec: Spec, added: string[], replicas?: number): Spec {
   }
 }
 
-/** `change` gets the original spec. */
-async function update({ docker }: Swarms, { ID: id }: Service, change: (spec: Spec) => Spec): Promise<void> {
+/** `change` gets the original spec, with the carried volumes that the given service has. */
+async function update(
+  { docker }: Swarms,
+  { ID: id, Spec: given }: Service,
+  change: (spec: Spec) => Spec,
+): Promise<void> {
   // Docker itself writes the status of an update into the service.
   await retryUpdate(async () => {
     const service = (await docker.services.inspect(id)) as Service
     const { Spec: present, Version: version } = service
-    const next = change(originalSpec(withChosenPorts(service)))
+    const next = change(withCarriedMounts(originalSpec(withChosenPorts(service)), listCarriedMounts(given)))
     if (!deepEqual(next, present)) await docker.services.update(id, version?.Index ?? 0, next)
   })
 }

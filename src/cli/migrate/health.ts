@@ -1,11 +1,14 @@
 /** Judges whether services are healthy, in either swarm. */
+import { conflict } from '#base/errors.js'
 import { groupBy } from '#base/group.js'
 import type { SwarmTask } from '#model/engine-api/extensions.js'
 import { isScheduleLabel } from '#model/jobs/job-schedule.js'
 import type { Side } from '#model/hosts/migration.js'
 import { waitUntil } from '../wait-until.js'
-import type { Swarms } from './hosts.js'
+import { inTime, type Swarms } from './hosts.js'
+import { findImage } from './images.js'
 import { findPlaces, isGlobal, isJob, isUp, newestFirst, placesOf, type Place, type Service } from './services.js'
+import { healthTimeoutMs, mergeHealthChecks, type HealthTiming } from './time-limits.js'
 import { printObstacles, waitWithProgress } from './wait.js'
 
 /** A task without a health check counts as running at once. This is how long Docker watches one in an update. */
@@ -23,16 +26,17 @@ export interface Health {
 
 /**
  * Waits until the services have all their tasks, and these stay healthy. Throws `deadline` if fewer are healthy than at
- * their `places` in the other swarm.
+ * their `places` in the other swarm. Without `givenMs`, the health checks decide how long that may take.
  */
 export async function waitUntilHealthy(
   swarms: Swarms,
   side: Side,
   services: readonly Service[],
   places: readonly Place[],
-  timeoutMs: number,
+  givenMs: number | undefined,
 ): Promise<Health> {
   const { context } = swarms
+  const timeoutMs = healthTimeoutMs([...(await readHealthChecks(swarms, side, services)).values()], givenMs)
   const startMs = context.clock.monotonicMs()
   const upSinceMs = new Map<string | undefined, number>()
   const health: Health = { sinceMs: startMs }
@@ -68,6 +72,39 @@ export async function waitUntilHealthy(
   }
   await waitUntil(context, timeoutMs + stableMs + (side === 'docker' ? lastResortMs : 0), listObstacles, { onWait })
   return health
+}
+
+/** By the names of the services that have one. A host that does not answer must not keep the others from serving. */
+export async function readHealthChecks(
+  { context, hosts }: Swarms,
+  side: Side,
+  services: readonly Service[],
+): Promise<Map<string, HealthTiming>> {
+  const checks = new Map<string, HealthTiming>()
+  const reads = services.map(async ({ Spec }) => {
+    const { Image: name = '', Healthcheck: own } = Spec.TaskTemplate?.ContainerSpec ?? {}
+    const images = await Promise.all(
+      hosts.map((host) => inTime(context.clock, findImage(host[side], name)).catch(() => undefined)),
+    )
+    const check = mergeHealthChecks(images.find(Boolean)?.Config?.Healthcheck, own)
+    if (check) checks.set(Spec.Name, check)
+  })
+  await Promise.all(reads)
+  return checks
+}
+
+/** Waits for services that have moved earlier, if they lack healthy tasks. Throws `conflict` if they go on lacking them. */
+export async function checkServing(
+  swarms: Swarms,
+  side: Side,
+  services: readonly Service[],
+  givenMs: number | undefined,
+): Promise<void> {
+  if (services.length === 0) return
+  const tasks = await swarms[side].tasks.list({ service: services.map(({ ID }) => ID) })
+  if (services.every((service) => findShortfall(service, tasks) === undefined)) return
+  const { trouble } = await waitUntilHealthy(swarms, side, services, [], givenMs)
+  if (trouble !== undefined) throw conflict(`in ${side === 'docker' ? 'Docker' : 'skep'}, ${trouble}`)
 }
 
 /** Says how many healthy tasks the service lacks at the moment, and why. */

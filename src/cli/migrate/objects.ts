@@ -1,7 +1,9 @@
 /** Brings over what services refer to. This disturbs neither swarm, so it comes before the pause. */
+import { conflict, messageOf } from '#base/errors.js'
 import type { Changes } from '#client/plans.js'
-import { refusedChanges } from '#model/stacks/change-plan.js'
 import type { Secret } from '#model/engine-api/secret.js'
+import type { ServiceSpec } from '#model/engine-api/swarm.js'
+import { copyConfigNetworks, withoutMissingConfigs } from './config-networks.js'
 import { movedLabelsOf, onEach, type Swarms } from './hosts.js'
 import { findOverlap, networkRequest, type Objects } from './requests.js'
 import { readSecrets } from './secrets.js'
@@ -14,7 +16,7 @@ const standIn = Buffer.from('?').toString('base64')
 const isIn = ({ secrets }: Survey, { Spec }: Secret): boolean => secrets.some((one) => one.Spec?.Name === Spec?.Name)
 
 /** Without `contents`, the request is only good for a plan. */
-export function objectRequest(objects: Objects, skep: Survey, contents?: ReadonlyMap<string, string>): Changes {
+function objectRequest(objects: Objects, skep: Survey, contents?: ReadonlyMap<string, string>): Changes {
   const secrets = objects.secrets.filter((secret) => !isIn(skep, secret) || contents?.has(secret.Spec?.Name ?? ''))
   return {
     Networks: objects.networks.map((network) => networkRequest(network, skep.networks)),
@@ -25,7 +27,22 @@ export function objectRequest(objects: Objects, skep: Survey, contents?: Readonl
   }
 }
 
-export function checkObjects({ hosts }: Swarms, objects: Objects, skep: Survey, { faults, notes }: Remarks): void {
+/** Checks the objects, and asks skep's managers whether they would take them with these services. */
+export async function checkObjects(
+  swarms: Swarms,
+  objects: Objects,
+  specs: ServiceSpec[],
+  skep: Survey,
+  remarks: Remarks,
+): Promise<void> {
+  if (swarms.isLocal) return
+  compareObjects(swarms, objects, skep, remarks)
+  const networks = await withoutMissingConfigs(swarms, objects.networks, remarks)
+  const request = { ...objectRequest({ ...objects, networks }, skep), Services: specs }
+  remarks.faults.push(...(await findRefusals(swarms, request).catch((thrown: unknown) => [messageOf(thrown)])))
+}
+
+function compareObjects({ hosts }: Swarms, objects: Objects, skep: Survey, { faults, notes }: Remarks): void {
   for (const { Spec } of objects.secrets.filter((secret) => secret.Spec?.Templating && !isIn(skep, secret)))
     faults.push(
       `the secret ${Spec?.Name} is a template, and Docker only reveals its rendered content. Create it in skep first`,
@@ -46,7 +63,7 @@ export function checkObjects({ hosts }: Swarms, objects: Objects, skep: Survey, 
 }
 
 /** Why the managers would refuse the request, and what it would overwrite. */
-export async function findRefusals({ skep }: Swarms, request: Changes): Promise<string[]> {
+async function findRefusals({ skep }: Swarms, request: Changes): Promise<string[]> {
   const { Errors: errors, Changes: changes } = await skep.plans.make(request)
   const overwritten = changes.filter(({ Kind, Action }) => Action === 'update' && Kind !== 'service')
   return [
@@ -58,8 +75,9 @@ export async function findRefusals({ skep }: Swarms, request: Changes): Promise<
 export async function copyObjects(swarms: Swarms, objects: Objects, skep: Survey): Promise<void> {
   const readable = objects.secrets.filter(({ Spec }) => !Spec?.Driver && !Spec?.Templating)
   const request = objectRequest(objects, skep, await readSecrets(swarms, readable))
+  await copyConfigNetworks(swarms, objects.networks)
   const refusals = await findRefusals(swarms, request)
-  if (refusals.length > 0) throw refusedChanges(refusals)
+  if (refusals.length > 0) throw conflict(refusals.join('\n'))
   await swarms.skep.plans.apply(request)
   await onEach(swarms.hosts, async (host) => {
     const labels = movedLabelsOf(host)

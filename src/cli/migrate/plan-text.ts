@@ -1,15 +1,17 @@
 import { humanSize } from '#base/byte-size.js'
+import { readHealthChecks } from './health.js'
 import type { Swarms } from './hosts.js'
-import { findImage } from './images.js'
 import type { Plan } from './plan.js'
 import { hasEnded, placesOf, type Service } from './services.js'
+import { firstCheckMs, healthTimeoutMs, type HealthTiming } from './time-limits.js'
 import { isPlain } from './volumes.js'
 
 /** Docker keeps a task on an overlay network for 2 s after taking it out of service, and skep needs about as long to start one. */
 const switchSeconds = 4
 const comparedBytesPerSecond = 200e6
 const usualGraceNs = 10e9
-const usualHealthIntervalNs = 30e9
+/** A first health check that comes later than this is worth a note. */
+const rareCheckMs = 60_000
 
 export async function describePlan(swarms: Swarms, plan: Plan): Promise<string> {
   const { names, shared, objects, services, entry } = plan
@@ -20,6 +22,8 @@ export async function describePlan(swarms: Swarms, plan: Plan): Promise<string> 
     const hosts = swarms.hosts.filter(({ id }) => places.some(({ Host }) => Host === id)).map(({ name }) => name)
     return `${service.Spec.Name}${hosts.length > 0 ? ` on ${hosts.join(', ')}` : ''}`
   }
+  const running = services.filter((service) => !hasEnded(service, entry.Places))
+  const checks = await readHealthChecks(swarms, 'docker', running)
   const ports = plan.translated.flatMap(({ Spec }) => Spec.EndpointSpec?.Ports ?? [])
   const rows: Record<string, (string | undefined)[]> = {
     services: services.map(describeService),
@@ -27,16 +31,18 @@ export async function describePlan(swarms: Swarms, plan: Plan): Promise<string> 
     volumes: plan.volumes
       .toSorted((a, b) => a.name.localeCompare(b.name))
       .filter(({ isCurrent }) => isCurrent)
-      .map(
-        ({ name, host, volume, bytes = 0 }) =>
-          `${name} on ${host.name} (${isPlain(volume) ? humanSize(bytes) : 'mounted, needs no copy'})`,
-      ),
+      .map(({ name, host, volume, bytes = 0 }) => {
+        const { Path: path, Service: service, Slot: slot } = entry.Anonymous?.find(({ Name }) => Name === name) ?? {}
+        const title = path === undefined ? name : `anonymous at ${path} of ${service}${slot ? `.${slot}` : ''}`
+        return `${title} on ${host.name} (${isPlain(volume) ? humanSize(bytes) : 'mounted, needs no copy'})`
+      }),
     networks: objects.networks.map(({ Name = '' }) => Name).sort(),
     secrets: objects.secrets.map(({ Spec }) => Spec?.Name ?? '').sort(),
     configs: objects.configs.map(({ Spec }) => Spec?.Name ?? '').sort(),
     images: [...new Set(plan.images.map(({ name }) => name.replace(/@.*/, '')))].sort(),
-    pause: [await describePause(swarms, plan)],
-    note: plan.notes,
+    pause: [describePause(swarms, plan, running, [...checks.values()])],
+    timeout: [`${Math.ceil(healthTimeoutMs([...checks.values()], undefined) / 1000)} s to become healthy`],
+    note: [...plan.notes, ...[...checks].flatMap(([name, check]) => describeRareCheck(name, check)).sort()],
     cannot: plan.faults,
   }
   return describeRows(
@@ -53,17 +59,18 @@ export function describeRows(title: string, rows: Record<string, (string | undef
   return lines.length === 0 ? '' : `${title}\n${lines.join('')}\n`
 }
 
-async function describePause({ hosts }: Swarms, { services, entry, images, volumes }: Plan): Promise<string> {
-  let [healthNs, graceNs] = [0, 0]
-  for (const { Spec } of services.filter((service) => !hasEnded(service, entry.Places))) {
-    const { Image: name, Healthcheck: own, StopGracePeriod: grace } = Spec.TaskTemplate?.ContainerSpec ?? {}
-    const image = images.find((one) => one.name === name)
-    const check = { ...(image && (await findImage(image.host.docker, image.id)))?.Config?.Healthcheck, ...own }
-    if ((check.Test?.[0] ?? 'NONE') !== 'NONE') healthNs = Math.max(healthNs, check.Interval || usualHealthIntervalNs)
-    graceNs = Math.max(graceNs, grace ?? usualGraceNs)
-  }
+function describeRareCheck(name: string, check: HealthTiming): string[] {
+  if (firstCheckMs(check) <= rareCheckMs) return []
+  return [
+    `${name} gets no traffic before its first health check, after ${Math.ceil(firstCheckMs(check) / 1000)} s. A start_period makes that check come within 5 s`,
+  ]
+}
+
+function describePause({ hosts }: Swarms, { volumes }: Plan, running: Service[], checks: HealthTiming[]): string {
+  const periods = running.map(({ Spec }) => Spec.TaskTemplate?.ContainerSpec?.StopGracePeriod ?? usualGraceNs)
+  const graceNs = Math.max(0, ...periods)
   const sums = hosts.map((host) => volumes.reduce((sum, one) => sum + (one.host === host ? (one.bytes ?? 0) : 0), 0))
-  const likely = switchSeconds + healthNs / 1e9
+  const likely = switchSeconds + Math.max(0, ...checks.map(firstCheckMs)) / 1000
   const longest = likely + graceNs / 1e9 + Math.max(...sums) / comparedBytesPerSecond
   return `about ${Math.ceil(likely)} s plus the startup time of the services; ${Math.ceil(longest)} s if they stop slowly and all files change`
 }

@@ -1,33 +1,35 @@
-import { messageOf } from '#base/errors.js'
 import type { SwarmTask } from '#model/engine-api/extensions.js'
 import type { SystemInfo } from '#model/engine-api/system.js'
 import { serviceNameLabel } from '#model/hosts/migration.js'
+import type { AnonymousVolume } from '#model/hosts/migration-entry.js'
+import { describeFilled, findAnonymous, findOlderNode, nameAnonymous } from './anonymous-volumes.js'
 import { isStopped, originalSpec } from './docker-services.js'
 import { onEach, type Host, type Swarms } from './hosts.js'
 import { findImageFaults, findImages, type ImageCopy } from './images.js'
 import type { Entry } from './journal.js'
-import { checkObjects, findRefusals, objectRequest } from './objects.js'
+import { checkObjects } from './objects.js'
 import { findObjects, translateSpec, type Objects } from './requests.js'
 import { findRestarted, findUnrecorded } from './selection.js'
 import {
   checkOnHost,
   checkPlacement,
   checkService,
+  findObstacle,
   findUnfinishedUpdate,
   findUnhealthy,
-  hasPlugin,
 } from './service-checks.js'
-import { findPlaces, placesOf, unitOf, type Group, type Place, type Service } from './services.js'
-import type { Surveys } from './survey.js'
+import { findPlaces, networkIdsOf, placesOf, unitOf, type Group, type Place, type Service } from './services.js'
+import type { Survey, Surveys } from './survey.js'
 import {
+  asHostVolumes,
   checkSources,
-  findAnonymous,
   findVolumes,
   isPlain,
   listCopied,
   type HostVolume,
   type Remarks,
 } from './volumes.js'
+import { hasPlugin } from './workload-checks.js'
 
 /** How a group moves to skep. */
 export interface Plan extends Group, Remarks {
@@ -60,7 +62,7 @@ export async function planMove(
   begun: Entry | undefined,
   options: PlanOptions,
 ): Promise<Plan> {
-  const { docker, skep } = surveys
+  const { docker } = surveys
   const hasSwitched = begun?.Phase === 'starting-in-skep'
   const present = docker.services.filter((service) => group.names.includes(unitOf(service)))
   const services = present.map((service) => ({ ...service, Spec: originalSpec(service.Spec) }))
@@ -69,9 +71,23 @@ export async function planMove(
       ? placesOf(begun.Places, service)
       : findDockerPlaces(swarms, service, docker.tasks),
   )
-  const volumes = findVolumes(swarms.hosts, docker, services, places)
+  const remarks: Remarks = { faults: [], notes: [] }
+  const stopped = present.filter(isStopped).map(({ Spec }) => Spec.Name)
+  const serving = hasSwitched ? [] : services.filter(({ Spec }) => !stopped.includes(Spec.Name))
+  const anonymous = [
+    ...(options.skipsAnonymousVolumes ? [] : resumeAnonymous(begun, stopped)),
+    ...(await planAnonymous(swarms, docker, serving, places, options, remarks)),
+  ]
+  const volumes = [...findVolumes(swarms.hosts, docker, services, places), ...asHostVolumes(swarms.hosts, anonymous)]
   const names = services.map(({ Spec }) => Spec.Name)
-  const fresh = { Names: group.names, Services: names, Places: places, Volumes: listCopied(volumes) }
+  const fresh = {
+    Names: group.names,
+    Services: names,
+    Places: places,
+    Volumes: listCopied(volumes),
+    Anonymous: anonymous,
+    Sites: begun?.Sites ?? [],
+  }
   const plan: Plan = {
     ...group,
     entry: hasSwitched
@@ -84,8 +100,7 @@ export async function planMove(
     objects: findObjects(docker, services, group.names),
     images: await findImages(swarms, services, places, docker.containers),
     volumes,
-    faults: [],
-    notes: [],
+    ...remarks,
   }
   await onEach(swarms.hosts, async (host) => {
     const info = await host.skep.system.info()
@@ -93,8 +108,9 @@ export async function planMove(
       for (const place of placesOf(places, service).filter(({ Host }) => Host === host.id))
         if (place.State === 'complete' || checkOnHost(service, host, info, plan)) plan.firstPlaces.push(place)
     if (hasSwitched) return
+    checkNetworkDrivers(host, info, plan)
     await checkVolumes(host, info, surveys, plan, begun)
-    await checkContainers(host, surveys, plan, options)
+    checkContainers(host, surveys, plan)
   })
   if (hasSwitched) plan.faults.push(...findRestarted(present, begun))
   else {
@@ -105,10 +121,40 @@ export async function planMove(
       plan.faults.push(...findUnrecorded(present), ...present.flatMap((one) => findUnfinishedUpdate(one, docker.tasks)))
     for (const service of plan.translated) checkPlacement(service, placesOf(places, service), swarms.hosts, plan)
     plan.faults.push(...(await findImageFaults(plan.images)))
-    checkObjects(swarms, plan.objects, skep, plan)
     await checkWithManagers(swarms, surveys, plan)
   }
   return { ...plan, faults: [...new Set(plan.faults)].sort(), notes: [...new Set(plan.notes)].sort() }
+}
+
+/** The anonymous volumes of the services that an interrupted command has stopped. After a return, Docker has their copies. */
+function resumeAnonymous(begun: Entry | undefined, stopped: readonly string[]): AnonymousVolume[] {
+  return (begun?.Anonymous ?? [])
+    .filter(({ Service }) => stopped.includes(Service))
+    .map((one) => (one.Side === 'docker' ? one : { ...one, Side: 'docker', From: one.Name }))
+}
+
+async function planAnonymous(
+  { hosts }: Swarms,
+  docker: Survey,
+  services: readonly Service[],
+  places: readonly Place[],
+  { skipsAnonymousVolumes: skips }: PlanOptions,
+  { faults, notes }: Remarks,
+): Promise<AnonymousVolume[]> {
+  const moving: AnonymousVolume[] = []
+  for (const service of services) {
+    const found = findAnonymous('docker', docker, service, places)
+    const unfit = hosts.find((host) => found.some(({ Host }) => Host === host.id) && findObstacle(service, host))
+    const obstacle = unfit
+      ? `in skep, ${unfit.name} ${findObstacle(service, unfit)}`
+      : await findOlderNode(hosts, found)
+    if (skips) notes.push(...(await describeFilled(hosts, found)))
+    else if (obstacle === undefined) moving.push(...nameAnonymous(service, found, places, places))
+    else
+      for (const text of await describeFilled(hosts, found))
+        faults.push(`${text}, because ${obstacle}. Change that, or use --skip-anonymous-volumes if the files may go`)
+  }
+  return moving
 }
 
 async function checkWithManagers(swarms: Swarms, { skep }: Surveys, plan: Plan): Promise<void> {
@@ -116,11 +162,15 @@ async function checkWithManagers(swarms: Swarms, { skep }: Surveys, plan: Plan):
     (one) => plan.names.includes(unitOf(one)) || plan.entry.Services.includes(one.Spec.Name),
   ))
     plan.faults.push(`skep has a service ${Spec.Name} already: remove it with "skep service rm"`)
-  const request = { ...objectRequest(plan.objects, skep), Services: plan.translated.map(({ Spec }) => Spec) }
-  const refusals = await findRefusals(swarms, request).catch((thrown: unknown) => [
-    `${plan.names.join(', ')}: ${messageOf(thrown)}`,
-  ])
-  plan.faults.push(...refusals)
+  const specs = plan.translated.map(({ Spec }) => Spec)
+  await checkObjects(swarms, plan.objects, specs, skep, plan)
+}
+
+function checkNetworkDrivers(host: Host, info: SystemInfo, { services, objects, entry, faults }: Plan): void {
+  const here = services.filter((service) => placesOf(entry.Places, service).some(({ Host }) => Host === host.id))
+  for (const { Id: id = '', Name: name, Driver: driver = '' } of objects.networks)
+    if (here.flatMap(networkIdsOf).includes(id) && !hasPlugin(info.Plugins?.Network, driver))
+      faults.push(`${host.name}: skep lacks the driver ${driver} of ${name}: install it with "skep plugin install"`)
 }
 
 async function checkVolumes(
@@ -158,18 +208,12 @@ async function checkVolumes(
   }
 }
 
-/** Finds what only the running containers show: volumes without a name, and guests on the networks. */
-async function checkContainers(host: Host, { docker }: Surveys, plan: Plan, options: PlanOptions): Promise<void> {
+/** Finds guests on the networks. */
+function checkContainers(host: Host, { docker }: Surveys, plan: Plan): void {
   for (const { Names, Labels, NetworkSettings } of docker.containers.get(host.id) ?? [])
     for (const { Name = '' } of Labels?.[serviceNameLabel] ? [] : plan.objects.networks)
       if (NetworkSettings?.Networks?.[Name])
         plan.notes.push(
           `the container ${Names?.[0]?.slice(1)} on ${host.name} stays in Docker, and loses the services on ${Name}`,
         )
-  for (const { name, text } of await findAnonymous(host, 'docker', docker, plan.services))
-    if (options.skipsAnonymousVolumes) plan.notes.push(text)
-    else
-      plan.faults.push(
-        `${text}. To keep them, mount the volume ${name} there by that name, and constrain the service to ${host.name}. If they may go, use --skip-anonymous-volumes`,
-      )
 }

@@ -1,5 +1,8 @@
 import { protections } from '#model/data/protection.js'
 import type { Side } from '#model/hosts/migration.js'
+import { keepAnonymous, planAnonymousReturn } from './anonymous-return.js'
+import { stemOf, withCarriedMounts } from './carried-mounts.js'
+import { isStopped } from './docker-services.js'
 import { onEach, type Host, type Swarms } from './hosts.js'
 import type { Entry } from './journal.js'
 import { digestOf } from './requests.js'
@@ -19,8 +22,8 @@ import {
 } from './services.js'
 import { listOwn, listShareable, surveyBoth, type Survey, type Surveys } from './survey.js'
 import {
+  asHostVolumes,
   checkSources,
-  findAnonymous,
   findVolumes,
   isPlain,
   listCopied,
@@ -36,6 +39,7 @@ export interface ReturnPlan extends Remarks {
 export interface ReturnOptions {
   /** Whether Docker may run its own specs although skep's have changed since. */
   discardsChanges: boolean
+  skipsAnonymousVolumes: boolean
   /** Whose volumes go on if both have been written. */
   data?: Side | undefined
 }
@@ -43,8 +47,12 @@ export interface ReturnOptions {
 /** Changes nothing. */
 export async function planReturn(swarms: Swarms, stored: Entry, options: ReturnOptions): Promise<ReturnPlan> {
   const entry = { ...stored, ...(options.data && { KeepsDockersData: options.data === 'docker' }) }
+  keepAnonymous(entry, ({ Side }) => !options.skipsAnonymousVolumes && !(entry.KeepsDockersData && Side === 'skep'))
   // Docker has the data, so a host that is away is no danger.
   if (entry.Phase === 'leaving-docker' || entry.Phase === 'starting-in-docker') {
+    // A task that was never told to stop goes on with its own volumes.
+    const stopped = (await listOwn(swarms, 'docker', entry)).filter(isStopped).map(({ Spec }) => Spec.Name)
+    keepAnonymous(entry, ({ Service }) => stopped.includes(Service))
     const faults = (await listOwn(swarms, 'skep', entry)).map(
       ({ Spec }) =>
         `${Spec.Name} was deployed to skep after the interruption: remove it with "skep service rm". Its volumes are kept`,
@@ -60,12 +68,19 @@ export async function planReturn(swarms: Swarms, stored: Entry, options: ReturnO
   const surveys = await surveyBoth(swarms)
   const { docker, skep } = surveys
   const services = skep.services.filter((service) => entry.Names.includes(unitOf(service)))
-  const inDocker = docker.services.filter((service) => entry.Names.includes(unitOf(service)))
+  const inDocker = docker.services
+    .filter((service) => entry.Names.includes(unitOf(service)))
+    .map((service) => ({ ...service, Spec: withCarriedMounts(service.Spec, []) }))
   checkServices(swarms, surveys, services, plan, options)
   const all = [...services, ...inDocker.filter(({ Spec }) => !services.some((one) => one.Spec.Name === Spec.Name))]
   const places = all.flatMap((service) => findPresentPlaces(swarms, skep, service, stored))
   entry.Services = all.map(({ Spec }) => Spec.Name)
-  const volumes = findVolumes(swarms.members, skep, [...services, ...inDocker], places)
+  if (!entry.KeepsDockersData)
+    entry.Anonymous = await planAnonymousReturn(swarms, skep, { services, inDocker, places, stored }, options, plan)
+  const volumes = [
+    ...findVolumes(swarms.members, skep, [...services, ...inDocker], places),
+    ...asHostVolumes(swarms.members, entry.Anonymous ?? []),
+  ]
   entry.Volumes = listCopied(volumes)
   plan.notes.push(...findLostProtection(services, volumes))
   if (entry.KeepsDockersData) return { ...plan, faults: [...plan.faults, ...findPruned(swarms.hosts, docker, stored)] }
@@ -74,7 +89,9 @@ export async function planReturn(swarms: Swarms, stored: Entry, options: ReturnO
     plan.notes.push(`the volume ${name} on ${host.name} stays in skep: its task uses the one on another host`)
   const copied = Object.values(entry.Volumes).flat()
   for (const { id, name: host } of swarms.hosts) {
-    const outdated = stored.Volumes[id]?.filter((name) => copied.includes(name) && !entry.Volumes[id]?.includes(name))
+    const outdated = stored.Volumes[id]?.filter(
+      (name) => copied.includes(name) && !stemOf(name) && !entry.Volumes[id]?.includes(name),
+    )
     if (!outdated?.length) continue
     entry.Outdated = { ...entry.Outdated, [id]: outdated }
     for (const name of outdated)
@@ -83,14 +100,13 @@ export async function planReturn(swarms: Swarms, stored: Entry, options: ReturnO
       )
   }
   for (const name of new Set(Object.values(stored.Volumes).flat()))
-    if (!copied.includes(name) && options.data === undefined)
+    if (!copied.includes(name) && !stemOf(name) && options.data === undefined)
       plan.faults.push(
         `no reachable skep node has the volume ${name}. To continue with Docker's older copy, use --data skep`,
       )
   if (swarms.faults.length === 0) checkHosts(swarms, inDocker, plan)
   await onEach(swarms.hosts, async (host) => {
     await checkSources(host, 'skep', skep, entry, plan)
-    await checkAnonymous(host, skep, services, plan, options)
     if (options.data === undefined) await checkTargets(host, docker, plan)
   })
   return plan
@@ -183,18 +199,6 @@ function checkHosts({ members, hosts }: Swarms, inDocker: readonly Service[], { 
     else if (availability !== 'active' && needed.some(({ Host }) => Host === id))
       faults.push(`${name} has data or ports of the stack: run "docker node update --availability active" for it`)
   }
-}
-
-async function checkAnonymous(
-  host: Host,
-  skep: Survey,
-  services: Service[],
-  plan: ReturnPlan,
-  options: ReturnOptions,
-): Promise<void> {
-  for (const { text } of await findAnonymous(host, 'skep', skep, services))
-    if (options.discardsChanges) plan.notes.push(text)
-    else plan.faults.push(`${text}: to accept that, use --force`)
 }
 
 /** skep's data replaces Docker's only if that is the older one. */

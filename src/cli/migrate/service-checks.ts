@@ -1,6 +1,6 @@
-import { posix } from 'node:path'
 import { matches, parseConstraints, type ConstrainedNode } from '#model/services/constraint.js'
 import type { SwarmTask } from '#model/engine-api/extensions.js'
+import type { GenericResources } from '#model/engine-api/swarm.js'
 import type { SystemInfo } from '#model/engine-api/system.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { isSameSocket } from '#model/hosts/migration.js'
@@ -19,15 +19,7 @@ import {
   type Service,
 } from './services.js'
 import type { Remarks } from './volumes.js'
-
-/** Image names of add-ons, each with the feature of skep that replaces it. */
-const builtIn: [RegExp, string][] = [
-  [/traefik|caddy|nginx-proxy/, 'HTTPS routes'],
-  [/swarm-cronjob/, 'scheduled jobs'],
-  [/sablier/, 'scale to zero'],
-  [/autoscal/, 'autoscaling'],
-  [/portainer|swarmpit|visualizer/, 'dashboard'],
-]
+import { checkWorkload } from './workload-checks.js'
 
 /** Checks a service as Docker has it. `places` are its own. */
 export function checkService(
@@ -64,7 +56,9 @@ export function checkService(
     )
   }
   if (/portainer\/portainer/.test(service.Spec.TaskTemplate?.ContainerSpec?.Image ?? ''))
-    notes.push(`${name} ties its stack files to the id of Docker's swarm: save them before the move`)
+    notes.push(
+      `${name} ties its stack files to the id of Docker's swarm: save them before the move, and deploy them with "skep stack deploy"`,
+    )
 }
 
 /** Such a service would fail in skep too, and its stack would pause twice for nothing. */
@@ -85,32 +79,27 @@ export function findUnfinishedUpdate({ ID, Spec, UpdateStatus }: Service, tasks:
 }
 
 /** Checks a translated service on a host where it has a task. Returns whether skep can start it there. */
-export function checkOnHost(service: Service, host: Host, skep: SystemInfo, { faults, notes }: Remarks): boolean {
+export function checkOnHost(service: Service, host: Host, skep: SystemInfo, remarks: Remarks): boolean {
+  const { faults } = remarks
   const { Name: name, TaskTemplate: task } = service.Spec
-  const unmet = task?.Placement?.Constraints?.find((one) => !isMet(one, host))
-  const availability = host.node.Spec?.Availability
-  const obstacle = unmet ? `does not meet ${unmet}` : availability !== 'active' && `is set to ${availability}`
+  const obstacle = findObstacle(service, host)
   if (obstacle && (needsItsHosts(service) || isGlobal(service)))
     faults.push(`${name} has to stay on ${host.name}, which in skep ${obstacle}: see "skep node update --help"`)
-  const driver = task?.LogDriver?.Name
-  if (driver && driver !== 'none' && !hasPlugin(skep.Plugins?.Log, driver))
-    faults.push(`${host.name}: skep lacks the log driver ${driver} of ${name}: install it with "skep plugin install"`)
-  for (const { Type: type, Source: source = '' } of mountsOf(service)) {
-    if (type !== 'bind') continue
-    if (`${source}/`.startsWith(`${host.dockerInfo.DockerRootDir}/`))
-      notes.push(`${name} binds ${source}, and so keeps seeing Docker's files instead of skep's`)
-    if (isSameSocket(posix.join(source, posix.basename(host.socket)), host.socket))
-      notes.push(`${name} holds Docker's socket through ${source}, and keeps talking to Docker. Bind the socket itself`)
-    if (!isSameSocket(source, host.socket)) continue
-    const [, feature] = builtIn.find(([image]) => image.test(task?.ContainerSpec?.Image ?? '')) ?? []
-    const later = feature === undefined ? '' : ` Later, skep's ${feature} can replace it`
-    notes.push(
-      `${name} holds Docker's socket. It gets skep's there, and sees only skep's services${later && `.${later}`}`,
-    )
-    if (host.dockerNode.ManagerStatus && host.node.Spec?.Role !== 'manager')
-      faults.push(`${name} has the socket of a manager on ${host.name}: run "skep node promote ${host.name}"`)
-  }
+  const binds = mountsOf(service).flatMap(({ Type, Source = '' }) => (Type === 'bind' ? Source : []))
+  const image = task?.ContainerSpec?.Image ?? ''
+  checkWorkload({ name, image, binds, logDriver: task?.LogDriver?.Name }, host, skep, remarks)
+  const hasSocket = binds.some((source) => isSameSocket(source, host.socket))
+  if (hasSocket && host.dockerNode.ManagerStatus && host.node.Spec?.Role !== 'manager')
+    faults.push(`${name} has the socket of a manager on ${host.name}: run "skep node promote ${host.name}"`)
   return !obstacle
+}
+
+/** Why skep cannot start a task of the service on the host, as the end of a sentence about the host. */
+export function findObstacle({ Spec }: Service, host: Host): string | undefined {
+  const unmet = Spec.TaskTemplate?.Placement?.Constraints?.find((one) => !isMet(one, host))
+  if (unmet) return `does not meet ${unmet}`
+  const availability = host.node.Spec?.Availability
+  return availability === 'active' ? undefined : `is set to ${availability}`
 }
 
 /** Compares the hosts that a translated service may use in skep with its `places` in Docker. */
@@ -125,12 +114,26 @@ export function checkPlacement(
   const open = hosts.filter(
     (host) => host.node.Spec?.Availability === 'active' && constraints.every((one) => isMet(one, host)),
   )
-  if (open.length === 0 && places.some(({ State }) => State === 'running'))
+  const runs = places.some(({ State }) => State === 'running')
+  if (open.length === 0 && runs)
     faults.push(
       `no active node of skep meets the constraints of ${name}: give the hosts the roles and engine labels that they have in Docker`,
     )
+  for (const kind of runs ? kindsOf(task?.Resources?.Reservations?.GenericResources) : [])
+    for (const { id, name: host, node } of hosts)
+      if (
+        places.some(({ Host }) => Host === id) &&
+        !kindsOf(node.Description?.Resources?.GenericResources).includes(kind)
+      )
+        faults.push(
+          `${name} reserves ${kind}, which skepd does not offer on ${host}: set "node-generic-resources" there`,
+        )
   for (const host of isGlobal(service) ? open : [])
     if (!places.some(({ Host }) => Host === host.id)) notes.push(`in skep, ${name} runs on ${host.name} too`)
+}
+
+function kindsOf(resources: GenericResources = []): string[] {
+  return resources.flatMap((one) => (one.DiscreteResourceSpec ?? one.NamedResourceSpec)?.Kind ?? [])
 }
 
 /** The constraints that would keep a returning service from the host that has its data or ports. */
@@ -141,10 +144,6 @@ export function findUnmetInDocker({ Spec }: Service, host: Host): string[] {
       (one) =>
         `${Spec.Name} has to return on ${host.name}, which in Docker does not meet ${one}: change that with "docker service update --detach" or "docker node update"`,
     )
-}
-
-export function hasPlugin(plugins: readonly string[] | undefined, name: string): boolean {
-  return plugins?.some((one) => one.replace(/:latest$/, '') === name.replace(/:latest$/, '')) ?? false
 }
 
 /** Whether a node of the host meets the constraint. The one in skep will have Docker's labels too. */

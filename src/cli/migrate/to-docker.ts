@@ -1,4 +1,6 @@
 import { conflict, messageOf } from '#base/errors.js'
+import { holdAnonymous, nameInDocker, removeHolders, renameAnonymous } from './anonymous-handover.js'
+import { listCarriedMounts } from './carried-mounts.js'
 import {
   listStarted,
   originalSpec,
@@ -14,8 +16,9 @@ import { returnImages } from './images.js'
 import type { Entry, Journal } from './journal.js'
 import type { ReturnPlan } from './return-plan.js'
 import type { Service } from './services.js'
+import { findSites, waitForSites } from './sites.js'
 import { listOwn } from './survey.js'
-import { copyVolumes, setAside } from './volumes.js'
+import { copyVolumes, formerNamesOf, setAside } from './volumes.js'
 import { findRunning, findStoppingInDocker, stopTimeoutMs, waitWithProgress } from './wait.js'
 
 /** Takes a group from its present phase to `in-docker`. Returns false if a service is as unhealthy there as it was before. */
@@ -23,7 +26,7 @@ export async function moveToDocker(
   swarms: Swarms,
   journal: Journal,
   plan: ReturnPlan,
-  timeoutMs: number,
+  timeoutMs: number | undefined,
 ): Promise<boolean> {
   const { stdout, stderr } = swarms.context
   const { entry } = plan
@@ -33,20 +36,30 @@ export async function moveToDocker(
   await journal.write(entry, 'starting-in-docker')
   stdout.write(`Starting ${title} in Docker\n`)
   await restoreReplicas(swarms, await listOwn(swarms, 'docker', entry), entry.Places)
-  const services = await listOwn(swarms, 'docker', entry)
+  const stopped = await listOwn(swarms, 'docker', entry)
   // Docker would start a new task beside one that an interrupted move has told to stop, on the same volume.
-  if (hasData) await waitWithProgress(swarms, stopTimeoutMs(services), () => findStoppingInDocker(swarms, services))
+  if (hasData) await waitWithProgress(swarms, stopTimeoutMs(stopped), () => findStoppingInDocker(swarms, stopped))
+  // The mounts come with the start. Docker may wait a minute between two updates that both replace a task.
+  const services = await nameInDocker(swarms, entry)
+  for (const { Spec } of services)
+    for (const { Path } of listCarriedMounts(Spec))
+      stderr.write(
+        `Note: ${Spec.Name} keeps its files at ${Path} in a named volume, until its next deployment to Docker\n`,
+      )
   await startInDocker(swarms, services, entry.Places)
   stdout.write('Waiting until the services are healthy\n')
   const originals = services.map((service) => ({ ...service, Spec: originalSpec(service.Spec) }))
-  const { sinceMs, trouble } = await waitUntilHealthy(swarms, 'docker', originals, entry.Places, timeoutMs)
+  const health = await waitUntilHealthy(swarms, 'docker', originals, entry.Places, timeoutMs)
   await releaseInDocker(swarms, services)
+  const trouble = health.trouble ?? (await waitForSites(swarms, entry.Sites, timeoutMs))
+  await removeHolders(swarms, entry).catch((thrown: unknown) => stderr.write(`Warning: ${messageOf(thrown)}\n`))
   // Under their own names, the outdated volumes would serve the next deployment to skep.
   await setAside(swarms, 'skep', entry.Volumes).catch((thrown: unknown) => {
     throw conflict(`Docker serves ${title}, but skep's volumes are not set aside yet: ${messageOf(thrown)}`)
   })
+  entry.Sites = []
   await journal.write(entry, 'in-docker')
-  if (trouble === undefined) stdout.write(`Returned ${title} to Docker${describePause(pausedAtMs, sinceMs)}\n`)
+  if (trouble === undefined) stdout.write(`Returned ${title} to Docker${describePause(pausedAtMs, health.sinceMs)}\n`)
   else stderr.write(`Docker has ${title} again, but not all services are healthy there: ${trouble}\n`)
   return trouble === undefined
 }
@@ -85,9 +98,12 @@ async function leaveSkep(swarms: Swarms, journal: Journal, { entry }: ReturnPlan
   entry.Removed = [...new Set([...entry.Removed, ...ids])]
   // A volume that has moved to another node meanwhile fails here, while skep still serves.
   if (!entry.KeepsDockersData)
-    await onEach(swarms.hosts, (host) =>
-      host.run({ Kind: 'examine', Side: 'skep', Volumes: entry.Volumes[host.id] ?? [] }),
-    )
+    await onEach(swarms.hosts, (host) => {
+      const named = entry.Volumes[host.id]?.filter((name) => formerNamesOf(entry, host)[name] === undefined)
+      return host.run({ Kind: 'examine', Side: 'skep', Volumes: named ?? [] })
+    })
+  if (wasServing) entry.Sites = await findSites(swarms, 'skep', services)
+  if (!entry.KeepsDockersData && entry.Phase !== 'leaving-skep') await holdAnonymous(swarms, entry, 'skep')
   await journal.write(entry, 'leaving-skep')
   const pausedAtMs = clock.monotonicMs()
   stdout.write(`Stopping ${entry.Names.join(', ')} in skep\n`)
@@ -96,6 +112,7 @@ async function leaveSkep(swarms: Swarms, journal: Journal, { entry }: ReturnPlan
     findRunning(swarms, 'skep', entry.Removed, entry.Services, services),
   )
   if (!entry.KeepsDockersData) {
+    await renameAnonymous(swarms, entry, 'skep')
     stdout.write('Copying the last changes\n')
     await copyVolumes(swarms, entry, 'docker', true)
     await setAside(swarms, 'docker', entry.Outdated ?? {})

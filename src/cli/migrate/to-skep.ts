@@ -3,7 +3,9 @@ import { sentAuth } from '#client/service-images.js'
 import type { Changes } from '#client/plans.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { defined } from '../compose/defined.js'
-import { isStopped, originalSpec } from './docker-services.js'
+import { holdAnonymous, nameInDocker, removeHolders, warnOfUnused } from './anonymous-handover.js'
+import { listCarriedMounts } from './carried-mounts.js'
+import { isStopped, originalSpec, stopInDocker } from './docker-services.js'
 import { checkPorts, waitUntilHealthy } from './health.js'
 import type { Swarms } from './hosts.js'
 import { copyImages } from './images.js'
@@ -22,12 +24,15 @@ import {
   withChosenPorts,
   type Service,
 } from './services.js'
+import { findSites, waitForSites } from './sites.js'
 import { listOwn, listServices, type Survey } from './survey.js'
 import { describePause, ensureStoppedInDocker, moveToDocker } from './to-docker.js'
 import { copyVolumes, isPlain } from './volumes.js'
 
 export interface MoveOptions {
-  timeoutMs: number
+  /** Without it, the health checks decide. */
+  timeoutMs: number | undefined
+  skipsAnonymousVolumes: boolean
   withRegistryAuth: boolean
 }
 
@@ -48,11 +53,20 @@ export async function moveToSkep(
     const requests = await buildRequests(swarms, plan, skep, options)
     if (entry.Phase !== 'starting-in-skep') {
       await copyAhead(swarms, plan, skep)
+      // Sites that an interrupted command has taken down are in the entry.
+      if (plan.isServing) entry.Sites = await findSites(swarms, 'docker', [])
       await checkUnchanged(swarms, plan)
+      await holdAnonymous(swarms, entry, 'docker')
       await journal.write(entry, 'leaving-docker')
       if (plan.isServing) pausedAtMs = clock.monotonicMs()
       stdout.write(`Stopping ${title} in Docker\n`)
       await ensureStoppedInDocker(swarms, entry, plan.services)
+      // With these mounts, Docker's services can start on their own data whatever becomes of skep.
+      const named = entry.Anonymous?.length ? await nameInDocker(swarms, entry) : []
+      await stopInDocker(
+        swarms,
+        named.filter(({ Spec }) => listCarriedMounts(Spec).length > 0),
+      )
       stdout.write('Copying the last changes\n')
       entry.TakenAtMs = await copyVolumes(swarms, entry, 'skep', true)
       await checkUnchanged(swarms, plan, { mustBeStopped: true })
@@ -67,14 +81,19 @@ export async function moveToSkep(
     if (trouble !== undefined) throw conflict(trouble)
     healthyAtMs = sinceMs
     await checkPorts(swarms, started)
+    const down = await waitForSites(swarms, entry.Sites, options.timeoutMs)
+    if (down !== undefined) throw conflict(down)
+    await warnOfUnused(swarms, entry)
+    await removeHolders(swarms, entry)
   } catch (thrown) {
     if (signal.aborted || entry.Phase === 'in-docker') throw thrown
     stderr.write(`${messageOf(thrown)}\nThe move has failed, so ${title} returns to Docker\n`)
-    const way = await planReturn(swarms, entry, { discardsChanges: true })
+    const way = await planReturn(swarms, entry, { ...options, discardsChanges: true })
     if (way.faults.length > 0) throw conflict(way.faults.join('\n'))
     await moveToDocker(swarms, journal, way, options.timeoutMs)
     return false
   }
+  entry.Sites = []
   await journal.write(entry, 'in-skep')
   stdout.write(`Moved ${title} to skep${describePause(pausedAtMs, healthyAtMs)}\n`)
   return true

@@ -1,9 +1,10 @@
 import { messageOf } from '#base/errors.js'
 import type { Volume } from '#model/engine-api/volume.js'
 import { serviceNameLabel, type MigrationAnswers, type Side } from '#model/hosts/migration.js'
+import type { AnonymousVolume } from '#model/hosts/migration-entry.js'
 import { onEach, type Member, type Swarms } from './hosts.js'
 import type { Entry } from './journal.js'
-import { isGlobal, mountsOf, placesOf, volumeNamesAt, type Place, type Service } from './services.js'
+import { isGlobal, placesOf, volumeNamesAt, type Place, type Service } from './services.js'
 import type { Survey } from './survey.js'
 
 /** The findings of a check. A fault keeps a stack from moving. */
@@ -62,15 +63,35 @@ export function listCopied(volumes: readonly HostVolume[]): Entry['Volumes'] {
   return byHost
 }
 
+/** The names that a host's anonymous volumes have before the pause, by their new ones. */
+export function formerNamesOf({ Anonymous = [] }: Entry, { id }: Member): Record<string, string> {
+  const renamed = Anonymous.filter(({ Host, From, Name }) => Host === id && From !== Name)
+  return Object.fromEntries(renamed.map(({ Name, From }) => [Name, From]))
+}
+
+/** Anonymous volumes under their new names. */
+export function asHostVolumes(hosts: readonly Member[], anonymous: readonly AnonymousVolume[]): HostVolume[] {
+  return hosts.flatMap((host) =>
+    anonymous
+      .filter(({ Host }) => Host === host.id)
+      .map(({ Name }) => ({ name: Name, volume: { Name, Driver: 'local' }, host, isCurrent: true })),
+  )
+}
+
 /** Measures the volumes that `side` has on a host, and checks that they can be copied. */
 export async function checkSources(
   host: Member,
   side: Side,
-  { containers }: Survey,
+  { containers, volumes }: Survey,
   entry: Entry,
   { faults }: Remarks,
 ): Promise<MigrationAnswers['examine']['Volumes']> {
-  const names = entry.Volumes[host.id] ?? []
+  const former = formerNamesOf(entry, host)
+  const present = volumes.get(host.id)?.map(({ Name }) => Name) ?? []
+  // After an interruption, an anonymous volume may have either name.
+  const names = (entry.Volumes[host.id] ?? []).flatMap((name) =>
+    former[name] === undefined ? name : [name, former[name]].filter((one) => present.includes(one)),
+  )
   for (const { Names, Labels, Mounts = [] } of containers.get(host.id) ?? []) {
     const used = Mounts.find(({ Name = '' }) => names.includes(Name))
     if (used && !entry.Services.includes(Labels?.[serviceNameLabel] ?? ''))
@@ -81,33 +102,12 @@ export async function checkSources(
     const { Volumes: measured, NoRoom: noRoom } = await host.run({ Kind: 'examine', Side: side, Volumes: names })
     const what = `${names.join(', ')}${side === 'docker' ? ', with the way back' : ''}`
     if (noRoom !== undefined) faults.push(`${host.name}: ${what}: ${noRoom}`)
-    return measured
+    const ownNames = new Map(Object.entries(former).map(([name, from]) => [from, name]))
+    return measured.map((one) => ({ ...one, Name: ownNames.get(one.Name) ?? one.Name }))
   } catch (thrown) {
     faults.push(`${host.name}: ${messageOf(thrown)}`)
     return []
   }
-}
-
-/** The anonymous volumes with files that the services' containers have on a host. */
-export async function findAnonymous(
-  host: Member,
-  side: Side,
-  { containers }: Survey,
-  services: readonly Service[],
-): Promise<{ name: string; text: string }[]> {
-  const found: { name: string; text: string }[] = []
-  for (const { Labels, Mounts = [] } of containers.get(host.id) ?? []) {
-    const service = services.find(({ Spec }) => Spec.Name === Labels?.[serviceNameLabel])
-    if (!service) continue
-    for (const { Name: name = '', Driver: driver, Destination: path } of Mounts) {
-      const isNamed = !/^[0-9a-f]{64}$/.test(name) || mountsOf(service).some(({ Source }) => Source === name)
-      if (isNamed || driver !== 'local') continue
-      const text = `${service.Spec.Name} has files at ${path} on ${host.name} in an anonymous volume, which no new task gets`
-      if ((await host.run({ Kind: 'examine', Side: side, Volumes: [name] })).Volumes.length > 0)
-        found.push({ name, text })
-    }
-  }
-  return found
 }
 
 /** Makes one pass on all hosts at once. Returns when each has ended it, by its own clock. */
@@ -122,7 +122,13 @@ export async function copyVolumes(
     throw new Error(`the node ${lost} has volumes of the stack, and is unreachable. Bring it back`)
   const times = await onEach(swarms.hosts, async (host) => {
     const names = entry.Volumes[host.id] ?? []
-    const { Kept, TimeMs } = await host.run({ Kind: 'copy-volumes', To: to, Volumes: names, IsLast: isLast })
+    const { Kept, TimeMs } = await host.run({
+      Kind: 'copy-volumes',
+      To: to,
+      Volumes: names,
+      IsLast: isLast,
+      From: formerNamesOf(entry, host),
+    })
     printKept(swarms, to, host, Kept)
     return [host.id, Math.ceil(TimeMs)] as const
   })

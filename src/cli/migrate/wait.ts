@@ -47,15 +47,14 @@ export async function findStoppingInDocker({ docker }: Swarms, services: readonl
   return describeRunning('docker', stopping, services)
 }
 
-/** One sentence for each service of the tasks. A task whose service an interrupted run has removed is named by its id. */
+/** One sentence for each service of the tasks, and one for all tasks whose services an interrupted run has removed. */
 function describeRunning(side: Side, tasks: readonly SwarmTask[], services: readonly Service[]): string[] {
-  const sentences = tasks.map(({ ID: id, ServiceID: serviceId }) => {
-    const name = services.find(({ ID }) => ID === serviceId)?.Spec.Name
-    return name === undefined
-      ? `the task ${id} has not stopped: see "${side} inspect ${id}"`
-      : `${name} has not stopped: see "${side} service ps ${name}"`
-  })
-  return [...new Set(sentences)]
+  const sentences = services
+    .filter(({ ID }) => tasks.some(({ ServiceID }) => ServiceID === ID))
+    .map(({ Spec: { Name: name } }) => `${name} has not stopped: see "${side} service ps ${name}"`)
+  const [orphan] = tasks.filter(({ ServiceID }) => !services.some(({ ID }) => ID === ServiceID))
+  if (orphan) sentences.push(`tasks of removed services have not stopped: see "${side} inspect ${orphan.ID}"`)
+  return sentences
 }
 
 export function stopTimeoutMs(services: readonly Service[]): number {

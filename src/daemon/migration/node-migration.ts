@@ -8,15 +8,20 @@ import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import { parseReference } from '#model/images/image-reference.js'
 import { serviceNameLabel, type MigrationAnswers, type MigrationStep } from '#model/hosts/migration.js'
+import { addCarriedVolumes, dropCarriedVolumes } from '#node/carried-volumes.js'
 import { readHostJournal, readMigrationRecord, writeHostJournal, writeMigrationRecord } from '#node/migration-record.js'
 import { removeTree } from '#sys/remove-tree.js'
+import type { DaemonConfig } from '../config.js'
 import { migrationFindings } from '../doctor/migration-findings.js'
 import type { HostParts } from '../host-parts.js'
+import { compareSettings } from './dockerd-settings.js'
 import { LocalDocker } from './local-docker.js'
+import { probeSites } from './site-probe.js'
 import { stagingFolder, VolumeHandover, type HandoverDeps } from './volume-handover.js'
 
 interface NodeMigrationDeps extends HandoverDeps {
   parts: Pick<HostParts, 'volumes' | 'engine' | 'images' | 'db'>
+  config: DaemonConfig
   /** The path of skepd's socket. */
   ownSocket: string
   /** Always false on a worker. */
@@ -83,6 +88,9 @@ export class NodeMigration implements MigrationBackend {
     if (step.Kind === 'examine')
       return { ...(await volumes.examine(step.Side, step.Volumes)), ProgramFolders: programFolders.filter(existsSync) }
     if (step.Kind === 'read-journal') return { Entries: readHostJournal(parts.db)?.states ?? [] }
+    if (step.Kind === 'compare-settings')
+      return compareSettings(await docker.client.json('GET', '/info', { signal }), this.deps.config)
+    if (step.Kind === 'probe') return { Answers: await probeSites(step.Sites, signal) }
     if (!session.isExclusive) throw conflict(`the step ${step.Kind} needs an exclusive session`)
     if (step.Kind === 'copy-image') return { Id: await this.copyImage(session, step.Id, step.Name) }
     if (step.Kind === 'write-journal') {
@@ -94,14 +102,23 @@ export class NodeMigration implements MigrationBackend {
       // A Docker that is down at the moment has to be watched again when it is back.
       const earlier = dockerNodeId === '' ? readMigrationRecord(parts.db) : undefined
       await writeMigrationRecord(parts.db, { dockerSocket: docker.socket, dockerNodeId, ...earlier, ownSocket, states })
+      await dropCarriedVolumes(parts.db, states)
       return {}
     }
+    if (step.Kind === 'name-volumes')
+      return this.turns.run('volumes', async () => {
+        const filled = await volumes.nameAnonymous(step.Side, step.Volumes)
+        if (step.Side === 'docker') await addCarriedVolumes(parts.db, step.Volumes)
+        return { Filled: filled }
+      })
     return this.turns.run('volumes', async () => {
       const kept: string[] = []
       for (const name of step.Volumes) {
         signal.throwIfAborted()
         const work =
-          step.Kind === 'set-aside' ? volumes.setAside(step.Side, name) : volumes.copy(step.To, name, step.IsLast)
+          step.Kind === 'set-aside'
+            ? volumes.setAside(step.Side, name)
+            : volumes.copy(step.To, name, step.IsLast, step.From?.[name])
         kept.push(...(await work))
       }
       return { Kept: kept, TimeMs: clock.nowMs() }

@@ -15,6 +15,7 @@ import { checkVolumeName } from '#engine/volume/volume-record.js'
 import { asideName, keptAsideLabel } from '#model/data/kept-volume.js'
 import type { Volume } from '#model/engine-api/volume.js'
 import type { MigrationAnswers, Side } from '#model/hosts/migration.js'
+import type { AnonymousVolume } from '#model/hosts/migration-entry.js'
 import { syncFolder } from '#sys/atomic-file.js'
 import { removeTree } from '#sys/remove-tree.js'
 import type { HostParts } from '../host-parts.js'
@@ -60,21 +61,23 @@ export class VolumeHandover implements AsyncDisposable {
     return { Volumes: found, ...(problem !== undefined && { NoRoom: problem }) }
   }
 
-  /** Returns the names of the old copies that it has made. */
-  async copy(to: Side, name: string, isLast: boolean): Promise<string[]> {
+  /** Returns the names of the old copies that it has made. An anonymous volume is read under its `former` name until it has its own. */
+  async copy(to: Side, name: string, isLast: boolean, former?: string): Promise<string[]> {
     const { deps, signal } = this
     const { volumes } = deps.parts
-    const source = await this.findFolder(to === 'skep' ? 'docker' : 'skep', name)
+    const side = to === 'skep' ? 'docker' : 'skep'
+    const sourceName = former === undefined || isLast || (await this.isRenamed(side, name, former)) ? name : former
+    const source = await this.findFolder(side, sourceName)
     const inDocker =
       (await this.docker.findVolume(name)) ??
-      (await this.docker.volumes.create({ Name: name, Labels: volumes.labelsOf(name) }))
+      (await this.docker.volumes.create({ Name: name, Labels: former === undefined ? volumes.labelsOf(name) : {} }))
     const home =
       to === 'skep' ? join(volumes.root, stagingFolder, name) : join(dirname(folderOf(inDocker)), stagingFolder)
     const begun = this.copies.get(home)
     const copy = begun ?? new LocalCopy(deps, home, false)
     this.copies.set(home, copy)
     if (!isLast || !begun) {
-      const interruptWriters = (): Promise<boolean> => this.interruptWriters(to, name)
+      const interruptWriters = (): Promise<boolean> => this.interruptWriters(to, sourceName)
       await copy.prepare(source, { version: '', isFull: false, interruptWriters, signal })
     }
     if (!isLast) return syncFileSystem(home).then(() => [])
@@ -87,6 +90,17 @@ export class VolumeHandover implements AsyncDisposable {
     await removeTree(home)
     this.copies.delete(home)
     return kept
+  }
+
+  /** May be repeated. Returns the new names of those that have files in Docker. */
+  async nameAnonymous(side: Side, all: readonly AnonymousVolume[]): Promise<string[]> {
+    const filled: string[] = []
+    for (const { Side: owner, From: from, Name: name } of all) {
+      if (owner === side && from !== name && !(await this.isRenamed(side, name, from)))
+        await this.rename(side, from, name)
+      if (await this.hasFilesInDocker(name)) filled.push(name)
+    }
+    return filled
   }
 
   /** Returns the name of the old copy, if there was something to keep. */
@@ -103,6 +117,28 @@ export class VolumeHandover implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     for (const home of this.copies.keys()) await removeTree(home)
+  }
+
+  /** Docker's new volume exists from the first pass on. If both of its volumes are empty, it does not matter which counts. */
+  private async isRenamed(side: Side, name: string, former: string): Promise<boolean> {
+    checkVolumeName(name)
+    if (side === 'skep') return this.deps.parts.volumes.has(name)
+    if (await this.hasFilesInDocker(name)) return true
+    return (await this.docker.findVolume(name)) !== undefined && !(await this.docker.findVolume(former))
+  }
+
+  private async rename(side: Side, from: string, name: string): Promise<void> {
+    const source = await this.findFolder(side, from)
+    await this.checkUnused(from)
+    if (side === 'skep') return this.deps.parts.volumes.adopt(name, from, {})
+    const target = folderOf(await this.docker.volumes.create({ Name: name }))
+    exchangePaths(source, target)
+    for (const folder of [source, target]) await syncFolder(dirname(folder))
+  }
+
+  private async hasFilesInDocker(name: string): Promise<boolean> {
+    const volume = await this.docker.findVolume(name)
+    return volume !== undefined && !(await isEmptyFolder(folderOf(volume)))
   }
 
   private async putInSkep({ Name: name = '', Labels: labels }: Volume, copy: LocalCopy): Promise<string[]> {

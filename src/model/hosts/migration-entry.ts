@@ -2,6 +2,7 @@
 import type { RestartPolicy } from '../engine-api/container.js'
 import type { Network } from '../engine-api/network.js'
 import { anyObject, complete, count, flag, listOf, mapOf, maybe, oneOf, text } from '../schema/json-check.js'
+import { site, type Site } from './migration-sites.js'
 
 /**
  * The way of a stack or project to skep and back. Each phase is stored before its work begins, and that work can be
@@ -53,6 +54,19 @@ export interface MovedNetwork {
   Network: Network
 }
 
+/** An anonymous volume of a task. It gets a name in the pause, and is then copied like any other. */
+export interface AnonymousVolume {
+  Service: string
+  Slot: number
+  Host: string
+  /** In the container. */
+  Path: string
+  /** The engine that the task leaves, and the volume's name there before the pause. */
+  Side: 'docker' | 'skep'
+  From: string
+  Name: string
+}
+
 /** All that the next command needs to finish or undo a migration. Hosts are named by their ids in skep. */
 export interface Entry extends MigrationState {
   /** Where the tasks were in the swarm that was left last. */
@@ -61,6 +75,10 @@ export interface Entry extends MigrationState {
   Networks?: MovedNetwork[]
   /** The copied volumes of each host. */
   Volumes: Record<string, string[]>
+  /** Their names are among `Volumes`. */
+  Anonymous?: AnonymousVolume[]
+  /** What has answered before the present pause, and has to answer after it. */
+  Sites?: Site[]
   /** Set by a return: Docker's volumes of each host whose data is on another host by now. */
   Outdated?: Record<string, string[]>
   /** When each host took Docker's volumes, by its own clock. */
@@ -85,7 +103,26 @@ const container = complete<MovedContainer>({
   Image: maybe(text),
 })
 
+export const anonymousVolume = complete<AnonymousVolume>({
+  Service: text,
+  Slot: count,
+  Host: text,
+  Path: text,
+  Side: oneOf('docker', 'skep'),
+  From: text,
+  Name: text,
+})
+
 export const migrationStates = listOf(complete<MigrationState>(stateFields))
+
+/** Reads the data of the journal's config. A user's own config may have its name, and has no states. */
+export function parseJournalStates(data: Uint8Array): MigrationState[] {
+  try {
+    return migrationStates(JSON.parse(new TextDecoder().decode(data)), '')
+  } catch {
+    return []
+  }
+}
 
 export const migrationEntries = listOf(
   complete<Entry>({
@@ -94,6 +131,8 @@ export const migrationEntries = listOf(
     Containers: maybe(listOf(container)),
     Networks: maybe(listOf(complete<MovedNetwork>({ Host: text, Network: anyObject }))),
     Volumes: mapOf(names),
+    Anonymous: maybe(listOf(anonymousVolume)),
+    Sites: maybe(listOf(site)),
     Outdated: maybe(mapOf(names)),
     TakenAtMs: mapOf(count),
     Digests: mapOf(text),

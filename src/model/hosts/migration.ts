@@ -1,6 +1,14 @@
 /** The messages between `skep migrate` and the nodes. */
-import { flag, listOf, oneOf, text, variants } from '../schema/json-check.js'
-import { migrationEntries, migrationStates, type Entry, type MigrationState } from './migration-entry.js'
+import { flag, listOf, mapOf, maybe, oneOf, text, variants } from '../schema/json-check.js'
+import {
+  anonymousVolume,
+  migrationEntries,
+  migrationStates,
+  type AnonymousVolume,
+  type Entry,
+  type MigrationState,
+} from './migration-entry.js'
+import { siteProbe, type SiteProbe } from './migration-sites.js'
 
 export type Side = 'docker' | 'skep'
 
@@ -8,8 +16,13 @@ export type MigrationStep =
   /** Changes nothing. `Side` has the data. */
   | { Kind: 'examine'; Side: Side; Volumes: string[] }
   | { Kind: 'copy-image'; Id: string; Name: string }
-  /** The last pass needs the volumes unused, and puts the copies in their place. */
-  | { Kind: 'copy-volumes'; To: Side; Volumes: string[]; IsLast: boolean }
+  /** The last pass needs the volumes unused, and puts the copies in their place. `From` has the earlier names of anonymous ones. */
+  | { Kind: 'copy-volumes'; To: Side; Volumes: string[]; IsLast: boolean; From?: Record<string, string> }
+  /** Renames those of the volumes that `Side` has. After Docker's turn, the node gives their copies to the new tasks. */
+  | { Kind: 'name-volumes'; Side: Side; Volumes: AnonymousVolume[] }
+  /** These two change nothing. */
+  | { Kind: 'compare-settings' }
+  | { Kind: 'probe'; Sites: SiteProbe[] }
   /** Turns volumes into old copies. */
   | { Kind: 'set-aside'; Side: Side; Volumes: string[] }
   | { Kind: 'record'; DockerNodeId: string; States: MigrationState[] }
@@ -31,6 +44,11 @@ export interface MigrationAnswers {
   /** `Kept` names the old copies of what was replaced. The time is the host's. */
   'copy-volumes': { Kept: string[]; TimeMs: number }
   'set-aside': { Kept: string[] }
+  /** The new names of the volumes that have files in Docker. */
+  'name-volumes': { Filled: string[] }
+  /** `Missing` has dockerd's settings that skepd lacks, in the form of its `ConfigFile`. */
+  'compare-settings': { Missing: Record<string, unknown>; ConfigFile: string; Notes: string[] }
+  probe: { Answers: number[] }
   record: object
   'read-journal': { Entries: Entry[] }
   'write-journal': object
@@ -42,7 +60,10 @@ const names = listOf(text)
 export const migrationStep = variants<MigrationStep, 'Kind'>('Kind', {
   examine: { Side: side, Volumes: names },
   'copy-image': { Id: text, Name: text },
-  'copy-volumes': { To: side, Volumes: names, IsLast: flag },
+  'copy-volumes': { To: side, Volumes: names, IsLast: flag, From: maybe(mapOf(text)) },
+  'name-volumes': { Side: side, Volumes: listOf(anonymousVolume) },
+  'compare-settings': {},
+  probe: { Sites: listOf(siteProbe) },
   'set-aside': { Side: side, Volumes: names },
   record: { DockerNodeId: text, States: migrationStates },
   'read-journal': {},
@@ -57,6 +78,9 @@ export const migrationSilenceMaxMs = 60_000
 
 /** Both engines set it on the containers of tasks. */
 export const serviceNameLabel = 'com.docker.swarm.service.name'
+
+/** On a container that only keeps an anonymous volume during a pause: the name of the volume's service. */
+export const holderLabel = 'skep.migration.holder'
 
 /** On a node: the id of its host in Docker's swarm, which Compose files go on naming in constraints. */
 export const dockerNodeIdLabel = 'skep.migration.node-id'

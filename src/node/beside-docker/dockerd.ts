@@ -25,10 +25,13 @@ export function sharesNetwork(root: string, pid: string): boolean {
 }
 
 /** The flags and defaults are those of dockerd(8). */
-export async function readDataRoot({ root, args }: Dockerd): Promise<string> {
-  const configPath = flagValue(args, '--config-file') ?? '/etc/docker/daemon.json'
-  const given = flagValue(args, '--data-root') ?? (await readField(join(root, configPath), 'data-root'))
+export async function readDataRoot(dockerd: Dockerd): Promise<string> {
+  const given = flagValue(dockerd.args, '--data-root') ?? (await readField(configPathOf(dockerd), 'data-root'))
   return given || '/var/lib/docker'
+}
+
+export function configPathOf({ root, args }: Dockerd): string {
+  return join(root, flagValue(args, '--config-file') ?? '/etc/docker/daemon.json')
 }
 
 function flagValue(args: string[], name: string): string | undefined {

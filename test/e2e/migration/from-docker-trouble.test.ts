@@ -3,6 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { findProgram } from '#engine/runtime/programs.js'
 import { Lab } from '../../lab/lab.js'
+import type { LabHost } from '../../lab/lab-host.js'
 import { signal } from '../../lab/lab-paths.js'
 import { TwoSwarms } from '../../support/hosts/docker-swarm.js'
 import { eventually } from '../../support/eventually.js'
@@ -104,6 +105,69 @@ describe('trouble during a move from Docker, with three managers in each swarm',
     // The return waits for the capture, but not for the rest of the backup. One that loses its volume has to say so.
     const { code, stdout, stderr } = await backup
     assert.match(stdout + stderr, code === 0 ? /Backed up files/ : /files: no such volume/)
+  })
+
+  it('starts the tasks on the files of their anonymous volumes, there, back and after an interruption', async () => {
+    // Docker then removes a task's volumes as soon as it has stopped.
+    await swarms.docker('swarm', 'update', '--task-history-limit', '0')
+    await swarms.loadIntoDocker([{ name: 'cache:1', command: ['sh'], volumes: ['/dump'] }], [1])
+    const script = `trap 'echo stop >>/dump/log; exit' TERM; echo start >>/cache/log`
+    await createService('cache', 'cache:1', script, '--mount', 'dst=/cache')
+    const readLogs = async (host: LabHost): Promise<string> => {
+      const id = await host.docker('ps', '-q', '-f', 'name=cache')
+      return (await host.docker('exec', id, 'cat', '/cache/log', '/dump/log')).replaceAll('\n', ' ')
+    }
+    const move = swarms.startMigrate(['stack', 'cache'])
+    await move.reached('Copying the last')
+    move.child.kill('SIGKILL')
+    await move.ended
+    await swarms.migrate(0, 'stack', 'cache')
+    assert.equal(await readLogs(lab.host(1)), 'start start stop')
+    await lab.host(1).skep('service', 'update', '--force', 'cache')
+    await swarms.migrate(0, 'back', 'cache')
+    assert.equal(await readLogs(swarms.engine(1).host), 'start start stop')
+    await swarms.migrate(0, 'stack', 'cache')
+    assert.equal(await readLogs(lab.host(1)), 'start start start stop stop')
+    for (const host of [lab.host(1), swarms.engine(1).host])
+      assert.equal(await host.docker('ps', '-aq', '-f', 'label=skep.migration.holder'), '')
+    await swarms.docker('swarm', 'update', '--task-history-limit', '5')
+  })
+
+  it("copies each host's config-only network, and warns of Docker's socket in a service that has not moved", async () => {
+    for (const { n } of lab.hosts) {
+      const flags = ['--config-only', '--subnet', `192.168.${n}.0/24`, '-o', 'parent=eth0']
+      await swarms.engine(n).host.docker('network', 'create', ...flags, 'lan-config')
+    }
+    await swarms.docker('network', 'create', '-d', 'macvlan', '--scope', 'swarm', '--config-from', 'lan-config', 'lan')
+    await swarms.docker(
+      'service',
+      'create',
+      '-d',
+      '--no-resolve-image',
+      '--name',
+      'printer',
+      '--replicas',
+      '0',
+      '--network',
+      'lan',
+      'shell:1',
+    )
+    assert.doesNotMatch(await swarms.migrate(0, 'stack', 'printer'), /lacks settings|not compared|yourself/)
+    assert.match(await lab.host(3).docker('network', 'inspect', 'lan-config'), /192\.168\.3\.0/)
+    const bind = ['--mount', 'type=bind,src=/var/run/docker.sock,dst=/socket']
+    const create = [
+      'service',
+      'create',
+      '-d',
+      '--no-resolve-image',
+      '--replicas',
+      '0',
+      ...bind,
+      '--name',
+      'watcher',
+      'shell:1',
+    ]
+    assert.match((await lab.host(1).trySkep(...create)).stderr, /watcher binds \S+, so it talks to Docker/)
   })
 
   it('returns a service while Docker elects another leader', async () => {

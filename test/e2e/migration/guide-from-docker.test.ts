@@ -99,7 +99,7 @@ describe('moving from a Docker swarm of three hosts', function () {
     await shop.hostOf('docker', 1).docker('run', '-d', '--name', 'guest', '-v', 'shop_state:/state', 'tools:1')
     await eventually(
       'the cache has files',
-      async () => (await migrate(1, ['plan', 'cache'])).includes('anonymous'),
+      async () => /anonymous at \/cache of cache\.1 on h\d \([1-9]/.test(await migrate(0, ['plan', 'cache'])),
       waiting,
     )
     await lab.host(2).runOk('fallocate', ['-l', String(bavail * bsize - 20e6), filler])
@@ -107,7 +107,6 @@ describe('moving from a Docker swarm of three hosts', function () {
     for (const obstacle of [
       /no stack or standalone service "no \\"such\\""/,
       /proxy, shop share the network front: run "skep migrate stack proxy shop"/,
-      /cache has files at \/cache on h\d in an anonymous volume/,
       /h1: the container guest uses the volume shop_state too/,
       /h2: .*shop_data.*no room for the copy/,
       /h3: skep has a volume shop_state already/,

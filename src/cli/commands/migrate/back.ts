@@ -2,6 +2,7 @@ import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { refusedChanges } from '#model/stacks/change-plan.js'
 import { verb } from '../../command.js'
+import { checkServing } from '../../migrate/health.js'
 import { Sessions } from '../../migrate/hosts.js'
 import { Journal } from '../../migrate/journal.js'
 import { planReturn, type ReturnPlan } from '../../migrate/return-plan.js'
@@ -10,7 +11,7 @@ import { findUnknownNames, findUnnamed, findUnrecorded } from '../../migrate/sel
 import { findGroups, unitOf } from '../../migrate/services.js'
 import { listServices } from '../../migrate/survey.js'
 import { moveToDocker } from '../../migrate/to-docker.js'
-import { from, timeout } from './flags.js'
+import { from, skipAnonymousVolumes, timeout, timeoutMsOf } from './flags.js'
 
 export const back = verb({
   name: 'back',
@@ -23,10 +24,12 @@ export const back = verb({
     data: flag.string('Which volumes to use if both sides have changed ("skep", "docker")'),
     force: flag.bool('Move back even if services have changed in skep; Docker runs its older versions'),
     from,
+    'skip-anonymous-volumes': skipAnonymousVolumes,
     timeout,
   },
   async run({ context, args, flags }) {
-    const { data, force: discardsChanges } = flags
+    const { data, force: discardsChanges, 'skip-anonymous-volumes': skipsAnonymousVolumes } = flags
+    const timeoutMs = timeoutMsOf(flags.timeout)
     if (data !== undefined && data !== 'skep' && data !== 'docker')
       throw invalid(`invalid --data ${JSON.stringify(data)}: use skep or docker`)
     using sessions = new Sessions(context, true)
@@ -36,7 +39,8 @@ export const back = verb({
     const atHome = args.filter((name) => !journal.find(name))
     const services = await listServices(swarms, 'docker')
     const plans: ReturnPlan[] = []
-    for (const entry of entries) plans.push(await planReturn(swarms, entry, { data, discardsChanges }))
+    for (const entry of entries)
+      plans.push(await planReturn(swarms, entry, { data, discardsChanges, skipsAnonymousVolumes }))
     const faults = [
       ...findUnknownNames(
         findGroups(services, () => []),
@@ -60,9 +64,11 @@ export const back = verb({
     let exitCode = 0
     for (const plan of plans) {
       for (const note of plan.notes) context.stderr.write(`Note: ${note}\n`)
-      const work = moveToDocker(swarms, journal, plan, flags.timeout / 1e6)
+      const work = moveToDocker(swarms, journal, plan, timeoutMs)
       if (!(await journal.withRecoveryAdvice(plan.entry.Names, work))) exitCode = 1
     }
+    const earlier = services.filter((service) => atHome.includes(unitOf(service)))
+    await checkServing(swarms, 'docker', earlier, timeoutMs)
     return exitCode
   },
 })

@@ -1,13 +1,15 @@
 import { describeRecovery, serviceNameLabel } from '#model/hosts/migration.js'
 import { verb } from '../../command.js'
 import { listStarted } from '../../migrate/docker-services.js'
+import { describeSettings } from '../../migrate/docker-settings.js'
 import { Sessions, type Swarms } from '../../migrate/hosts.js'
 import { Journal } from '../../migrate/journal.js'
+import { checkObjects } from '../../migrate/objects.js'
 import { planMove } from '../../migrate/plan.js'
 import { describePlan, describeRows } from '../../migrate/plan-text.js'
 import { findLeftBehind, findUnknownNames, findUnused, listGroups, selectGroups } from '../../migrate/selection.js'
 import { surveyBoth, type Surveys } from '../../migrate/survey.js'
-import { findVolumes } from '../../migrate/volumes.js'
+import { findVolumes, type Remarks } from '../../migrate/volumes.js'
 import { from, skipAnonymousVolumes } from './flags.js'
 
 export const plan = verb({
@@ -50,20 +52,32 @@ export const plan = verb({
       Object.entries(dockerNode.Spec?.Labels ?? {}).map(([key, value]) => `${key}=${value} on ${name}`),
     )
     stdout.write(
-      describeRows('Hosts', { nodes: [swarms.hosts.map(({ name }) => name).join(', ')], labels, cannot: faults }),
+      describeRows('Hosts', {
+        nodes: [swarms.hosts.map(({ name }) => name).join(', ')],
+        labels,
+        note: await describeSettings(swarms.hosts),
+        cannot: faults,
+      }),
     )
-    if (args.length === 0) stdout.write(describeRest(swarms, surveys))
+    if (args.length === 0) {
+      const unused: Remarks = { faults: [], notes: [] }
+      await checkObjects(swarms, findUnused(surveys.docker, surveys.skep), [], surveys.skep, unused)
+      hasFaults ||= unused.faults.length > 0
+      stdout.write(describeRest(swarms, surveys, unused))
+    }
     return hasFaults ? 1 : 0
   },
 })
 
-function describeRest({ hosts }: Swarms, { docker, skep }: Surveys): string {
+function describeRest({ hosts }: Swarms, { docker, skep }: Surveys, { faults, notes }: Remarks): string {
   const { networks, secrets, configs } = findUnused(docker, skep)
   const used = new Set(findVolumes(hosts, docker, docker.services, []).map(({ volume }) => volume))
   const unused = describeRows('Used by no service (moves with --all)', {
     networks: networks.map(({ Name }) => Name),
     secrets: secrets.map(({ Spec }) => Spec?.Name),
     configs: configs.map(({ Spec }) => Spec?.Name),
+    note: notes,
+    cannot: faults,
   })
   const left = describeRows('Part of no service (stays in Docker)', {
     running: hosts.flatMap(({ id, name }) =>

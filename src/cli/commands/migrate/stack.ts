@@ -3,6 +3,8 @@ import { flag } from '#base/flags.js'
 import { refusedChanges } from '#model/stacks/change-plan.js'
 import { verb } from '../../command.js'
 import { pauseOnly } from '../../migrate/docker-services.js'
+import { describeSettings } from '../../migrate/docker-settings.js'
+import { checkServing } from '../../migrate/health.js'
 import { Sessions, type Swarms } from '../../migrate/hosts.js'
 import { Journal, type Entry } from '../../migrate/journal.js'
 import { checkObjects, copyObjects } from '../../migrate/objects.js'
@@ -20,7 +22,7 @@ import type { Group } from '../../migrate/services.js'
 import { listOwn, surveyBoth } from '../../migrate/survey.js'
 import { ensureStoppedInDocker } from '../../migrate/to-docker.js'
 import { moveToSkep } from '../../migrate/to-skep.js'
-import { from, skipAnonymousVolumes, timeout } from './flags.js'
+import { from, skipAnonymousVolumes, timeout, timeoutMsOf } from './flags.js'
 
 export const stack = verb({
   name: 'stack',
@@ -39,10 +41,10 @@ export const stack = verb({
   async run({ context, args, flags }) {
     if (flags.all === args.length > 0)
       throw invalid('give either the names of stacks or --all: "skep migrate plan" lists them')
-    if (flags.timeout <= 0) throw invalid('--timeout must be positive, such as 5m')
+    if (flags.timeout !== undefined && flags.timeout <= 0) throw invalid('--timeout must be positive, such as 5m')
     const options = {
       skipsAnonymousVolumes: flags['skip-anonymous-volumes'],
-      timeoutMs: flags.timeout / 1e6,
+      timeoutMs: timeoutMsOf(flags.timeout),
       withRegistryAuth: flags['with-registry-auth'],
     }
     using sessions = new Sessions(context, true)
@@ -59,10 +61,13 @@ export const stack = verb({
       if (returning.length === 0) plans.push(await planMove(swarms, surveys, group, entryOf(group), options))
       faults.push(...returning)
     }
-    if (flags.all) checkObjects(swarms, findUnused(surveys.docker, surveys.skep), surveys.skep, { faults, notes: [] })
+    const notes = plans.length > 0 ? await describeSettings(swarms.hosts) : []
+    if (flags.all)
+      await checkObjects(swarms, findUnused(surveys.docker, surveys.skep), [], surveys.skep, { faults, notes })
     faults.push(...plans.flatMap((plan) => plan.faults))
     if (faults.length > 0) throw refusedChanges([...new Set(faults)])
 
+    for (const note of notes) context.stderr.write(`Note: ${note}\n`)
     await journal.sendPhasesToNodes()
     await pauseOnly(swarms, [])
     for (const entry of moved) await keepInSkep(swarms, entry)
@@ -82,6 +87,8 @@ export const stack = verb({
     }
     const left = moved.flatMap((entry) => findLeftBehind(surveys, entry))
     if (left.length > 0) throw conflict(left.join('\n'))
+    for (const entry of moved)
+      await checkServing(swarms, 'skep', await listOwn(swarms, 'skep', entry), options.timeoutMs)
     return 0
   },
 })

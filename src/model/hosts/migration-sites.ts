@@ -1,0 +1,27 @@
+/** What clients reach at the published ports of a host. A migration compares it before and after the pause. */
+import { complete, count, oneOf, text } from '../schema/json-check.js'
+
+export interface SiteProbe {
+  /** One of the host's own addresses. Any other stands for its loopback address. */
+  Address: string
+  Port: number
+  Protocol: 'tcp' | 'http' | 'https'
+  /** The host name to ask for, or empty. */
+  Name: string
+}
+
+export interface Site extends SiteProbe {
+  /** The id of the host in skep. */
+  Host: string
+  /** Before the pause: an HTTP status, or `acceptsConnections`. */
+  Answer: number
+}
+
+export const noAnswer = 0
+export const acceptsConnections = 1
+/** For one step of a node. */
+export const probesMax = 100
+
+const probeFields = { Address: text, Port: count, Protocol: oneOf('tcp', 'http', 'https'), Name: text }
+export const siteProbe = complete<SiteProbe>(probeFields)
+export const site = complete<Site>({ ...probeFields, Host: text, Answer: count })
