@@ -5,7 +5,7 @@ import { createApiCa } from '#pki/user-certificate.js'
 import { publisherOf } from '../specs/route-conflicts.js'
 import type { ReadTx } from '../store/store.js'
 
-/** Opening the port makes a new CA, unless a key or an invitation depends on the present one. */
+/** Opening the port makes a new CA, unless a key, an invitation or the address for an issuer's tokens depends on the present one. */
 export async function nextApiCa(
   tx: ReadTx,
   before: Cluster,
@@ -16,7 +16,7 @@ export async function nextApiCa(
   const isNeeded = tx
     .list('user')
     .some(({ keys, invitations }) => keys.length > 0 || invitations.some((one) => isRedeemable(one, nowMs)))
-  return isNeeded ? before.apiCa : createApiCa(nowMs)
+  return isNeeded || tx.count('issuer') > 0 ? before.apiCa : createApiCa(nowMs)
 }
 
 /** Throws `invalid` if a service has the API port. */

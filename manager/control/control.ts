@@ -24,6 +24,8 @@ import { planDrain } from '../data/moves/plan.js'
 import { describeRevision, describeStack, listStacks } from '../stacks/history.js'
 import { resolve } from '../store/resolve.js'
 import { runSteps, type Steps } from '../store/steps.js'
+import { IssuerControl } from '../users/issuer-control.js'
+import { signIn } from '../users/sign-in.js'
 import { UserControl } from '../users/user-control.js'
 
 /**
@@ -42,6 +44,7 @@ export function createControl(deps: ControlDeps): Control {
   const moves = new VolumeMoveControl(deps)
   const alerts = new AlertControl(deps)
   const users = new UserControl(deps)
+  const issuers = new IssuerControl(deps)
   const { store, clock } = deps
   const read = <T>(steps: Steps<T>): Promise<T> => runSteps(steps, clock, () => store.nextTurn())
   const isHeld = (digest: string): boolean => deps.images.holdersOf(digest).length > 0
@@ -89,6 +92,15 @@ export function createControl(deps: ControlDeps): Control {
     updateUser: (change, actor) => users.update(change, actor),
     removeUser: (name, actor) => users.remove(name, actor),
     redeemInvitation: (redemption) => users.redeem(redemption),
+    renewKey: (key) => users.renewKey(key),
+    noteKeyUse: (key) => users.noteKeyUse(key),
+
+    listIssuers: async () => store.view().list('issuer'),
+    addIssuer: (spec, actor) => issuers.add(spec, actor),
+    removeIssuer: (name, actor) => issuers.remove(name, actor),
+    addIssuerRule: (issuer, rule, actor) => issuers.addRule(issuer, rule, actor),
+    removeIssuerRule: (issuer, id, actor) => issuers.removeRule(issuer, id, actor),
+    signIn: (request) => signIn(deps, request),
 
     getAlerts: async () => alerts.overview(),
     addAlertChannel: (spec) => alerts.add(spec),

@@ -27,6 +27,7 @@ import type { StackSource } from '#model/stacks/stack-source.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
 import { writtenSources, type Task } from '#model/task.js'
+import type { Issuer, UsedToken } from '#model/access/issuer.js'
 import type { User } from '#model/access/user.js'
 import type { Volume } from '#model/volume.js'
 import type { skep } from '#wire/gen/skep.js'
@@ -217,6 +218,8 @@ const tables = {
   alertSilence: table<AlertSilence>(),
   alert: table<Alert>(),
   user: table<User>(),
+  issuer: table<Issuer>(),
+  usedToken: table<UsedToken>(),
   event: table<StoredEvent>(),
 } satisfies Record<Exclude<NonNullable<skep.v1.StoreAction['object']>, 'progress'>, unknown>
 

@@ -25,6 +25,7 @@ export const restoreSteps: readonly RestoreStep[] = [
   noteRotation,
   noteAlerts,
   withdrawInvitations,
+  refuseEarlierTokens,
 ]
 
 /** The old nodes stay, so that they can return with their ids and volumes. */
@@ -111,4 +112,11 @@ function withdrawInvitations(tx: WriteTx): string[] {
 function noteRotation(tx: WriteTx): string[] {
   if (!tx.list('cluster')[0]?.rootCa.rotation) return []
   return ['A rotation of the root CA is under way. It ends when each old node has returned or was removed.']
+}
+
+/** The same holds for the tokens of issuers. */
+function refuseEarlierTokens(tx: WriteTx, { nowMs }: RestoreContext): string[] {
+  const issuers = tx.list('issuer')
+  for (const issuer of issuers) tx.update('issuer', { ...issuer, restoredAtMs: nowMs })
+  return issuers.length === 0 ? [] : ['The issuers and rules of the backup apply: check "skep issuer rules".']
 }

@@ -1,18 +1,30 @@
 import { invalid, notFound } from '#base/errors.js'
 import { isStackName } from '#model/stacks/stack.js'
-import type { Rights, User, UserChange } from '#model/access/user.js'
+import { checkKeyName, type Rights, type User, type UserChange, type UserKey } from '#model/access/user.js'
 
 const stacksMax = 100
 const patternLengthMax = 128
 
+const reservedNames = ['socket', 'unknown']
+
 /** A name goes into a certificate, where X.509 allows 64 characters. */
+export function isUserName(name: string): boolean {
+  return /^[a-z0-9][a-z0-9_.@-]{0,63}$/.test(name) && !reservedNames.includes(name)
+}
+
 export function checkUserName(name: string): void {
-  if (name === 'socket' || name === 'unknown')
+  if (reservedNames.includes(name))
     throw invalid(`invalid user name "${name}": the audit log uses it for clients without a name`)
-  if (!/^[a-z0-9][a-z0-9_.@-]{0,63}$/.test(name))
+  if (!isUserName(name))
     throw invalid(
       `invalid user name ${JSON.stringify(name.slice(0, 100))}: use up to 64 lower-case letters, digits, "_", ".", "@" and "-", and begin with a letter or digit`,
     )
+}
+
+/** Throws `invalid`. */
+export function nameKey(name = ''): Pick<UserKey, 'name'> {
+  checkKeyName(name)
+  return name === '' ? {} : { name }
 }
 
 export function checkRights({ role, stacks }: Rights): void {

@@ -1,61 +1,66 @@
-import { must } from '#base/assert.js'
-import { delay, type Clock } from '#base/clock.js'
-import { conflict, invalid, notFound, StatusError } from '#base/errors.js'
-import type { IdSource } from '#base/id.js'
+import { conflict, invalid, StatusError } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
 import { formatInvitation } from '#model/access/invitation.js'
 import {
   hasExpired,
   isRedeemable,
-  rightsLeaseMs,
+  isUseOutdated,
   type InvitationRequest,
+  type KeyRef,
   type NewUser,
   type Redemption,
   type StoredInvitation,
   type User,
   type UserChange,
+  type UserKey,
 } from '#model/access/user.js'
-import { parseCertificate, type SigningCa } from '#pki/root-ca.js'
+import { parseCertificate } from '#pki/root-ca.js'
 import { fingerprintOf, issueUserCertificate, sha256 } from '#pki/user-certificate.js'
-import type { ReadTx, Store, WriteTx } from '../store/store.js'
-import { apiAddressesIn, apiPortIn } from './rules/api-addresses.js'
-import { rightsOf } from './rules/rights.js'
-import { applyUserChange, checkRights, checkUserName } from './user-changes.js'
+import type { ReadTx, WriteTx } from '../store/store.js'
+import { removeRulesOf } from './issuer-control.js'
+import { apiAddressesIn, apiCaDigestIn, apiPortIn } from './rules/api-addresses.js'
+import { applyUserChange, checkRights, checkUserName, nameKey } from './user-changes.js'
+import {
+  apiCaIn,
+  checkNotFromIssuer,
+  checkPortIsOpen,
+  createUser,
+  findUser,
+  writeAsAdmin,
+  writeRights,
+  type UserDeps,
+} from './user-writes.js'
 
-const usersMax = 10_000
-/** A user's valid keys and invitations together. As many used and expired invitations are remembered. */
+/** A user's valid keys and invitations together, without the keys from sign-ins. As many used and expired invitations are remembered. */
 const keysMax = 20
 const lifetimeDaysMax = 36_500
-/** The clocks of two managers may run at slightly different rates. */
-const leaseEndMs = rightsLeaseMs * 1.1
 
 /** The control API's methods for users and their keys. */
 export class UserControl {
-  constructor(private readonly deps: { store: Store; clock: Clock; ids: IdSource }) {}
+  constructor(private readonly deps: UserDeps) {}
 
   create(request: NewUser, actor: Actor | undefined): Promise<string> {
     const { name, role, stacks } = request
-    return this.writeAsAdmin(actor, (tx) => {
+    return writeAsAdmin(this.deps, actor, (tx) => {
       checkUserName(name)
       checkRights(request)
       if (tx.get('user', name))
         throw conflict(`user ${name} already exists: "skep user invite ${name}" gives them another key`)
-      if (tx.count('user') >= usersMax) throw conflict(`a swarm may have ${usersMax} users: remove one first`)
       const { text, stored } = apiPortIn(tx) === 0 ? { text: '', stored: undefined } : this.mintInvitation(tx, request)
-      tx.create('user', { id: name, role, stacks: [...new Set(stacks)], keys: [], invitations: stored ? [stored] : [] })
+      createUser(tx, { id: name, role, stacks: [...new Set(stacks)], keys: [], invitations: stored ? [stored] : [] })
       return text
     })
   }
 
   invite(request: InvitationRequest, actor: Actor | undefined): Promise<string> {
-    return this.writeAsAdmin(actor, (tx) => {
+    return writeAsAdmin(this.deps, actor, (tx) => {
       const nowMs = this.deps.clock.nowMs()
       const user = findUser(tx, request.name)
-      if (apiPortIn(tx) === 0)
-        throw conflict('the API port is closed: open it with "skep swarm update --api-port PORT"')
+      checkNotFromIssuer(user)
+      checkPortIsOpen(tx)
       const keys = user.keys.filter((key) => !hasExpired(key, nowMs))
       const open = user.invitations.filter((one) => isRedeemable(one, nowMs))
-      if (keys.length + open.length >= keysMax)
+      if (keys.filter(({ origin }) => !origin).length + open.length >= keysMax)
         throw conflict(
           `a user may have ${keysMax} keys and invitations: remove one with "skep user update ${user.id} --key-rm ID"`,
         )
@@ -67,11 +72,18 @@ export class UserControl {
   }
 
   update(change: UserChange, actor: Actor | undefined): Promise<void> {
-    return this.writeAsAdmin(actor, (tx) => tx.update('user', applyUserChange(findUser(tx, change.name), change)))
+    return writeAsAdmin(this.deps, actor, (tx) => {
+      const user = findUser(tx, change.name)
+      if (change.role || change.addStacks.length + change.removeStacks.length > 0) checkNotFromIssuer(user)
+      tx.update('user', applyUserChange(user, change))
+    })
   }
 
   remove(name: string, actor: Actor | undefined): Promise<void> {
-    return this.writeAsAdmin(actor, (tx) => tx.remove('user', findUser(tx, name).id))
+    return writeAsAdmin(this.deps, actor, (tx) => {
+      tx.remove('user', findUser(tx, name).id)
+      removeRulesOf(tx, name)
+    })
   }
 
   async redeem(redemption: Redemption): Promise<string> {
@@ -80,59 +92,71 @@ export class UserControl {
     const nowMs = clock.nowMs()
     // Nothing is signed for a stranger. The transaction checks again, because another client may be faster.
     findInvitation(store.view(), redemption, nowMs)
+    const named = nameKey(redemption.keyName)
     const certPem = await issueUserCertificate(apiCaIn(store.view()), name, publicKeyPem, nowMs)
-    await this.write({ kind: 'user', name }, (tx) => {
+    await writeRights(this.deps, { kind: 'user', name }, (tx) => {
       const used = findInvitation(tx, redemption, nowMs)
       const user = findUser(tx, name)
-      const expiry = used.keyLifetimeMs > 0 && { expiresAtMs: nowMs + used.keyLifetimeMs }
+      const expiry = used.keyLifetimeMs > 0 && {
+        expiresAtMs: nowMs + used.keyLifetimeMs,
+        ...(used.isRenewable && { renewalMs: used.keyLifetimeMs }),
+      }
       tx.update('user', {
         ...user,
-        keys: [...user.keys, { id: fingerprintOf(parseCertificate(certPem)), createdAtMs: nowMs, ...expiry }],
+        keys: [...user.keys, { id: fingerprintOf(parseCertificate(certPem)), createdAtMs: nowMs, ...named, ...expiry }],
         invitations: user.invitations.map((one) => (one.id === used.id ? { ...one, usedAtMs: nowMs } : one)),
       })
     })
     return certPem
   }
 
+  /** The key stays the same, so its copies in a CI system or in Docker's contexts are renewed too. */
+  renewKey({ user: name, keyId }: KeyRef): Promise<UserKey> {
+    return writeRights(this.deps, { kind: 'user', name }, (tx) => {
+      const nowMs = this.deps.clock.nowMs()
+      const user = findUser(tx, name)
+      const key = user.keys.find(({ id }) => id === keyId)
+      if (!key || hasExpired(key, nowMs))
+        throw new StatusError('unauthorized', 'this key has expired or was removed: ask an admin for an invitation')
+      if (key.expiresAtMs === undefined) return key
+      if (key.origin) throw conflict('a key from a sign-in cannot be renewed: run "skep context login CONTEXT" again')
+      if (key.renewalMs === undefined)
+        throw conflict(`this key cannot be renewed: ask an admin for a new one ("skep user invite ${name}")`)
+      const renewed = { ...key, expiresAtMs: nowMs + key.renewalMs }
+      replaceKey(tx, user, renewed)
+      return renewed
+    })
+  }
+
+  noteKeyUse({ user: name, keyId }: KeyRef): Promise<void> {
+    return this.deps.store.update((tx) => {
+      const nowMs = this.deps.clock.nowMs()
+      const user = tx.get('user', name)
+      const key = user?.keys.find(({ id }) => id === keyId)
+      if (user && key && isUseOutdated(key, nowMs)) replaceKey(tx, user, { ...key, lastUsedAtMs: nowMs })
+    })
+  }
+
   private mintInvitation(tx: ReadTx, request: InvitationRequest): { text: string; stored: StoredInvitation } {
-    const { name, lifetimeMs, keyLifetimeMs } = request
+    const { name, lifetimeMs, keyLifetimeMs, isRenewable } = request
     if (lifetimeMs <= 0) throw invalid('an invitation has to expire: give it a time above 0')
     if (Math.max(lifetimeMs, keyLifetimeMs) > lifetimeDaysMax * 86_400_000)
       throw invalid(`an expiry may be at most ${lifetimeDaysMax} days away`)
     const secret = this.deps.ids.objectId()
-    const caDigest = fingerprintOf(parseCertificate(apiCaIn(tx).certPem))
     return {
-      text: formatInvitation({ name, secret, caDigest, managers: apiAddressesIn(tx) }),
-      stored: { id: sha256(secret), expiresAtMs: this.deps.clock.nowMs() + lifetimeMs, keyLifetimeMs },
+      text: formatInvitation({ name, secret, caDigest: apiCaDigestIn(tx), managers: apiAddressesIn(tx) }),
+      stored: {
+        id: sha256(secret),
+        expiresAtMs: this.deps.clock.nowMs() + lifetimeMs,
+        keyLifetimeMs,
+        ...(isRenewable && { isRenewable }),
+      },
     }
   }
-
-  private writeAsAdmin<T>(actor: Actor | undefined, decide: (tx: WriteTx) => T): Promise<T> {
-    return this.write(actor, (tx) => {
-      if (rightsOf(tx, actor).role !== 'admin') throw new StatusError('forbidden', 'only an admin may change users')
-      return decide(tx)
-    })
-  }
-
-  /** Resolves when no manager can answer from the state before the change any more. */
-  private async write<T>(actor: Actor | undefined, decide: (tx: WriteTx) => T): Promise<T> {
-    const result = await this.deps.store.update<T>((tx) => {
-      tx.actor = actor
-      return decide(tx)
-    })
-    await delay(this.deps.clock, leaseEndMs)
-    return result
-  }
 }
 
-function apiCaIn(tx: ReadTx): SigningCa {
-  return must(tx.list('cluster')[0]?.apiCa, 'opening the API port creates its CA')
-}
-
-function findUser(tx: ReadTx, name: string): User {
-  const user = tx.get('user', name)
-  if (!user) throw notFound(`user ${name} not found: "skep user ls" shows the users`)
-  return user
+function replaceKey(tx: WriteTx, user: User, key: UserKey): void {
+  tx.update('user', { ...user, keys: user.keys.map((one) => (one.id === key.id ? key : one)) })
 }
 
 /** Without the secret, the error does not tell whether the user exists. */

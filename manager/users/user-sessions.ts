@@ -5,14 +5,24 @@ import {
   keepsRights,
   rightsLeaseMs,
   type Credential,
+  type KeyRef,
   type User,
+  type UserKey,
   type UserSession,
 } from '#model/access/user.js'
 import type { Store } from '../store/store.js'
+import { KeyUses } from './key-uses.js'
 import { ReadLease } from './read-lease.js'
 
 /** How often open connections are checked for an expired key and a lost quorum. Each check renews the lease. */
 const checkPeriodMs = rightsLeaseMs * 0.6
+
+interface UserSessionsDeps {
+  store: Store
+  barrier: () => Promise<void>
+  noteKeyUse: (key: KeyRef) => Promise<void>
+  clock: Clock
+}
 
 interface Connection {
   readonly credential: Credential
@@ -25,11 +35,13 @@ interface Connection {
 export class UserSessions implements Disposable {
   private readonly connections = new Set<Connection>()
   private readonly lease: ReadLease
+  private readonly keyUses: KeyUses
   private watch: Disposable | undefined
   private timer: Timer | undefined
 
-  constructor(private readonly deps: { store: Store; barrier: () => Promise<void>; clock: Clock }) {
+  constructor(private readonly deps: UserSessionsDeps) {
     this.lease = new ReadLease(deps.barrier, deps.clock)
+    this.keyUses = new KeyUses(deps.noteKeyUse, deps.clock)
   }
 
   /** `close` is called again at each check, until the session is disposed. */
@@ -44,7 +56,7 @@ export class UserSessions implements Disposable {
     return {
       confirm: () => this.lease.confirm(),
       user: () => this.admit(connection),
-      hasKnownKey: () => this.hasKnownKey(credential),
+      knownKey: () => this.findKey(credential),
       [Symbol.dispose]: () => void this.connections.delete(connection),
     }
   }
@@ -71,17 +83,17 @@ export class UserSessions implements Disposable {
       if (!user) throw new StatusError('unauthorized', `this swarm has no user ${name}: ask an admin to create it`)
       return user
     }
-    const key = user?.keys.find(({ id }) => id === credential.keyId)
-    if (user && key && !hasExpired(key, this.deps.clock.nowMs())) return user
-    const reason = key?.expiresAtMs
-      ? `this key of user ${name} expired at ${new Date(key.expiresAtMs).toISOString()}`
-      : 'this swarm does not know your key, or it was removed'
-    throw new StatusError('unauthorized', `${reason}: ask an admin for an invitation, and run "skep context join"`)
+    const key = this.findKey(credential)
+    if (!user || !key || hasExpired(key, this.deps.clock.nowMs()))
+      throw new StatusError('unauthorized', explainRefusal(name, key))
+    this.keyUses.note(name, key)
+    return user
   }
 
-  private hasKnownKey(credential: Credential): boolean {
-    const keys = this.deps.store.view().get('user', credential.name)?.keys ?? []
-    return credential.kind === 'key' && keys.some(({ id }) => id === credential.keyId)
+  private findKey(credential: Credential): UserKey | undefined {
+    if (credential.kind !== 'key') return undefined
+    const user = this.deps.store.view().get('user', credential.name)
+    return user?.keys.find(({ id }) => id === credential.keyId)
   }
 
   private checkRights(): void {
@@ -106,4 +118,16 @@ export class UserSessions implements Disposable {
       })
     })
   }
+}
+
+function explainRefusal(name: string, key: UserKey | undefined): string {
+  const invitation = 'ask an admin for an invitation, and run "skep context join"'
+  const login = '"skep context login CONTEXT"'
+  if (!key?.expiresAtMs)
+    return `this swarm does not know your key, or it was removed: ${invitation}. If you had signed in, run ${login}`
+  const reason = `this key of user ${name} expired at ${new Date(key.expiresAtMs).toISOString()}`
+  if (!key.origin) return `${reason}: ${invitation}`
+  return key.origin.identity.run
+    ? `${reason}: for longer jobs, an admin gives the rule a longer --expires`
+    : `${reason}: run ${login}`
 }

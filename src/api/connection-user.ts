@@ -4,6 +4,7 @@ import { TLSSocket, type DetailedPeerCertificate } from 'node:tls'
 import { StatusError } from '#base/errors.js'
 import { unknownActor, type Actor } from '#model/access/actor.js'
 import type { ApiUser } from '#model/access/api-user.js'
+import type { IdentityJson } from '#model/access/issuer-json.js'
 import { adminRights, type Rights } from '#model/access/user.js'
 
 /** The connections that managers have opened to this node, with the user for whom each acts. */
@@ -18,6 +19,8 @@ export interface ConnectionUser {
   keyOwner?(): string | undefined
   /** For the audit log: the id of the key that the client has proved to have, whether it is a user's or not. */
   keyId?(): string | undefined
+  /** For the audit log: the sign-in that has given the key. */
+  signIn?(): IdentityJson | undefined
   /** Undefined if `rights` is fresh. Otherwise resolves when it is. */
   confirm(): Promise<void> | undefined
   rights(): Rights

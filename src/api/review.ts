@@ -4,6 +4,7 @@ import { invalid } from '#base/errors.js'
 import type { ApiUser } from '#model/access/api-user.js'
 import { credentialsHeader } from '#model/data/volume-backup.js'
 import { passphraseHeader } from '#model/data/swarm-backup.js'
+import { signInPath } from '#model/access/issuer-json.js'
 import { redeemPath } from '#model/access/user-json.js'
 import { isJsonType, jsonBytesMax, readBody } from './body.js'
 import { userOf } from './connection-user.js'
@@ -117,11 +118,11 @@ function publicHeaders(headers: OutgoingHttpHeaders): Record<string, string> {
   )
 }
 
-/** A body with a password or an invitation's secret. */
+/** A body with a password, a token or an invitation's secret. */
 function isLogin(uri: string): boolean {
   try {
     const { path } = splitVersion(uri.split('?')[0] ?? '')
-    return path.startsWith('/auth') || path === redeemPath
+    return path.startsWith('/auth') || path === redeemPath || path === signInPath
   } catch {
     // A version that is refused anyway.
     return true

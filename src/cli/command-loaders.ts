@@ -10,6 +10,7 @@ const nouns: Readonly<Record<string, () => Promise<Noun>>> = {
   context: async () => (await import('./commands/context/noun.js')).context,
   http: async () => (await import('./commands/http/noun.js')).http,
   image: async () => (await import('./commands/image/noun.js')).image,
+  issuer: async () => (await import('./commands/issuer/noun.js')).issuer,
   migrate: async () => (await import('./commands/migrate/noun.js')).migrate,
   network: async () => (await import('./commands/network/noun.js')).network,
   node: async () => (await import('./commands/node/noun.js')).node,

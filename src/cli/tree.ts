@@ -7,6 +7,7 @@ import { context } from './commands/context/noun.js'
 import { config, secret } from './commands/data/noun.js'
 import { http } from './commands/http/noun.js'
 import { image } from './commands/image/noun.js'
+import { issuer } from './commands/issuer/noun.js'
 import { migrate } from './commands/migrate/noun.js'
 import { network } from './commands/network/noun.js'
 import { node } from './commands/node/noun.js'
@@ -29,7 +30,7 @@ import { completion } from './completion/entries.js'
 import type { Section } from './program.js'
 
 const management: Noun[] = [builder, compose, container, context, image, network, plugin, system, volume]
-const cluster: Noun[] = [alert, config, http, migrate, node, secret, service, stack, swarm, user]
+const cluster: Noun[] = [alert, config, http, issuer, migrate, node, secret, service, stack, swarm, user]
 const shorthands: Verb[] = [
   ...topLevelVerbs([...management, ...cluster]),
   audit,

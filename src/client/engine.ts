@@ -16,6 +16,7 @@ import { StacksClient } from './stacks.js'
 import { SwarmBackupsClient } from './swarm-backups.js'
 import { NodesClient, SwarmClient, TasksClient } from './swarm.js'
 import { SystemClient } from './system.js'
+import { IssuersClient } from './issuers.js'
 import { UsersClient } from './users.js'
 import { VolumesClient } from './volumes.js'
 
@@ -43,6 +44,7 @@ export class EngineApi {
   readonly plans: PlansClient
   readonly system: SystemClient
   readonly users: UsersClient
+  readonly issuers: IssuersClient
 
   constructor(private readonly client: Client) {
     this.alerts = new AlertsClient(client)
@@ -67,6 +69,7 @@ export class EngineApi {
     this.plans = new PlansClient(client)
     this.system = new SystemClient(client)
     this.users = new UsersClient(client)
+    this.issuers = new IssuersClient(client)
   }
 
   /** The Engine API of a node, by its name or id, through this daemon, which has to be a manager. */

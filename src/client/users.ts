@@ -3,9 +3,11 @@ import { invalid, messageOf, StatusError, unavailable } from '#base/errors.js'
 import { usersSince } from '#model/access/user.js'
 import {
   connectionUserPath,
+  renewKeyPath,
   whoamiPath,
   type InvitationJson,
   type InvitationSpecJson,
+  type KeyJson,
   type UserChangeJson,
   type UserJson,
   type UserSpecJson,
@@ -38,6 +40,19 @@ export class UsersClient {
 
   async remove(name: string): Promise<void> {
     await this.call('DELETE', userPath(name))
+  }
+
+  /** Renews the key with which this client connects. */
+  async renewKey(): Promise<KeyJson> {
+    try {
+      return await this.client.json('POST', renewKeyPath, { body: {} })
+    } catch (thrown) {
+      if (!isUnknownRoute(thrown)) throw thrown
+      throw new StatusError(
+        'unsupported',
+        'this manager cannot renew keys: upgrade it, or ask an admin for an invitation',
+      )
+    }
   }
 
   /** Every client of a daemon that is too old for users is an admin. */

@@ -166,6 +166,7 @@ export async function startDaemon(
     const users = new DaemonUsers({
       swarm: () => swarm,
       outside: parts.outside,
+      proxies: proxySettings(config, process.env),
       clock,
       log: log.child({ part: 'api' }),
     })

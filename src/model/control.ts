@@ -16,7 +16,8 @@ import type { Config, ConfigSpec, Secret, SecretSpec } from './secret.js'
 import type { Service, ServiceSpec } from './service.js'
 import type { RevisionDetails, StackDetails } from './stacks/stack-history.js'
 import type { Task } from './task.js'
-import type { InvitationRequest, NewUser, Redemption, User, UserChange } from './access/user.js'
+import type { Issuer, IssuerSpec, RuleSpec, SignedIn, VerifiedSignIn } from './access/issuer.js'
+import type { InvitationRequest, KeyRef, NewUser, Redemption, User, UserChange, UserKey } from './access/user.js'
 import type { Volume, VolumeSpec } from './volume.js'
 
 /** Selects tasks that match all given fields. */
@@ -106,6 +107,19 @@ export interface Control {
   removeUser(name: string, actor: Actor | undefined): Promise<void>
   /** Returns the key's certificate in PEM. Throws `unauthorized` for an unknown, used or expired invitation. */
   redeemInvitation(redemption: Redemption): Promise<string>
+  /** The caller must have checked that the request came with this key. */
+  renewKey(key: KeyRef): Promise<UserKey>
+  noteKeyUse(key: KeyRef): Promise<void>
+
+  listIssuers(): Promise<Issuer[]>
+  addIssuer(spec: IssuerSpec, actor: Actor | undefined): Promise<void>
+  /** This and `removeIssuerRule` also remove the keys and users that came of it. */
+  removeIssuer(name: string, actor: Actor | undefined): Promise<void>
+  /** Returns the rule's id. */
+  addIssuerRule(issuer: string, rule: RuleSpec, actor: Actor | undefined): Promise<string>
+  removeIssuerRule(issuer: string, id: string, actor: Actor | undefined): Promise<void>
+  /** Throws `unauthorized` for a token that was used before. */
+  signIn(request: VerifiedSignIn): Promise<SignedIn>
 
   listNetworks(): Promise<Network[]>
   getNetwork(ref: string): Promise<Network>

@@ -9,6 +9,7 @@ import type { Steps } from '../../store/steps.js'
 import type { ReadTx } from '../../store/store.js'
 import { findMissingNode, linkCauses, type JudgedFault } from './causes.js'
 import { channelFaults } from './channel-faults.js'
+import { keyFaults } from './key-faults.js'
 import { crowdingFaults } from './crowding-faults.js'
 import { explainSilence, halfBrokenFaults } from './half-broken.js'
 import type { NodeAnswers } from './node-answers.js'
@@ -30,6 +31,7 @@ const restartMaxMs = 45_000
 /** The checks that need only the store. They run every few seconds, so none may read all tasks. */
 const storeChecks: readonly ((tx: ReadTx, nowMs: number) => Fault[])[] = [
   channelFaults,
+  keyFaults,
   crowdingFaults,
   deploymentFaults,
   directoryFaults,

@@ -1,3 +1,5 @@
+import { parseCertificate } from '#pki/root-ca.js'
+import { fingerprintOf } from '#pki/user-certificate.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** The port on which managers serve users. 0 while it is closed. */
@@ -16,4 +18,10 @@ export function apiHostsIn(tx: ReadTx): string[] {
 export function apiAddressesIn(tx: ReadTx): string[] {
   const port = apiPortIn(tx)
   return port === 0 ? [] : apiHostsIn(tx).map((host) => `${host.includes(':') ? `[${host}]` : host}:${port}`)
+}
+
+/** The fingerprint of the API port's CA, by which clients recognise the swarm. Empty until the port is first opened. */
+export function apiCaDigestIn(tx: ReadTx): string {
+  const ca = tx.list('cluster')[0]?.apiCa
+  return ca ? fingerprintOf(parseCertificate(ca.certPem)) : ''
 }

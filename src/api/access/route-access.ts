@@ -11,11 +11,14 @@ export interface Access {
 /** Who may call each route. A route without a row is refused to all but admins, and fails a test. */
 export const routeAccess: Readonly<Record<string, Access>> = {
   'POST /skep/v1/invitations/redeem': { role: 'anyone' },
+  'GET /skep/v1/sign-in': { role: 'anyone' },
+  'POST /skep/v1/sign-in': { role: 'anyone' },
 
   // These tell nothing of any stack.
   'GET /_ping': { role: 'viewer' },
   'HEAD /_ping': { role: 'viewer' },
   'GET /skep/v1/whoami': { role: 'viewer' },
+  'POST /skep/v1/key/renew': { role: 'viewer' },
   'GET /version': { role: 'viewer' },
   'GET /nodes': { role: 'viewer' },
   'GET /nodes/:id': { role: 'viewer' },
@@ -206,6 +209,11 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'POST /skep/v1/users/:name': { role: 'admin' },
   'DELETE /skep/v1/users/:name': { role: 'admin' },
   'POST /skep/v1/users/:name/invitations': { role: 'admin' },
+  'GET /skep/v1/issuers': { role: 'admin' },
+  'POST /skep/v1/issuers': { role: 'admin' },
+  'DELETE /skep/v1/issuers/:name': { role: 'admin' },
+  'POST /skep/v1/issuers/:name/rules': { role: 'admin' },
+  'DELETE /skep/v1/issuers/:name/rules/:id': { role: 'admin' },
   'GET /skep/v1/volume-moves/:id': { role: 'admin' },
   'POST /skep/v1/volume-moves/:id/cancel': { role: 'admin' },
   'POST /skep/v1/volumes/:name/confirm': { role: 'admin' },

@@ -72,6 +72,11 @@ export const actionNames: Readonly<Record<string, string>> = {
   'POST /skep/v1/alerts/channels/:name/test': 'alert test',
   'POST /skep/v1/alerts/silences': 'alert silence',
   'POST /skep/v1/users/:name/invitations': 'user invite',
+  'POST /skep/v1/key/renew': 'user renew',
+  'POST /skep/v1/sign-in': 'user sign-in',
+  'POST /skep/v1/issuers': 'issuer add',
+  'POST /skep/v1/issuers/:name/rules': 'issuer allow',
+  'DELETE /skep/v1/issuers/:name/rules/:id': 'issuer revoke',
 }
 
 /** The routes whose action in the audit log is not a command that a user could have typed. */

@@ -59,6 +59,11 @@ export class AuditedRequest {
     if (this.entry) this.deps.log.begin((this.entry = { ...this.entry, ...shorten(withBody(this.entry, body)) }))
   }
 
+  /** For a sign-in, whose client is known only once its token is verified. */
+  noteClient(client: Partial<Pick<AuditEntry, 'User' | 'Key' | 'SignIn' | 'Object'>>): void {
+    if (this.entry) this.entry = { ...this.entry, ...client }
+  }
+
   /** For a read that turns out to be a step of another command, in case it is refused. */
   rename(subject: Subject): void {
     this.subject = subject
@@ -91,13 +96,14 @@ export class AuditedRequest {
 
   private createEntry(): AuditEntry {
     const { connection, action, params, search } = this.call
-    const { user, key, from } = auditedClientOf(connection)
+    const { user, key, signIn, from } = auditedClientOf(connection)
     const subject = this.subject ?? subjectOfUrl(action.name, params, new URLSearchParams(search), this.deps.findObject)
     return {
       ID: this.deps.mintId(),
       Time: this.readTime(),
       User: cut(user),
       ...(key && { Key: cut(key) }),
+      ...(signIn && { SignIn: signIn }),
       From: cut(from),
       ...shorten(withBody(subject, this.body)),
       Result: 'running',
@@ -129,10 +135,11 @@ export function auditedClientOf(connection: Duplex): AuditedClient {
   const behindManager = usersOfManagers.get(connection)
   if (!behindManager) {
     const claimed = connectionUserOf(connection)
-    const keyId = claimed?.keyId?.()
+    const [keyId, signIn] = [claimed?.keyId?.(), claimed?.signIn?.()]
     return {
       user: claimed?.keyOwner?.() ?? nameOf(actorOn(connection)),
       ...(keyId && { key: shortKeyId({ ID: keyId }) }),
+      ...(signIn && { signIn }),
       from: originOf(connection),
     }
   }

@@ -35,6 +35,7 @@ export function subjectOfUrl(
   if (action === 'service update' && query.get('rollback') === 'previous') subject.Action = 'service rollback'
   if (action === 'image pull' && query.get('fromSrc')) subject.Action = 'image import'
   if (action === 'image tag') subject.Object += ` as ${joinWithColon(query.get('repo') ?? '', query.get('tag'))}`
+  if (action === 'issuer revoke') subject.Object += ` ${params['id']}`
   if (action === 'container rename') subject.Object += ` to ${query.get('name')}`
   return subject
 }
@@ -62,7 +63,7 @@ export function withBody(subject: Subject, body: unknown): Subject {
   const labels = action.endsWith(' create') ? (fieldOf(body, 'labels') ?? fieldOf(body, 'Labels')) : undefined
   const name = textOf(fieldOf(body, 'name') ?? fieldOf(body, 'Name'))
   const image = textOf(fieldOf(body, 'Image'))
-  const details = action.startsWith('user ') ? userFlagsOf(body) : fieldOf(body, 'dropsOld') ? '--drop-old' : ''
+  const details = /^(user|issuer) /.test(action) ? userFlagsOf(body) : fieldOf(body, 'dropsOld') ? '--drop-old' : ''
   return {
     Action: action,
     Object: subject.Object || name || (image && `from ${image}`),
@@ -71,8 +72,12 @@ export function withBody(subject: Subject, body: unknown): Subject {
   }
 }
 
-/** The fields of a new or changed user, as the flags of `skep user`. */
+/** The fields of a user, an issuer or a rule, as the flags of `skep user` and `skep issuer`. */
 const userFlags = {
+  URL: 'url',
+  ClientID: 'client-id',
+  Claims: 'claim',
+  User: 'user',
   Role: 'role',
   Stacks: 'stack',
   AddStacks: 'stack-add',

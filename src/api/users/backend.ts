@@ -1,4 +1,15 @@
+import type { Identity, Issuer, IssuerSpec, VerifiedSignIn } from '#model/access/issuer.js'
 import type { Credential, UserSession } from '#model/access/user.js'
+
+export interface SignInRequest {
+  idToken: string
+  /** Empty for a job. */
+  accessToken: string
+  publicKeyPem: string
+  keyName: string
+  /** Called once the token's signature has proved right, even if the token is then refused. */
+  onIdentified(issuer: string, identity: Identity): void
+}
 
 /** What this manager knows of users without asking the leader. */
 export interface UsersBackend {
@@ -6,4 +17,11 @@ export interface UsersBackend {
   openSession(credential: Credential, close: () => void): UserSession
   /** Each `host:port` of the API port. */
   listAddresses(): string[]
+  /** See `SwarmAddress`. Empty while the API port is closed. */
+  swarmAddress(): string
+  listIssuers(): Issuer[]
+  /** Throws `invalid` unless the issuer answers with its keys. */
+  checkIssuer(spec: IssuerSpec): Promise<void>
+  /** Throws `unauthorized` unless the token matches a rule. */
+  verifyToken(request: SignInRequest): Promise<VerifiedSignIn>
 }

@@ -1,11 +1,13 @@
 import { rfc3339 } from '#base/clock.js'
 import { invalid, StatusError } from '#base/errors.js'
 import { isAddress } from '#model/networks/address-text.js'
-import { complete, count, listOf, maybe, oneOf, text } from '#model/schema/json-check.js'
-import { isRedeemable, roles, type InvitationRequest, type User } from '#model/access/user.js'
+import { anyObject, complete, count, flag, listOf, maybe, oneOf, text } from '#model/schema/json-check.js'
+import { isRedeemable, roles, type InvitationRequest, type User, type UserKey } from '#model/access/user.js'
+import { encodeIdentity } from '#model/access/issuer-json.js'
 import {
   connectionUserPath,
   redeemPath,
+  renewKeyPath,
   whoamiPath,
   type InvitationJson,
   type InvitationSpecJson,
@@ -17,15 +19,15 @@ import {
   type WhoamiJson,
 } from '#model/access/user-json.js'
 import type { ApiDeps } from '../backends.js'
-import { connectionUserOf, setConnectionUser } from '../connection-user.js'
-import type { Exchange } from '../exchange.js'
+import { setConnectionUser } from '../connection-user.js'
 import type { Handler, Route } from '../route.js'
-import { UserConnection } from './user-connection.js'
+import { issuerRoutes } from './issuer-handlers.js'
+import { UserConnection, userConnectionOf } from './user-connection.js'
 
 const daySeconds = 86_400
 const role = oneOf(...roles)
 const texts = maybe(listOf(text))
-const lifetimes = { InvitationSeconds: maybe(count), KeySeconds: maybe(count) }
+const lifetimes = { InvitationSeconds: maybe(count), KeySeconds: maybe(count), Renewable: maybe(flag) }
 const invitationSpec = complete<InvitationSpecJson>(lifetimes)
 const userSpec = complete<UserSpecJson>({ Name: text, Role: role, Stacks: texts, ...lifetimes })
 const userChange = complete<UserChangeJson>({
@@ -34,7 +36,7 @@ const userChange = complete<UserChangeJson>({
   RemoveStacks: texts,
   RemoveKeys: texts,
 })
-const redemption = complete<RedemptionJson>({ Name: text, Secret: text, PublicKey: text })
+const redemption = complete<RedemptionJson>({ Name: text, Secret: text, PublicKey: text, KeyName: maybe(text) })
 
 /** Not in Docker's API: users, their keys, and who a connection belongs to. */
 export function userRoutes({ swarm, users, clock }: Pick<ApiDeps, 'swarm' | 'users' | 'clock'>): Route[] {
@@ -81,9 +83,23 @@ export function userRoutes({ swarm, users, clock }: Pick<ApiDeps, 'swarm' | 'use
   }
 
   const redeem: Handler = async (exchange) => {
-    const { Name: name, Secret: secret, PublicKey: publicKeyPem } = await exchange.readJson(redemption)
-    const Certificate = await swarm.control().redeemInvitation({ name, secret, publicKeyPem })
+    const {
+      Name: name,
+      Secret: secret,
+      PublicKey: publicKeyPem,
+      KeyName: keyName = '',
+    } = await exchange.readJson(redemption)
+    const Certificate = await swarm.control().redeemInvitation({ name, secret, publicKeyPem, keyName })
     exchange.json(201, { Certificate })
+  }
+
+  const renewKey: Handler = async (exchange) => {
+    await exchange.readJson(anyObject, {})
+    const { actor } = exchange
+    const key = userConnectionOf(exchange)?.key()
+    if (!key || actor.kind !== 'user')
+      throw invalid("this connection has no key to renew: choose a user's context with --context, or set SKEP_KEY")
+    exchange.json(200, encodeKey(await swarm.control().renewKey({ user: actor.name, keyId: key.id })))
   }
 
   const whoami: Handler = (exchange) => {
@@ -117,19 +133,16 @@ export function userRoutes({ swarm, users, clock }: Pick<ApiDeps, 'swarm' | 'use
     { method: 'DELETE', path: '/skep/v1/users/:name', handle: remove },
     { method: 'POST', path: '/skep/v1/users/:name/invitations', handle: invite },
     { method: 'POST', path: redeemPath, handle: redeem },
+    { method: 'POST', path: renewKeyPath, handle: renewKey },
     { method: 'GET', path: whoamiPath, handle: whoami },
     { method: 'POST', path: connectionUserPath, handle: nameUser },
+    ...issuerRoutes({ swarm, users }),
   ]
 }
 
-function userConnectionOf({ connection }: Exchange): UserConnection | undefined {
-  const user = connectionUserOf(connection)
-  return user instanceof UserConnection ? user : undefined
-}
-
 function decodeInvitation(name: string, spec: InvitationSpecJson): InvitationRequest {
-  const { InvitationSeconds = daySeconds, KeySeconds = 365 * daySeconds } = spec
-  return { name, lifetimeMs: InvitationSeconds * 1000, keyLifetimeMs: KeySeconds * 1000 }
+  const { InvitationSeconds = daySeconds, KeySeconds = 365 * daySeconds, Renewable: isRenewable = true } = spec
+  return { name, lifetimeMs: InvitationSeconds * 1000, keyLifetimeMs: KeySeconds * 1000, isRenewable }
 }
 
 function encodeUser(user: User, nowMs: number): UserJson {
@@ -139,9 +152,18 @@ function encodeUser(user: User, nowMs: number): UserJson {
     Stacks: [...user.stacks],
     Keys: user.keys.map((key) => ({ ...encodeKey(key), CreatedAt: rfc3339(key.createdAtMs) })),
     Invitations: user.invitations.filter((one) => isRedeemable(one, nowMs)).map(encodeKey),
+    ...(user.origin && { Issuer: user.origin.issuer }),
   }
 }
 
-function encodeKey({ id, expiresAtMs }: { id: string; expiresAtMs?: number }): KeyJson {
-  return { ID: id, ...(expiresAtMs !== undefined && { ExpiresAt: rfc3339(expiresAtMs) }) }
+function encodeKey(key: Omit<UserKey, 'createdAtMs'>): KeyJson {
+  const { id, expiresAtMs, name, lastUsedAtMs, renewalMs, origin } = key
+  return {
+    ID: id,
+    ...(expiresAtMs !== undefined && { ExpiresAt: rfc3339(expiresAtMs) }),
+    ...(name && { Name: name }),
+    ...(lastUsedAtMs !== undefined && { LastUsedAt: rfc3339(lastUsedAtMs) }),
+    ...(renewalMs !== undefined && { Renewable: true }),
+    ...(origin && { SignIn: encodeIdentity(origin.issuer, origin.identity) }),
+  }
 }

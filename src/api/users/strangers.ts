@@ -7,6 +7,7 @@ import { CallLimit } from '#base/call-limit.js'
 import type { Clock, Timer } from '#base/clock.js'
 import { invalid, kindOf } from '#base/errors.js'
 import type { Credential } from '#model/access/user.js'
+import { signInBytesMax, signInPath } from '#model/access/issuer-json.js'
 import { redeemPath } from '#model/access/user-json.js'
 import { actorOn, authenticate, originOf, setConnectionUser } from '../connection-user.js'
 import type { UsersBackend } from './backend.js'
@@ -21,7 +22,12 @@ export const strangerLimits = {
   bodyBytes: 4_096,
 }
 
-const redeemUrl = new RegExp(`^(?:/v[\\d.]+)?${redeemPath}$`)
+/** The requests that need no key, with the most bytes of their bodies. */
+const openRequests = new Map([
+  [`POST ${redeemPath}`, strangerLimits.bodyBytes],
+  [`GET ${signInPath}`, 0],
+  [`POST ${signInPath}`, signInBytesMax],
+])
 
 /** Limits the clients of the API port until they have shown a user's key. */
 export class Strangers {
@@ -54,7 +60,7 @@ export class Strangers {
     setConnectionUser(socket, user)
   }
 
-  /** As `authenticate`, for a request. A client without a known key may only redeem an invitation. */
+  /** As `authenticate`, for a request. A client without a known key may only ask for one. */
   admit(request: IncomingMessage, response: ServerResponse): Promise<void> | undefined {
     const { socket } = request
     return actorOn(socket).kind === 'unknown' ? this.admitFirst(request, response) : authenticate(socket)
@@ -77,10 +83,12 @@ export class Strangers {
     // A stranger gets one answer, and the rest of the request is not read.
     const { shouldKeepAlive } = response
     response.shouldKeepAlive = false
-    if (method === 'POST' && redeemUrl.test(url)) {
+    const bytesMax = openRequests.get(`${method} ${url.replace(/^\/v[\d.]+/, '')}`)
+    if (bytesMax !== undefined) {
       this.requests.take(originOf(socket))
-      if (!(Number(headers['content-length']) <= strangerLimits.bodyBytes))
-        throw invalid(`this request needs a Content-Length of at most ${strangerLimits.bodyBytes} bytes`)
+      const { 'content-length': length = method === 'GET' ? 0 : NaN, 'transfer-encoding': encoding } = headers
+      if (encoding !== undefined || !(Number(length) <= bytesMax))
+        throw invalid(`this request needs a Content-Length of at most ${bytesMax} bytes`)
       return
     }
     await this.admitConnection(socket)

@@ -1,7 +1,9 @@
 import type { Duplex } from 'node:stream'
 import { StatusError } from '#base/errors.js'
+import { encodeIdentity, type IdentityJson } from '#model/access/issuer-json.js'
 import type { Credential, User, UserKey, UserSession } from '#model/access/user.js'
-import type { ConnectionUser } from '../connection-user.js'
+import { connectionUserOf, type ConnectionUser } from '../connection-user.js'
+import type { Exchange } from '../exchange.js'
 import type { UsersBackend } from './backend.js'
 
 /** A connection whose client claims to be a user. Nothing of the claim counts until the store confirms it. */
@@ -25,7 +27,12 @@ export class UserConnection implements ConnectionUser {
   }
 
   keyOwner(): string | undefined {
-    return this.session?.hasKnownKey() ? this.credential.name : undefined
+    return this.session?.knownKey() ? this.credential.name : undefined
+  }
+
+  signIn(): IdentityJson | undefined {
+    const origin = this.session?.knownKey()?.origin
+    return origin && encodeIdentity(origin.issuer, origin.identity)
   }
 
   keyId(): string | undefined {
@@ -62,4 +69,9 @@ export class UserConnection implements ConnectionUser {
     })
     return this.session
   }
+}
+
+export function userConnectionOf({ connection }: Exchange): UserConnection | undefined {
+  const user = connectionUserOf(connection)
+  return user instanceof UserConnection ? user : undefined
 }

@@ -1,3 +1,5 @@
+import type { IdentityJson } from './issuer-json.js'
+
 /** The client of the Engine API, as authorization plugins see it. Empty without a client certificate. */
 export interface ApiUser {
   /** The client's certificates in PEM, its own first, and the common name in it. */
@@ -9,9 +11,10 @@ export interface ApiUser {
   isAudited?: boolean
 }
 
-/** See `User`, `Key` and `From` of `AuditEntry`. */
+/** See `User`, `Key`, `SignIn` and `From` of `AuditEntry`. */
 export interface AuditedClient {
   user: string
   key?: string
+  signIn?: IdentityJson
   from: string
 }

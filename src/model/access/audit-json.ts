@@ -1,3 +1,5 @@
+import type { IdentityJson } from './issuer-json.js'
+
 /** The first release whose nodes keep an audit log. */
 export const auditSince = '0.3.0'
 
@@ -15,6 +17,8 @@ export interface AuditEntry {
   User: string
   /** The id of the client's key as `skep user keys` shows it, also if no user has that key. */
   Key?: string
+  /** For whom an issuer has vouched, in a sign-in and in each request with its key. */
+  SignIn?: IdentityJson
   /** The client's address, `ssh ADDRESS` or `socket`. */
   From: string
   /** Such as `service update`. */

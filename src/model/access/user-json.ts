@@ -1,8 +1,11 @@
+import type { IdentityJson } from './issuer-json.js'
 import type { Role } from './user.js'
 
 export const whoamiPath = '/skep/v1/whoami'
-/** The one route that a client without a known key may use. */
+/** Open to clients without a key. */
 export const redeemPath = '/skep/v1/invitations/redeem'
+/** Renews the key of the connection. */
+export const renewKeyPath = '/skep/v1/key/renew'
 /** Turns a connection of the daemon's socket into a user's. */
 export const connectionUserPath = '/skep/v1/connection/user'
 
@@ -10,6 +13,13 @@ export interface KeyJson {
   ID: string
   /** In RFC 3339. Absent if it never expires. */
   ExpiresAt?: string
+  Name?: string
+  /** In RFC 3339, and up to an hour behind. */
+  LastUsedAt?: string
+  /** True if its user may renew it. */
+  Renewable?: boolean
+  /** Set if it was given for a token. */
+  SignIn?: IdentityJson
 }
 
 export interface UserJson {
@@ -19,6 +29,8 @@ export interface UserJson {
   Keys: (KeyJson & { CreatedAt: string })[]
   /** Those that can still be redeemed. */
   Invitations: KeyJson[]
+  /** Set for a person whose rights come from the rules of this issuer. */
+  Issuer?: string
 }
 
 export interface InvitationSpecJson {
@@ -26,6 +38,8 @@ export interface InvitationSpecJson {
   InvitationSeconds?: number
   /** How long its key is valid, or 0 for ever. The default is 365 days. */
   KeySeconds?: number
+  /** Whether the user may renew the key, each time for `KeySeconds`. The default is true. */
+  Renewable?: boolean
 }
 
 export interface UserSpecJson extends InvitationSpecJson {
@@ -52,6 +66,7 @@ export interface RedemptionJson {
   Secret: string
   /** On the curve P-256, in PEM. */
   PublicKey: string
+  KeyName?: string
 }
 
 export interface WhoamiJson {

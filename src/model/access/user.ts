@@ -1,4 +1,6 @@
+import { invalid } from '#base/errors.js'
 import type { Meta } from '../object.js'
+import type { SignInOrigin } from './issuer.js'
 
 /** The first release whose managers have the table `user`, and serve the API port. */
 export const usersSince = '0.3.0'
@@ -23,6 +25,8 @@ export interface User extends Rights {
   keys: UserKey[]
   /** The newest ones. Used and expired ones stay, so that a refusal can say why. */
   invitations: StoredInvitation[]
+  /** Set for a person whose rights come from an issuer's rules: their latest sign-in. */
+  origin?: SignInOrigin
 }
 
 export interface UserKey {
@@ -31,6 +35,18 @@ export interface UserKey {
   createdAtMs: number
   /** Absent if it never expires. */
   expiresAtMs?: number
+  name?: string
+  /** See `isUseOutdated`. Absent if no use is known. */
+  lastUsedAtMs?: number
+  /** How long it is valid after its user has renewed it. Absent if they may not. */
+  renewalMs?: number
+  /** Set if it was given for a token. */
+  origin?: SignInOrigin
+}
+
+export interface KeyRef {
+  user: string
+  keyId: string
 }
 
 export interface StoredInvitation {
@@ -39,6 +55,7 @@ export interface StoredInvitation {
   expiresAtMs: number
   /** 0 for a key that never expires. */
   keyLifetimeMs: number
+  isRenewable?: boolean
   usedAtMs?: number
 }
 
@@ -46,6 +63,8 @@ export interface InvitationRequest {
   name: string
   lifetimeMs: number
   keyLifetimeMs: number
+  /** Whether the user may renew the key. */
+  isRenewable?: boolean
 }
 
 export interface NewUser extends Rights, InvitationRequest {}
@@ -64,6 +83,7 @@ export interface Redemption {
   name: string
   secret: string
   publicKeyPem: string
+  keyName?: string
 }
 
 /** Who the client of a connection claims to be. */
@@ -78,8 +98,8 @@ export interface UserSession extends Disposable {
   confirm(): Promise<void> | undefined
   /** Throws `unauthorized` for an unknown, removed or expired key or user. */
   user(): User
-  /** Whether this manager knows the key as the user's, even if it has expired. It admits nobody. */
-  hasKnownKey(): boolean
+  /** The key, if this manager knows it as the user's, even if it has expired. It admits nobody. */
+  knownKey(): UserKey | undefined
 }
 
 /**
@@ -123,4 +143,14 @@ export function hasExpired({ expiresAtMs = Infinity }: { expiresAtMs?: number },
 
 export function isRedeemable(invitation: StoredInvitation, nowMs: number): boolean {
   return invitation.usedAtMs === undefined && !hasExpired(invitation, nowMs)
+}
+
+/** The last use of a key is stored at most once an hour. */
+export function isUseOutdated({ lastUsedAtMs = -Infinity }: UserKey, nowMs: number): boolean {
+  return nowMs - lastUsedAtMs >= 3_600_000
+}
+
+/** Throws `invalid`. It may be empty. */
+export function checkKeyName(name: string): void {
+  if (!/^[^\p{C}\p{Zl}\p{Zp}]{0,64}$/u.test(name)) throw invalid('invalid key name: use up to 64 printable characters')
 }

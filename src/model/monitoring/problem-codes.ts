@@ -84,6 +84,12 @@ export const problemCodes = {
     meaning: 'The last request to an alert channel or heartbeat URL failed.',
     remedy: 'Fix the receiver, then run "skep alert test NAME".',
   },
+  'key-expiring': {
+    section: 'services',
+    check: 'keys',
+    meaning: "A user's key that is in use expires within 14 days, or has just expired.",
+    remedy: 'Run "skep user renew" with that key, or replace it.',
+  },
   'clocks-differ': {
     section: 'between',
     check: 'clocks',

@@ -4404,6 +4404,9 @@ export namespace skep {
             /** User invitations. */
             invitations: skep.v1.StoredInvitation.$Properties[];
 
+            /** User origin. */
+            origin?: (skep.v1.SignInOrigin.$Properties|null);
+
             /**
              * Creates a new User instance using the specified properties.
              * @param [properties] Properties to set
@@ -4454,6 +4457,9 @@ export namespace skep {
                 /** User invitations */
                 invitations?: (skep.v1.StoredInvitation.$Properties[]|null);
 
+                /** User origin */
+                origin?: (skep.v1.SignInOrigin.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -4489,6 +4495,18 @@ export namespace skep {
 
             /** UserKey expiresAtMs. */
             expiresAtMs?: (number|null);
+
+            /** UserKey name. */
+            name?: (string|null);
+
+            /** UserKey lastUsedAtMs. */
+            lastUsedAtMs?: (number|null);
+
+            /** UserKey renewalMs. */
+            renewalMs?: (number|null);
+
+            /** UserKey origin. */
+            origin?: (skep.v1.SignInOrigin.$Properties|null);
 
             /**
              * Creates a new UserKey instance using the specified properties.
@@ -4531,6 +4549,18 @@ export namespace skep {
                 /** UserKey expiresAtMs */
                 expiresAtMs?: (number|null);
 
+                /** UserKey name */
+                name?: (string|null);
+
+                /** UserKey lastUsedAtMs */
+                lastUsedAtMs?: (number|null);
+
+                /** UserKey renewalMs */
+                renewalMs?: (number|null);
+
+                /** UserKey origin */
+                origin?: (skep.v1.SignInOrigin.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -4569,6 +4599,9 @@ export namespace skep {
 
             /** StoredInvitation usedAtMs. */
             usedAtMs?: (number|null);
+
+            /** StoredInvitation isRenewable. */
+            isRenewable?: (boolean|null);
 
             /**
              * Creates a new StoredInvitation instance using the specified properties.
@@ -4614,12 +4647,602 @@ export namespace skep {
                 /** StoredInvitation usedAtMs */
                 usedAtMs?: (number|null);
 
+                /** StoredInvitation isRenewable */
+                isRenewable?: (boolean|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StoredInvitation. */
             type $Shape = skep.v1.StoredInvitation.$Properties;
+        }
+
+        /**
+         * Properties of an Issuer.
+         * @deprecated Use skep.v1.Issuer.$Properties instead.
+         */
+        interface IIssuer extends skep.v1.Issuer.$Properties {
+        }
+
+        /** Represents an Issuer. */
+        class Issuer {
+
+            /**
+             * Constructs a new Issuer.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Issuer.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Issuer id. */
+            id: string;
+
+            /** Issuer meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** Issuer url. */
+            url: string;
+
+            /** Issuer clientId. */
+            clientId: string;
+
+            /** Issuer scopes. */
+            scopes: string[];
+
+            /** Issuer redirectPort. */
+            redirectPort: number;
+
+            /** Issuer caPem. */
+            caPem: string;
+
+            /** Issuer rules. */
+            rules: skep.v1.IssuerRule.$Properties[];
+
+            /** Issuer restoredAtMs. */
+            restoredAtMs?: (number|null);
+
+            /**
+             * Creates a new Issuer instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Issuer instance
+             */
+            static create(properties: skep.v1.Issuer.$Shape): skep.v1.Issuer & skep.v1.Issuer.$Shape;
+            static create(properties?: skep.v1.Issuer.$Properties): skep.v1.Issuer;
+
+            /**
+             * Encodes the specified Issuer message. Does not implicitly {@link skep.v1.Issuer.verify|verify} messages.
+             * @param message Issuer message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Issuer.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an Issuer message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Issuer & skep.v1.Issuer.$Shape} Issuer
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Issuer & skep.v1.Issuer.$Shape;
+        }
+
+        namespace Issuer {
+
+            /** Properties of an Issuer. */
+            interface $Properties {
+
+                /** Issuer id */
+                id?: (string|null);
+
+                /** Issuer meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** Issuer url */
+                url?: (string|null);
+
+                /** Issuer clientId */
+                clientId?: (string|null);
+
+                /** Issuer scopes */
+                scopes?: (string[]|null);
+
+                /** Issuer redirectPort */
+                redirectPort?: (number|null);
+
+                /** Issuer caPem */
+                caPem?: (string|null);
+
+                /** Issuer rules */
+                rules?: (skep.v1.IssuerRule.$Properties[]|null);
+
+                /** Issuer restoredAtMs */
+                restoredAtMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an Issuer. */
+            type $Shape = skep.v1.Issuer.$Properties;
+        }
+
+        /**
+         * Properties of an IssuerRule.
+         * @deprecated Use skep.v1.IssuerRule.$Properties instead.
+         */
+        interface IIssuerRule extends skep.v1.IssuerRule.$Properties {
+        }
+
+        /** Represents an IssuerRule. */
+        class IssuerRule {
+
+            /**
+             * Constructs a new IssuerRule.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.IssuerRule.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** IssuerRule id. */
+            id: string;
+
+            /** IssuerRule claims. */
+            claims: skep.v1.Claim.$Properties[];
+
+            /** IssuerRule user. */
+            user?: (string|null);
+
+            /** IssuerRule rights. */
+            rights?: (skep.v1.Rights.$Properties|null);
+
+            /** IssuerRule keyLifetimeMs. */
+            keyLifetimeMs: number;
+
+            /**
+             * Creates a new IssuerRule instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns IssuerRule instance
+             */
+            static create(properties: skep.v1.IssuerRule.$Shape): skep.v1.IssuerRule & skep.v1.IssuerRule.$Shape;
+            static create(properties?: skep.v1.IssuerRule.$Properties): skep.v1.IssuerRule;
+
+            /**
+             * Encodes the specified IssuerRule message. Does not implicitly {@link skep.v1.IssuerRule.verify|verify} messages.
+             * @param message IssuerRule message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.IssuerRule.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an IssuerRule message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.IssuerRule & skep.v1.IssuerRule.$Shape} IssuerRule
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.IssuerRule & skep.v1.IssuerRule.$Shape;
+        }
+
+        namespace IssuerRule {
+
+            /** Properties of an IssuerRule. */
+            interface $Properties {
+
+                /** IssuerRule id */
+                id?: (string|null);
+
+                /** IssuerRule claims */
+                claims?: (skep.v1.Claim.$Properties[]|null);
+
+                /** IssuerRule user */
+                user?: (string|null);
+
+                /** IssuerRule rights */
+                rights?: (skep.v1.Rights.$Properties|null);
+
+                /** IssuerRule keyLifetimeMs */
+                keyLifetimeMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an IssuerRule. */
+            type $Shape = skep.v1.IssuerRule.$Properties;
+        }
+
+        /**
+         * Properties of a Claim.
+         * @deprecated Use skep.v1.Claim.$Properties instead.
+         */
+        interface IClaim extends skep.v1.Claim.$Properties {
+        }
+
+        /** Represents a Claim. */
+        class Claim {
+
+            /**
+             * Constructs a new Claim.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Claim.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Claim name. */
+            name: string;
+
+            /** Claim value. */
+            value: string;
+
+            /**
+             * Creates a new Claim instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Claim instance
+             */
+            static create(properties: skep.v1.Claim.$Shape): skep.v1.Claim & skep.v1.Claim.$Shape;
+            static create(properties?: skep.v1.Claim.$Properties): skep.v1.Claim;
+
+            /**
+             * Encodes the specified Claim message. Does not implicitly {@link skep.v1.Claim.verify|verify} messages.
+             * @param message Claim message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Claim.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Claim message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Claim & skep.v1.Claim.$Shape} Claim
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Claim & skep.v1.Claim.$Shape;
+        }
+
+        namespace Claim {
+
+            /** Properties of a Claim. */
+            interface $Properties {
+
+                /** Claim name */
+                name?: (string|null);
+
+                /** Claim value */
+                value?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Claim. */
+            type $Shape = skep.v1.Claim.$Properties;
+        }
+
+        /**
+         * Properties of a Rights.
+         * @deprecated Use skep.v1.Rights.$Properties instead.
+         */
+        interface IRights extends skep.v1.Rights.$Properties {
+        }
+
+        /** Represents a Rights. */
+        class Rights {
+
+            /**
+             * Constructs a new Rights.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Rights.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Rights role. */
+            role: string;
+
+            /** Rights stacks. */
+            stacks: string[];
+
+            /**
+             * Creates a new Rights instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Rights instance
+             */
+            static create(properties: skep.v1.Rights.$Shape): skep.v1.Rights & skep.v1.Rights.$Shape;
+            static create(properties?: skep.v1.Rights.$Properties): skep.v1.Rights;
+
+            /**
+             * Encodes the specified Rights message. Does not implicitly {@link skep.v1.Rights.verify|verify} messages.
+             * @param message Rights message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Rights.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Rights message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Rights & skep.v1.Rights.$Shape} Rights
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Rights & skep.v1.Rights.$Shape;
+        }
+
+        namespace Rights {
+
+            /** Properties of a Rights. */
+            interface $Properties {
+
+                /** Rights role */
+                role?: (string|null);
+
+                /** Rights stacks */
+                stacks?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Rights. */
+            type $Shape = skep.v1.Rights.$Properties;
+        }
+
+        /**
+         * Properties of a SignInOrigin.
+         * @deprecated Use skep.v1.SignInOrigin.$Properties instead.
+         */
+        interface ISignInOrigin extends skep.v1.SignInOrigin.$Properties {
+        }
+
+        /** Represents a SignInOrigin. */
+        class SignInOrigin {
+
+            /**
+             * Constructs a new SignInOrigin.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SignInOrigin.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SignInOrigin issuer. */
+            issuer: string;
+
+            /** SignInOrigin ruleIds. */
+            ruleIds: string[];
+
+            /** SignInOrigin identity. */
+            identity?: (skep.v1.SignInIdentity.$Properties|null);
+
+            /**
+             * Creates a new SignInOrigin instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SignInOrigin instance
+             */
+            static create(properties: skep.v1.SignInOrigin.$Shape): skep.v1.SignInOrigin & skep.v1.SignInOrigin.$Shape;
+            static create(properties?: skep.v1.SignInOrigin.$Properties): skep.v1.SignInOrigin;
+
+            /**
+             * Encodes the specified SignInOrigin message. Does not implicitly {@link skep.v1.SignInOrigin.verify|verify} messages.
+             * @param message SignInOrigin message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SignInOrigin.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SignInOrigin message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SignInOrigin & skep.v1.SignInOrigin.$Shape} SignInOrigin
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SignInOrigin & skep.v1.SignInOrigin.$Shape;
+        }
+
+        namespace SignInOrigin {
+
+            /** Properties of a SignInOrigin. */
+            interface $Properties {
+
+                /** SignInOrigin issuer */
+                issuer?: (string|null);
+
+                /** SignInOrigin ruleIds */
+                ruleIds?: (string[]|null);
+
+                /** SignInOrigin identity */
+                identity?: (skep.v1.SignInIdentity.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SignInOrigin. */
+            type $Shape = skep.v1.SignInOrigin.$Properties;
+        }
+
+        /**
+         * Properties of a SignInIdentity.
+         * @deprecated Use skep.v1.SignInIdentity.$Properties instead.
+         */
+        interface ISignInIdentity extends skep.v1.SignInIdentity.$Properties {
+        }
+
+        /** Represents a SignInIdentity. */
+        class SignInIdentity {
+
+            /**
+             * Constructs a new SignInIdentity.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SignInIdentity.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SignInIdentity subject. */
+            subject: string;
+
+            /** SignInIdentity repository. */
+            repository: string;
+
+            /** SignInIdentity commit. */
+            commit: string;
+
+            /** SignInIdentity run. */
+            run: string;
+
+            /**
+             * Creates a new SignInIdentity instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SignInIdentity instance
+             */
+            static create(properties: skep.v1.SignInIdentity.$Shape): skep.v1.SignInIdentity & skep.v1.SignInIdentity.$Shape;
+            static create(properties?: skep.v1.SignInIdentity.$Properties): skep.v1.SignInIdentity;
+
+            /**
+             * Encodes the specified SignInIdentity message. Does not implicitly {@link skep.v1.SignInIdentity.verify|verify} messages.
+             * @param message SignInIdentity message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SignInIdentity.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SignInIdentity message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SignInIdentity & skep.v1.SignInIdentity.$Shape} SignInIdentity
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SignInIdentity & skep.v1.SignInIdentity.$Shape;
+        }
+
+        namespace SignInIdentity {
+
+            /** Properties of a SignInIdentity. */
+            interface $Properties {
+
+                /** SignInIdentity subject */
+                subject?: (string|null);
+
+                /** SignInIdentity repository */
+                repository?: (string|null);
+
+                /** SignInIdentity commit */
+                commit?: (string|null);
+
+                /** SignInIdentity run */
+                run?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SignInIdentity. */
+            type $Shape = skep.v1.SignInIdentity.$Properties;
+        }
+
+        /**
+         * Properties of a UsedToken.
+         * @deprecated Use skep.v1.UsedToken.$Properties instead.
+         */
+        interface IUsedToken extends skep.v1.UsedToken.$Properties {
+        }
+
+        /** Represents a UsedToken. */
+        class UsedToken {
+
+            /**
+             * Constructs a new UsedToken.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.UsedToken.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** UsedToken id. */
+            id: string;
+
+            /** UsedToken meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** UsedToken user. */
+            user: string;
+
+            /** UsedToken expiresAtMs. */
+            expiresAtMs: number;
+
+            /**
+             * Creates a new UsedToken instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns UsedToken instance
+             */
+            static create(properties: skep.v1.UsedToken.$Shape): skep.v1.UsedToken & skep.v1.UsedToken.$Shape;
+            static create(properties?: skep.v1.UsedToken.$Properties): skep.v1.UsedToken;
+
+            /**
+             * Encodes the specified UsedToken message. Does not implicitly {@link skep.v1.UsedToken.verify|verify} messages.
+             * @param message UsedToken message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.UsedToken.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a UsedToken message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.UsedToken & skep.v1.UsedToken.$Shape} UsedToken
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UsedToken & skep.v1.UsedToken.$Shape;
+        }
+
+        namespace UsedToken {
+
+            /** Properties of a UsedToken. */
+            interface $Properties {
+
+                /** UsedToken id */
+                id?: (string|null);
+
+                /** UsedToken meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** UsedToken user */
+                user?: (string|null);
+
+                /** UsedToken expiresAtMs */
+                expiresAtMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a UsedToken. */
+            type $Shape = skep.v1.UsedToken.$Properties;
         }
 
         /**
@@ -9104,8 +9727,14 @@ export namespace skep {
             /** StoreAction user. */
             user?: (skep.v1.User.$Properties|null);
 
+            /** StoreAction issuer. */
+            issuer?: (skep.v1.Issuer.$Properties|null);
+
+            /** StoreAction usedToken. */
+            usedToken?: (skep.v1.UsedToken.$Properties|null);
+
             /** StoreAction object. */
-            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"stackSource"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"event"|"directoryLocation"|"user");
+            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"stackSource"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"event"|"directoryLocation"|"user"|"issuer"|"usedToken");
 
             /**
              * Creates a new StoreAction instance using the specified properties.
@@ -9232,8 +9861,14 @@ export namespace skep {
                 /** StoreAction user */
                 user?: (skep.v1.User.$Properties|null);
 
+                /** StoreAction issuer */
+                issuer?: (skep.v1.Issuer.$Properties|null);
+
+                /** StoreAction usedToken */
+                usedToken?: (skep.v1.UsedToken.$Properties|null);
+
                 /** StoreAction object */
-                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"stackSource"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"event"|"directoryLocation"|"user");
+                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"stackSource"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"event"|"directoryLocation"|"user"|"issuer"|"usedToken");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -9272,9 +9907,11 @@ export namespace skep {
               event?: skep.v1.StoredEvent.$Shape|null;
               directoryLocation?: skep.v1.DirectoryLocation.$Shape|null;
               user?: skep.v1.User.$Shape|null;
+              issuer?: skep.v1.Issuer.$Shape|null;
+              usedToken?: skep.v1.UsedToken.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "volumeStandby"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby: skep.v1.VolumeStandby.$Shape; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "httpCertificate"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate: skep.v1.HttpCertificate.$Shape; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "acmeAccount"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount: skep.v1.AcmeAccount.$Shape; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "httpAuthority"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority: skep.v1.HttpAuthority.$Shape; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "progress"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress: skep.v1.TaskProgress.$Shape; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "stack"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack: skep.v1.Stack.$Shape; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "stackEntry"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry: skep.v1.StackEntry.$Shape; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "stackGrants"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants: skep.v1.StackGrants.$Shape; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "stackSource"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource: skep.v1.StackSource.$Shape; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "problem"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem: skep.v1.Problem.$Shape; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "serviceRestarts"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts: skep.v1.ServiceRestarts.$Shape; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "alertChannel"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel: skep.v1.AlertChannel.$Shape; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "alertSilence"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence: skep.v1.AlertSilence.$Shape; alert?: null; event?: null; directoryLocation?: null; user?: null }|{ object?: "alert"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert: skep.v1.Alert.$Shape; event?: null; directoryLocation?: null; user?: null }|{ object?: "event"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event: skep.v1.StoredEvent.$Shape; directoryLocation?: null; user?: null }|{ object?: "directoryLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation: skep.v1.DirectoryLocation.$Shape; user?: null }|{ object?: "user"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user: skep.v1.User.$Shape })
+              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "volumeStandby"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby: skep.v1.VolumeStandby.$Shape; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "httpCertificate"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate: skep.v1.HttpCertificate.$Shape; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "acmeAccount"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount: skep.v1.AcmeAccount.$Shape; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "httpAuthority"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority: skep.v1.HttpAuthority.$Shape; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "progress"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress: skep.v1.TaskProgress.$Shape; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "stack"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack: skep.v1.Stack.$Shape; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "stackEntry"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry: skep.v1.StackEntry.$Shape; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "stackGrants"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants: skep.v1.StackGrants.$Shape; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "stackSource"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource: skep.v1.StackSource.$Shape; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "problem"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem: skep.v1.Problem.$Shape; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "serviceRestarts"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts: skep.v1.ServiceRestarts.$Shape; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "alertChannel"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel: skep.v1.AlertChannel.$Shape; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "alertSilence"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence: skep.v1.AlertSilence.$Shape; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "alert"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert: skep.v1.Alert.$Shape; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "event"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event: skep.v1.StoredEvent.$Shape; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "directoryLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation: skep.v1.DirectoryLocation.$Shape; user?: null; issuer?: null; usedToken?: null }|{ object?: "user"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user: skep.v1.User.$Shape; issuer?: null; usedToken?: null }|{ object?: "issuer"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer: skep.v1.Issuer.$Shape; usedToken?: null }|{ object?: "usedToken"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken: skep.v1.UsedToken.$Shape })
             );
         }
 
@@ -31242,6 +31879,9 @@ export namespace skep {
             /** NewUser stacks. */
             stacks: string[];
 
+            /** NewUser isRenewable. */
+            isRenewable?: (boolean|null);
+
             /**
              * Creates a new NewUser instance using the specified properties.
              * @param [properties] Properties to set
@@ -31289,6 +31929,9 @@ export namespace skep {
                 /** NewUser stacks */
                 stacks?: (string[]|null);
 
+                /** NewUser isRenewable */
+                isRenewable?: (boolean|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -31324,6 +31967,9 @@ export namespace skep {
 
             /** InvitationRequest keyLifetimeMs. */
             keyLifetimeMs: number;
+
+            /** InvitationRequest isRenewable. */
+            isRenewable?: (boolean|null);
 
             /**
              * Creates a new InvitationRequest instance using the specified properties.
@@ -31365,6 +32011,9 @@ export namespace skep {
 
                 /** InvitationRequest keyLifetimeMs */
                 keyLifetimeMs?: (number|null);
+
+                /** InvitationRequest isRenewable */
+                isRenewable?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -31556,6 +32205,9 @@ export namespace skep {
             /** Redemption publicKeyPem. */
             publicKeyPem: string;
 
+            /** Redemption keyName. */
+            keyName?: (string|null);
+
             /**
              * Creates a new Redemption instance using the specified properties.
              * @param [properties] Properties to set
@@ -31596,6 +32248,9 @@ export namespace skep {
 
                 /** Redemption publicKeyPem */
                 publicKeyPem?: (string|null);
+
+                /** Redemption keyName */
+                keyName?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -31668,6 +32323,456 @@ export namespace skep {
 
             /** Shape of a RedemptionResponse. */
             type $Shape = skep.v1.RedemptionResponse.$Properties;
+        }
+
+        /**
+         * Properties of a KeyRef.
+         * @deprecated Use skep.v1.KeyRef.$Properties instead.
+         */
+        interface IKeyRef extends skep.v1.KeyRef.$Properties {
+        }
+
+        /** Represents a KeyRef. */
+        class KeyRef {
+
+            /**
+             * Constructs a new KeyRef.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.KeyRef.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** KeyRef user. */
+            user: string;
+
+            /** KeyRef keyId. */
+            keyId: string;
+
+            /**
+             * Creates a new KeyRef instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns KeyRef instance
+             */
+            static create(properties: skep.v1.KeyRef.$Shape): skep.v1.KeyRef & skep.v1.KeyRef.$Shape;
+            static create(properties?: skep.v1.KeyRef.$Properties): skep.v1.KeyRef;
+
+            /**
+             * Encodes the specified KeyRef message. Does not implicitly {@link skep.v1.KeyRef.verify|verify} messages.
+             * @param message KeyRef message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.KeyRef.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a KeyRef message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.KeyRef & skep.v1.KeyRef.$Shape} KeyRef
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.KeyRef & skep.v1.KeyRef.$Shape;
+        }
+
+        namespace KeyRef {
+
+            /** Properties of a KeyRef. */
+            interface $Properties {
+
+                /** KeyRef user */
+                user?: (string|null);
+
+                /** KeyRef keyId */
+                keyId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a KeyRef. */
+            type $Shape = skep.v1.KeyRef.$Properties;
+        }
+
+        /**
+         * Properties of an IssuersPart.
+         * @deprecated Use skep.v1.IssuersPart.$Properties instead.
+         */
+        interface IIssuersPart extends skep.v1.IssuersPart.$Properties {
+        }
+
+        /** Represents an IssuersPart. */
+        class IssuersPart {
+
+            /**
+             * Constructs a new IssuersPart.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.IssuersPart.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** IssuersPart items. */
+            items: skep.v1.Issuer.$Properties[];
+
+            /**
+             * Creates a new IssuersPart instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns IssuersPart instance
+             */
+            static create(properties: skep.v1.IssuersPart.$Shape): skep.v1.IssuersPart & skep.v1.IssuersPart.$Shape;
+            static create(properties?: skep.v1.IssuersPart.$Properties): skep.v1.IssuersPart;
+
+            /**
+             * Encodes the specified IssuersPart message. Does not implicitly {@link skep.v1.IssuersPart.verify|verify} messages.
+             * @param message IssuersPart message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.IssuersPart.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an IssuersPart message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.IssuersPart & skep.v1.IssuersPart.$Shape} IssuersPart
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.IssuersPart & skep.v1.IssuersPart.$Shape;
+        }
+
+        namespace IssuersPart {
+
+            /** Properties of an IssuersPart. */
+            interface $Properties {
+
+                /** IssuersPart items */
+                items?: (skep.v1.Issuer.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an IssuersPart. */
+            type $Shape = skep.v1.IssuersPart.$Properties;
+        }
+
+        /**
+         * Properties of a NewIssuerRule.
+         * @deprecated Use skep.v1.NewIssuerRule.$Properties instead.
+         */
+        interface INewIssuerRule extends skep.v1.NewIssuerRule.$Properties {
+        }
+
+        /** Represents a NewIssuerRule. */
+        class NewIssuerRule {
+
+            /**
+             * Constructs a new NewIssuerRule.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.NewIssuerRule.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** NewIssuerRule issuer. */
+            issuer: string;
+
+            /** NewIssuerRule rule. */
+            rule?: (skep.v1.IssuerRule.$Properties|null);
+
+            /**
+             * Creates a new NewIssuerRule instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns NewIssuerRule instance
+             */
+            static create(properties: skep.v1.NewIssuerRule.$Shape): skep.v1.NewIssuerRule & skep.v1.NewIssuerRule.$Shape;
+            static create(properties?: skep.v1.NewIssuerRule.$Properties): skep.v1.NewIssuerRule;
+
+            /**
+             * Encodes the specified NewIssuerRule message. Does not implicitly {@link skep.v1.NewIssuerRule.verify|verify} messages.
+             * @param message NewIssuerRule message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.NewIssuerRule.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a NewIssuerRule message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.NewIssuerRule & skep.v1.NewIssuerRule.$Shape} NewIssuerRule
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NewIssuerRule & skep.v1.NewIssuerRule.$Shape;
+        }
+
+        namespace NewIssuerRule {
+
+            /** Properties of a NewIssuerRule. */
+            interface $Properties {
+
+                /** NewIssuerRule issuer */
+                issuer?: (string|null);
+
+                /** NewIssuerRule rule */
+                rule?: (skep.v1.IssuerRule.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a NewIssuerRule. */
+            type $Shape = skep.v1.NewIssuerRule.$Properties;
+        }
+
+        /**
+         * Properties of an IssuerRuleRef.
+         * @deprecated Use skep.v1.IssuerRuleRef.$Properties instead.
+         */
+        interface IIssuerRuleRef extends skep.v1.IssuerRuleRef.$Properties {
+        }
+
+        /** Represents an IssuerRuleRef. */
+        class IssuerRuleRef {
+
+            /**
+             * Constructs a new IssuerRuleRef.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.IssuerRuleRef.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** IssuerRuleRef issuer. */
+            issuer: string;
+
+            /** IssuerRuleRef id. */
+            id: string;
+
+            /**
+             * Creates a new IssuerRuleRef instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns IssuerRuleRef instance
+             */
+            static create(properties: skep.v1.IssuerRuleRef.$Shape): skep.v1.IssuerRuleRef & skep.v1.IssuerRuleRef.$Shape;
+            static create(properties?: skep.v1.IssuerRuleRef.$Properties): skep.v1.IssuerRuleRef;
+
+            /**
+             * Encodes the specified IssuerRuleRef message. Does not implicitly {@link skep.v1.IssuerRuleRef.verify|verify} messages.
+             * @param message IssuerRuleRef message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.IssuerRuleRef.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an IssuerRuleRef message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.IssuerRuleRef & skep.v1.IssuerRuleRef.$Shape} IssuerRuleRef
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.IssuerRuleRef & skep.v1.IssuerRuleRef.$Shape;
+        }
+
+        namespace IssuerRuleRef {
+
+            /** Properties of an IssuerRuleRef. */
+            interface $Properties {
+
+                /** IssuerRuleRef issuer */
+                issuer?: (string|null);
+
+                /** IssuerRuleRef id */
+                id?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an IssuerRuleRef. */
+            type $Shape = skep.v1.IssuerRuleRef.$Properties;
+        }
+
+        /**
+         * Properties of a VerifiedSignIn.
+         * @deprecated Use skep.v1.VerifiedSignIn.$Properties instead.
+         */
+        interface IVerifiedSignIn extends skep.v1.VerifiedSignIn.$Properties {
+        }
+
+        /** Represents a VerifiedSignIn. */
+        class VerifiedSignIn {
+
+            /**
+             * Constructs a new VerifiedSignIn.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.VerifiedSignIn.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** VerifiedSignIn origin. */
+            origin?: (skep.v1.SignInOrigin.$Properties|null);
+
+            /** VerifiedSignIn token. */
+            token?: (skep.v1.UsedToken.$Properties|null);
+
+            /** VerifiedSignIn names. */
+            names: string[];
+
+            /** VerifiedSignIn publicKeyPem. */
+            publicKeyPem: string;
+
+            /** VerifiedSignIn keyName. */
+            keyName: string;
+
+            /**
+             * Creates a new VerifiedSignIn instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns VerifiedSignIn instance
+             */
+            static create(properties: skep.v1.VerifiedSignIn.$Shape): skep.v1.VerifiedSignIn & skep.v1.VerifiedSignIn.$Shape;
+            static create(properties?: skep.v1.VerifiedSignIn.$Properties): skep.v1.VerifiedSignIn;
+
+            /**
+             * Encodes the specified VerifiedSignIn message. Does not implicitly {@link skep.v1.VerifiedSignIn.verify|verify} messages.
+             * @param message VerifiedSignIn message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.VerifiedSignIn.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a VerifiedSignIn message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.VerifiedSignIn & skep.v1.VerifiedSignIn.$Shape} VerifiedSignIn
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VerifiedSignIn & skep.v1.VerifiedSignIn.$Shape;
+        }
+
+        namespace VerifiedSignIn {
+
+            /** Properties of a VerifiedSignIn. */
+            interface $Properties {
+
+                /** VerifiedSignIn origin */
+                origin?: (skep.v1.SignInOrigin.$Properties|null);
+
+                /** VerifiedSignIn token */
+                token?: (skep.v1.UsedToken.$Properties|null);
+
+                /** VerifiedSignIn names */
+                names?: (string[]|null);
+
+                /** VerifiedSignIn publicKeyPem */
+                publicKeyPem?: (string|null);
+
+                /** VerifiedSignIn keyName */
+                keyName?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a VerifiedSignIn. */
+            type $Shape = skep.v1.VerifiedSignIn.$Properties;
+        }
+
+        /**
+         * Properties of a SignedIn.
+         * @deprecated Use skep.v1.SignedIn.$Properties instead.
+         */
+        interface ISignedIn extends skep.v1.SignedIn.$Properties {
+        }
+
+        /** Represents a SignedIn. */
+        class SignedIn {
+
+            /**
+             * Constructs a new SignedIn.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SignedIn.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SignedIn user. */
+            user: string;
+
+            /** SignedIn keyId. */
+            keyId: string;
+
+            /** SignedIn certPem. */
+            certPem: string;
+
+            /** SignedIn lifetimeMs. */
+            lifetimeMs: number;
+
+            /**
+             * Creates a new SignedIn instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SignedIn instance
+             */
+            static create(properties: skep.v1.SignedIn.$Shape): skep.v1.SignedIn & skep.v1.SignedIn.$Shape;
+            static create(properties?: skep.v1.SignedIn.$Properties): skep.v1.SignedIn;
+
+            /**
+             * Encodes the specified SignedIn message. Does not implicitly {@link skep.v1.SignedIn.verify|verify} messages.
+             * @param message SignedIn message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SignedIn.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SignedIn message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SignedIn & skep.v1.SignedIn.$Shape} SignedIn
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SignedIn & skep.v1.SignedIn.$Shape;
+        }
+
+        namespace SignedIn {
+
+            /** Properties of a SignedIn. */
+            interface $Properties {
+
+                /** SignedIn user */
+                user?: (string|null);
+
+                /** SignedIn keyId */
+                keyId?: (string|null);
+
+                /** SignedIn certPem */
+                certPem?: (string|null);
+
+                /** SignedIn lifetimeMs */
+                lifetimeMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SignedIn. */
+            type $Shape = skep.v1.SignedIn.$Properties;
         }
     }
 }

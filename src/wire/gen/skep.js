@@ -6684,6 +6684,7 @@ export const skep = $root.skep = (() => {
             User.prototype.stacks = $util.emptyArray;
             User.prototype.keys = $util.emptyArray;
             User.prototype.invitations = $util.emptyArray;
+            User.prototype.origin = null;
 
             User.create = function(properties) {
                 return new User(properties);
@@ -6711,6 +6712,8 @@ export const skep = $root.skep = (() => {
                 if (message.invitations != null && message.invitations.length)
                     for (let i = 0; i < message.invitations.length; ++i)
                         $root.skep.v1.StoredInvitation.encode(message.invitations[i], writer.uint32(50).fork(), _depth + 1).ldelim();
+                if (message.origin != null)
+                    $root.skep.v1.SignInOrigin.encode(message.origin, writer.uint32(58).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -6792,6 +6795,12 @@ export const skep = $root.skep = (() => {
                             message.invitations.push($root.skep.v1.StoredInvitation.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            message.origin = $root.skep.v1.SignInOrigin.decode(reader, reader.size(), $undefined, _depth + 1, message.origin);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -6824,12 +6833,34 @@ export const skep = $root.skep = (() => {
             UserKey.prototype.id = "";
             UserKey.prototype.createdAtMs = 0;
             UserKey.prototype.expiresAtMs = null;
+            UserKey.prototype.name = null;
+            UserKey.prototype.lastUsedAtMs = null;
+            UserKey.prototype.renewalMs = null;
+            UserKey.prototype.origin = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(UserKey.prototype, "_expiresAtMs", {
                 get: $util.oneOfGetter($oneOfFields = ["expiresAtMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(UserKey.prototype, "_name", {
+                get: $util.oneOfGetter($oneOfFields = ["name"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(UserKey.prototype, "_lastUsedAtMs", {
+                get: $util.oneOfGetter($oneOfFields = ["lastUsedAtMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(UserKey.prototype, "_renewalMs", {
+                get: $util.oneOfGetter($oneOfFields = ["renewalMs"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -6850,6 +6881,14 @@ export const skep = $root.skep = (() => {
                     writer.uint32(17).double(message.createdAtMs);
                 if (message.expiresAtMs != null)
                     writer.uint32(25).double(message.expiresAtMs);
+                if (message.name != null)
+                    writer.uint32(34).string(message.name);
+                if (message.lastUsedAtMs != null)
+                    writer.uint32(41).double(message.lastUsedAtMs);
+                if (message.renewalMs != null)
+                    writer.uint32(49).double(message.renewalMs);
+                if (message.origin != null)
+                    $root.skep.v1.SignInOrigin.encode(message.origin, writer.uint32(58).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -6908,6 +6947,33 @@ export const skep = $root.skep = (() => {
                             message._expiresAtMs = "expiresAtMs";
                             continue;
                         }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.name = reader.stringVerify();
+                            message._name = "name";
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 1)
+                                break;
+                            message.lastUsedAtMs = reader.double();
+                            message._lastUsedAtMs = "lastUsedAtMs";
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 1)
+                                break;
+                            message.renewalMs = reader.double();
+                            message._renewalMs = "renewalMs";
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            message.origin = $root.skep.v1.SignInOrigin.decode(reader, reader.size(), $undefined, _depth + 1, message.origin);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -6941,12 +7007,19 @@ export const skep = $root.skep = (() => {
             StoredInvitation.prototype.expiresAtMs = 0;
             StoredInvitation.prototype.keyLifetimeMs = 0;
             StoredInvitation.prototype.usedAtMs = null;
+            StoredInvitation.prototype.isRenewable = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(StoredInvitation.prototype, "_usedAtMs", {
                 get: $util.oneOfGetter($oneOfFields = ["usedAtMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(StoredInvitation.prototype, "_isRenewable", {
+                get: $util.oneOfGetter($oneOfFields = ["isRenewable"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -6969,6 +7042,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(25).double(message.keyLifetimeMs);
                 if (message.usedAtMs != null)
                     writer.uint32(33).double(message.usedAtMs);
+                if (message.isRenewable != null)
+                    writer.uint32(40).bool(message.isRenewable);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7036,6 +7111,13 @@ export const skep = $root.skep = (() => {
                             message._usedAtMs = "usedAtMs";
                             continue;
                         }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            message.isRenewable = reader.bool();
+                            message._isRenewable = "isRenewable";
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -7054,6 +7136,877 @@ export const skep = $root.skep = (() => {
             };
 
             return StoredInvitation;
+        })();
+
+        v1.Issuer = (function() {
+
+            const Issuer = function (properties) {
+                this.scopes = [];
+                this.rules = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Issuer.prototype.id = "";
+            Issuer.prototype.meta = null;
+            Issuer.prototype.url = "";
+            Issuer.prototype.clientId = "";
+            Issuer.prototype.scopes = $util.emptyArray;
+            Issuer.prototype.redirectPort = 0;
+            Issuer.prototype.caPem = "";
+            Issuer.prototype.rules = $util.emptyArray;
+            Issuer.prototype.restoredAtMs = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Issuer.prototype, "_restoredAtMs", {
+                get: $util.oneOfGetter($oneOfFields = ["restoredAtMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            Issuer.create = function(properties) {
+                return new Issuer(properties);
+            };
+
+            Issuer.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && message.id !== "")
+                    writer.uint32(10).string(message.id);
+                if (message.meta != null)
+                    $root.skep.v1.Meta.encode(message.meta, writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.url != null && message.url !== "")
+                    writer.uint32(26).string(message.url);
+                if (message.clientId != null && message.clientId !== "")
+                    writer.uint32(34).string(message.clientId);
+                if (message.scopes != null && message.scopes.length)
+                    for (let i = 0; i < message.scopes.length; ++i)
+                        writer.uint32(42).string(message.scopes[i]);
+                if (message.redirectPort != null && message.redirectPort !== 0)
+                    writer.uint32(48).uint32(message.redirectPort);
+                if (message.caPem != null && message.caPem !== "")
+                    writer.uint32(58).string(message.caPem);
+                if (message.rules != null && message.rules.length)
+                    for (let i = 0; i < message.rules.length; ++i)
+                        $root.skep.v1.IssuerRule.encode(message.rules[i], writer.uint32(66).fork(), _depth + 1).ldelim();
+                if (message.restoredAtMs != null)
+                    writer.uint32(73).double(message.restoredAtMs);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Issuer.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Issuer();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.meta = $root.skep.v1.Meta.decode(reader, reader.size(), $undefined, _depth + 1, message.meta);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.url = value;
+                            else
+                                delete message.url;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.clientId = value;
+                            else
+                                delete message.clientId;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.scopes && message.scopes.length))
+                                message.scopes = [];
+                            message.scopes.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.redirectPort = value;
+                            else
+                                delete message.redirectPort;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.caPem = value;
+                            else
+                                delete message.caPem;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.rules && message.rules.length))
+                                message.rules = [];
+                            message.rules.push($root.skep.v1.IssuerRule.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 1)
+                                break;
+                            message.restoredAtMs = reader.double();
+                            message._restoredAtMs = "restoredAtMs";
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Issuer;
+        })();
+
+        v1.IssuerRule = (function() {
+
+            const IssuerRule = function (properties) {
+                this.claims = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            IssuerRule.prototype.id = "";
+            IssuerRule.prototype.claims = $util.emptyArray;
+            IssuerRule.prototype.user = null;
+            IssuerRule.prototype.rights = null;
+            IssuerRule.prototype.keyLifetimeMs = 0;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(IssuerRule.prototype, "_user", {
+                get: $util.oneOfGetter($oneOfFields = ["user"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            IssuerRule.create = function(properties) {
+                return new IssuerRule(properties);
+            };
+
+            IssuerRule.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && message.id !== "")
+                    writer.uint32(10).string(message.id);
+                if (message.claims != null && message.claims.length)
+                    for (let i = 0; i < message.claims.length; ++i)
+                        $root.skep.v1.Claim.encode(message.claims[i], writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.user != null)
+                    writer.uint32(26).string(message.user);
+                if (message.rights != null)
+                    $root.skep.v1.Rights.encode(message.rights, writer.uint32(34).fork(), _depth + 1).ldelim();
+                if (message.keyLifetimeMs != null && !$Object.is(message.keyLifetimeMs, 0))
+                    writer.uint32(41).double(message.keyLifetimeMs);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            IssuerRule.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.IssuerRule();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.claims && message.claims.length))
+                                message.claims = [];
+                            message.claims.push($root.skep.v1.Claim.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.user = reader.stringVerify();
+                            message._user = "user";
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.rights = $root.skep.v1.Rights.decode(reader, reader.size(), $undefined, _depth + 1, message.rights);
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.keyLifetimeMs = value;
+                            else
+                                delete message.keyLifetimeMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return IssuerRule;
+        })();
+
+        v1.Claim = (function() {
+
+            const Claim = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Claim.prototype.name = "";
+            Claim.prototype.value = "";
+
+            Claim.create = function(properties) {
+                return new Claim(properties);
+            };
+
+            Claim.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && message.name !== "")
+                    writer.uint32(10).string(message.name);
+                if (message.value != null && message.value !== "")
+                    writer.uint32(18).string(message.value);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Claim.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Claim();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.value = value;
+                            else
+                                delete message.value;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Claim;
+        })();
+
+        v1.Rights = (function() {
+
+            const Rights = function (properties) {
+                this.stacks = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Rights.prototype.role = "";
+            Rights.prototype.stacks = $util.emptyArray;
+
+            Rights.create = function(properties) {
+                return new Rights(properties);
+            };
+
+            Rights.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.role != null && message.role !== "")
+                    writer.uint32(10).string(message.role);
+                if (message.stacks != null && message.stacks.length)
+                    for (let i = 0; i < message.stacks.length; ++i)
+                        writer.uint32(18).string(message.stacks[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Rights.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Rights();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.role = value;
+                            else
+                                delete message.role;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.stacks && message.stacks.length))
+                                message.stacks = [];
+                            message.stacks.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Rights;
+        })();
+
+        v1.SignInOrigin = (function() {
+
+            const SignInOrigin = function (properties) {
+                this.ruleIds = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SignInOrigin.prototype.issuer = "";
+            SignInOrigin.prototype.ruleIds = $util.emptyArray;
+            SignInOrigin.prototype.identity = null;
+
+            SignInOrigin.create = function(properties) {
+                return new SignInOrigin(properties);
+            };
+
+            SignInOrigin.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.issuer != null && message.issuer !== "")
+                    writer.uint32(10).string(message.issuer);
+                if (message.ruleIds != null && message.ruleIds.length)
+                    for (let i = 0; i < message.ruleIds.length; ++i)
+                        writer.uint32(18).string(message.ruleIds[i]);
+                if (message.identity != null)
+                    $root.skep.v1.SignInIdentity.encode(message.identity, writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            SignInOrigin.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.SignInOrigin();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.issuer = value;
+                            else
+                                delete message.issuer;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.ruleIds && message.ruleIds.length))
+                                message.ruleIds = [];
+                            message.ruleIds.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.identity = $root.skep.v1.SignInIdentity.decode(reader, reader.size(), $undefined, _depth + 1, message.identity);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SignInOrigin;
+        })();
+
+        v1.SignInIdentity = (function() {
+
+            const SignInIdentity = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SignInIdentity.prototype.subject = "";
+            SignInIdentity.prototype.repository = "";
+            SignInIdentity.prototype.commit = "";
+            SignInIdentity.prototype.run = "";
+
+            SignInIdentity.create = function(properties) {
+                return new SignInIdentity(properties);
+            };
+
+            SignInIdentity.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.subject != null && message.subject !== "")
+                    writer.uint32(10).string(message.subject);
+                if (message.repository != null && message.repository !== "")
+                    writer.uint32(18).string(message.repository);
+                if (message.commit != null && message.commit !== "")
+                    writer.uint32(26).string(message.commit);
+                if (message.run != null && message.run !== "")
+                    writer.uint32(34).string(message.run);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            SignInIdentity.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.SignInIdentity();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.subject = value;
+                            else
+                                delete message.subject;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.repository = value;
+                            else
+                                delete message.repository;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.commit = value;
+                            else
+                                delete message.commit;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.run = value;
+                            else
+                                delete message.run;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SignInIdentity;
+        })();
+
+        v1.UsedToken = (function() {
+
+            const UsedToken = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            UsedToken.prototype.id = "";
+            UsedToken.prototype.meta = null;
+            UsedToken.prototype.user = "";
+            UsedToken.prototype.expiresAtMs = 0;
+
+            UsedToken.create = function(properties) {
+                return new UsedToken(properties);
+            };
+
+            UsedToken.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && message.id !== "")
+                    writer.uint32(10).string(message.id);
+                if (message.meta != null)
+                    $root.skep.v1.Meta.encode(message.meta, writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.user != null && message.user !== "")
+                    writer.uint32(26).string(message.user);
+                if (message.expiresAtMs != null && !$Object.is(message.expiresAtMs, 0))
+                    writer.uint32(33).double(message.expiresAtMs);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            UsedToken.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.UsedToken();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.meta = $root.skep.v1.Meta.decode(reader, reader.size(), $undefined, _depth + 1, message.meta);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.user = value;
+                            else
+                                delete message.user;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.expiresAtMs = value;
+                            else
+                                delete message.expiresAtMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return UsedToken;
         })();
 
         v1.RebalanceRequest = (function() {
@@ -13917,11 +14870,13 @@ export const skep = $root.skep = (() => {
             StoreAction.prototype.event = null;
             StoreAction.prototype.directoryLocation = null;
             StoreAction.prototype.user = null;
+            StoreAction.prototype.issuer = null;
+            StoreAction.prototype.usedToken = null;
 
             let $oneOfFields;
 
             $Object.defineProperty(StoreAction.prototype, "object", {
-                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "secret", "config", "volume", "cluster", "volumeLocation", "volumeMove", "volumeBackup", "volumeStandby", "httpCertificate", "acmeAccount", "httpAuthority", "progress", "stack", "stackEntry", "stackGrants", "stackSource", "problem", "serviceRestarts", "alertChannel", "alertSilence", "alert", "event", "directoryLocation", "user"]),
+                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "secret", "config", "volume", "cluster", "volumeLocation", "volumeMove", "volumeBackup", "volumeStandby", "httpCertificate", "acmeAccount", "httpAuthority", "progress", "stack", "stackEntry", "stackGrants", "stackSource", "problem", "serviceRestarts", "alertChannel", "alertSilence", "alert", "event", "directoryLocation", "user", "issuer", "usedToken"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -13998,6 +14953,10 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.StackGrants.encode(message.stackGrants, writer.uint32(258).fork(), _depth + 1).ldelim();
                 if (message.stackSource != null)
                     $root.skep.v1.StackSource.encode(message.stackSource, writer.uint32(322).fork(), _depth + 1).ldelim();
+                if (message.issuer != null)
+                    $root.skep.v1.Issuer.encode(message.issuer, writer.uint32(402).fork(), _depth + 1).ldelim();
+                if (message.usedToken != null)
+                    $root.skep.v1.UsedToken.encode(message.usedToken, writer.uint32(410).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -14252,6 +15211,20 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.user = $root.skep.v1.User.decode(reader, reader.size(), $undefined, _depth + 1, message.user);
                             message.object = "user";
+                            continue;
+                        }
+                    case 50: {
+                            if (wireType !== 2)
+                                break;
+                            message.issuer = $root.skep.v1.Issuer.decode(reader, reader.size(), $undefined, _depth + 1, message.issuer);
+                            message.object = "issuer";
+                            continue;
+                        }
+                    case 51: {
+                            if (wireType !== 2)
+                                break;
+                            message.usedToken = $root.skep.v1.UsedToken.decode(reader, reader.size(), $undefined, _depth + 1, message.usedToken);
+                            message.object = "usedToken";
                             continue;
                         }
                     }
@@ -47688,6 +48661,15 @@ export const skep = $root.skep = (() => {
             NewUser.prototype.keyLifetimeMs = 0;
             NewUser.prototype.role = "";
             NewUser.prototype.stacks = $util.emptyArray;
+            NewUser.prototype.isRenewable = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(NewUser.prototype, "_isRenewable", {
+                get: $util.oneOfGetter($oneOfFields = ["isRenewable"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             NewUser.create = function(properties) {
                 return new NewUser(properties);
@@ -47711,6 +48693,8 @@ export const skep = $root.skep = (() => {
                 if (message.stacks != null && message.stacks.length)
                     for (let i = 0; i < message.stacks.length; ++i)
                         writer.uint32(42).string(message.stacks[i]);
+                if (message.isRenewable != null)
+                    writer.uint32(48).bool(message.isRenewable);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -47788,6 +48772,13 @@ export const skep = $root.skep = (() => {
                             message.stacks.push(reader.stringVerify());
                             continue;
                         }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            message.isRenewable = reader.bool();
+                            message._isRenewable = "isRenewable";
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -47820,6 +48811,15 @@ export const skep = $root.skep = (() => {
             InvitationRequest.prototype.name = "";
             InvitationRequest.prototype.lifetimeMs = 0;
             InvitationRequest.prototype.keyLifetimeMs = 0;
+            InvitationRequest.prototype.isRenewable = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(InvitationRequest.prototype, "_isRenewable", {
+                get: $util.oneOfGetter($oneOfFields = ["isRenewable"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             InvitationRequest.create = function(properties) {
                 return new InvitationRequest(properties);
@@ -47838,6 +48838,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(17).double(message.lifetimeMs);
                 if (message.keyLifetimeMs != null && !$Object.is(message.keyLifetimeMs, 0))
                     writer.uint32(25).double(message.keyLifetimeMs);
+                if (message.isRenewable != null)
+                    writer.uint32(32).bool(message.isRenewable);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -47896,6 +48898,13 @@ export const skep = $root.skep = (() => {
                                 message.keyLifetimeMs = value;
                             else
                                 delete message.keyLifetimeMs;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            message.isRenewable = reader.bool();
+                            message._isRenewable = "isRenewable";
                             continue;
                         }
                     }
@@ -48159,6 +49168,15 @@ export const skep = $root.skep = (() => {
             Redemption.prototype.name = "";
             Redemption.prototype.secret = "";
             Redemption.prototype.publicKeyPem = "";
+            Redemption.prototype.keyName = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Redemption.prototype, "_keyName", {
+                get: $util.oneOfGetter($oneOfFields = ["keyName"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             Redemption.create = function(properties) {
                 return new Redemption(properties);
@@ -48177,6 +49195,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(18).string(message.secret);
                 if (message.publicKeyPem != null && message.publicKeyPem !== "")
                     writer.uint32(26).string(message.publicKeyPem);
+                if (message.keyName != null)
+                    writer.uint32(34).string(message.keyName);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -48235,6 +49255,13 @@ export const skep = $root.skep = (() => {
                                 message.publicKeyPem = value;
                             else
                                 delete message.publicKeyPem;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.keyName = reader.stringVerify();
+                            message._keyName = "keyName";
                             continue;
                         }
                     }
@@ -48341,6 +49368,635 @@ export const skep = $root.skep = (() => {
             };
 
             return RedemptionResponse;
+        })();
+
+        v1.KeyRef = (function() {
+
+            const KeyRef = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            KeyRef.prototype.user = "";
+            KeyRef.prototype.keyId = "";
+
+            KeyRef.create = function(properties) {
+                return new KeyRef(properties);
+            };
+
+            KeyRef.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.user != null && message.user !== "")
+                    writer.uint32(10).string(message.user);
+                if (message.keyId != null && message.keyId !== "")
+                    writer.uint32(18).string(message.keyId);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            KeyRef.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.KeyRef();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.user = value;
+                            else
+                                delete message.user;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.keyId = value;
+                            else
+                                delete message.keyId;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return KeyRef;
+        })();
+
+        v1.IssuersPart = (function() {
+
+            const IssuersPart = function (properties) {
+                this.items = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            IssuersPart.prototype.items = $util.emptyArray;
+
+            IssuersPart.create = function(properties) {
+                return new IssuersPart(properties);
+            };
+
+            IssuersPart.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.items != null && message.items.length)
+                    for (let i = 0; i < message.items.length; ++i)
+                        $root.skep.v1.Issuer.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            IssuersPart.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.IssuersPart();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.items && message.items.length))
+                                message.items = [];
+                            message.items.push($root.skep.v1.Issuer.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return IssuersPart;
+        })();
+
+        v1.NewIssuerRule = (function() {
+
+            const NewIssuerRule = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            NewIssuerRule.prototype.issuer = "";
+            NewIssuerRule.prototype.rule = null;
+
+            NewIssuerRule.create = function(properties) {
+                return new NewIssuerRule(properties);
+            };
+
+            NewIssuerRule.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.issuer != null && message.issuer !== "")
+                    writer.uint32(10).string(message.issuer);
+                if (message.rule != null)
+                    $root.skep.v1.IssuerRule.encode(message.rule, writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            NewIssuerRule.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.NewIssuerRule();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.issuer = value;
+                            else
+                                delete message.issuer;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.rule = $root.skep.v1.IssuerRule.decode(reader, reader.size(), $undefined, _depth + 1, message.rule);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return NewIssuerRule;
+        })();
+
+        v1.IssuerRuleRef = (function() {
+
+            const IssuerRuleRef = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            IssuerRuleRef.prototype.issuer = "";
+            IssuerRuleRef.prototype.id = "";
+
+            IssuerRuleRef.create = function(properties) {
+                return new IssuerRuleRef(properties);
+            };
+
+            IssuerRuleRef.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.issuer != null && message.issuer !== "")
+                    writer.uint32(10).string(message.issuer);
+                if (message.id != null && message.id !== "")
+                    writer.uint32(18).string(message.id);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            IssuerRuleRef.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.IssuerRuleRef();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.issuer = value;
+                            else
+                                delete message.issuer;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return IssuerRuleRef;
+        })();
+
+        v1.VerifiedSignIn = (function() {
+
+            const VerifiedSignIn = function (properties) {
+                this.names = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            VerifiedSignIn.prototype.origin = null;
+            VerifiedSignIn.prototype.token = null;
+            VerifiedSignIn.prototype.names = $util.emptyArray;
+            VerifiedSignIn.prototype.publicKeyPem = "";
+            VerifiedSignIn.prototype.keyName = "";
+
+            VerifiedSignIn.create = function(properties) {
+                return new VerifiedSignIn(properties);
+            };
+
+            VerifiedSignIn.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.origin != null)
+                    $root.skep.v1.SignInOrigin.encode(message.origin, writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.token != null)
+                    $root.skep.v1.UsedToken.encode(message.token, writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.names != null && message.names.length)
+                    for (let i = 0; i < message.names.length; ++i)
+                        writer.uint32(26).string(message.names[i]);
+                if (message.publicKeyPem != null && message.publicKeyPem !== "")
+                    writer.uint32(34).string(message.publicKeyPem);
+                if (message.keyName != null && message.keyName !== "")
+                    writer.uint32(42).string(message.keyName);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            VerifiedSignIn.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.VerifiedSignIn();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.origin = $root.skep.v1.SignInOrigin.decode(reader, reader.size(), $undefined, _depth + 1, message.origin);
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.token = $root.skep.v1.UsedToken.decode(reader, reader.size(), $undefined, _depth + 1, message.token);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.names && message.names.length))
+                                message.names = [];
+                            message.names.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.publicKeyPem = value;
+                            else
+                                delete message.publicKeyPem;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.keyName = value;
+                            else
+                                delete message.keyName;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return VerifiedSignIn;
+        })();
+
+        v1.SignedIn = (function() {
+
+            const SignedIn = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SignedIn.prototype.user = "";
+            SignedIn.prototype.keyId = "";
+            SignedIn.prototype.certPem = "";
+            SignedIn.prototype.lifetimeMs = 0;
+
+            SignedIn.create = function(properties) {
+                return new SignedIn(properties);
+            };
+
+            SignedIn.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.user != null && message.user !== "")
+                    writer.uint32(10).string(message.user);
+                if (message.keyId != null && message.keyId !== "")
+                    writer.uint32(18).string(message.keyId);
+                if (message.certPem != null && message.certPem !== "")
+                    writer.uint32(26).string(message.certPem);
+                if (message.lifetimeMs != null && !$Object.is(message.lifetimeMs, 0))
+                    writer.uint32(33).double(message.lifetimeMs);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            SignedIn.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.SignedIn();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.user = value;
+                            else
+                                delete message.user;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.keyId = value;
+                            else
+                                delete message.keyId;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.certPem = value;
+                            else
+                                delete message.certPem;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.lifetimeMs = value;
+                            else
+                                delete message.lifetimeMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SignedIn;
         })();
 
         return v1;

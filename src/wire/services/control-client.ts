@@ -55,6 +55,15 @@ export function controlClient(client: Client<ControlMethods>): Control {
     updateUser: (change, actor) => done(client.updateUser(change, { actor })),
     removeUser: (ref, actor) => done(client.removeUser({ ref }, { actor })),
     redeemInvitation: async (redemption) => (await client.redeemInvitation(redemption)).certPem,
+    renewKey: (key) => client.renewKey(key),
+    noteKeyUse: (key) => done(client.noteKeyUse(key)),
+
+    listIssuers: () => all(client.listIssuers({})),
+    addIssuer: (spec, actor) => done(client.addIssuer(spec, { actor })),
+    removeIssuer: (ref, actor) => done(client.removeIssuer({ ref }, { actor })),
+    addIssuerRule: async (issuer, rule, actor) => (await client.addIssuerRule({ issuer, rule }, { actor })).ref,
+    removeIssuerRule: (issuer, id, actor) => done(client.removeIssuerRule({ issuer, id }, { actor })),
+    signIn: (request) => client.signIn(request),
 
     getAlerts: () => client.getAlerts({}),
     addAlertChannel: (spec) => done(client.addAlertChannel(spec)),

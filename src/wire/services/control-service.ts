@@ -29,7 +29,8 @@ import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/secret.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import type { RevisionDetails, StackDetails } from '#model/stacks/stack-history.js'
 import type { Task } from '#model/task.js'
-import type { InvitationRequest, NewUser, Redemption, User, UserChange } from '#model/access/user.js'
+import type { Issuer, IssuerSpec, RuleSpec, SignedIn, VerifiedSignIn } from '#model/access/issuer.js'
+import type { InvitationRequest, KeyRef, NewUser, Redemption, User, UserChange, UserKey } from '#model/access/user.js'
 import type { Volume, VolumeSpec } from '#model/volume.js'
 import { codec, type Codec } from '../encoding/codec.js'
 import { skep } from '#wire/gen/skep.js'
@@ -200,6 +201,15 @@ export const controlService = service('Control', {
     codec<{ certPem: string }>(skep.v1.RedemptionResponse),
     managers,
   ),
+  renewKey: unary(codec<KeyRef>(skep.v1.KeyRef), codec<UserKey>(skep.v1.UserKey), managers),
+  noteKeyUse: unary(codec<KeyRef>(skep.v1.KeyRef), emptyCodec, managers),
+
+  listIssuers: serverStream(emptyCodec, codec<ListPart<Issuer>>(skep.v1.IssuersPart), managers, readOnly),
+  addIssuer: unary(codec<IssuerSpec>(skep.v1.Issuer), emptyCodec, managers),
+  removeIssuer: actOnRef,
+  addIssuerRule: unary(codec<{ issuer: string; rule: RuleSpec }>(skep.v1.NewIssuerRule), refCodec, managers),
+  removeIssuerRule: unary(codec<{ issuer: string; id: string }>(skep.v1.IssuerRuleRef), emptyCodec, managers),
+  signIn: unary(codec<VerifiedSignIn>(skep.v1.VerifiedSignIn), codec<SignedIn>(skep.v1.SignedIn), managers),
 
   getAlerts: unary(emptyCodec, codec<AlertOverview>(skep.v1.AlertOverview), managers, readOnly),
   addAlertChannel: unary(codec<AlertChannelSpec>(skep.v1.AlertChannelSpec), emptyCodec, managers),
@@ -316,6 +326,15 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     updateUser: (change, { actor }) => done(control.updateUser(change, actor)),
     removeUser: ({ ref }, { actor }) => done(control.removeUser(ref, actor)),
     redeemInvitation: async (redemption) => ({ certPem: await control.redeemInvitation(redemption) }),
+    renewKey: (key) => control.renewKey(key),
+    noteKeyUse: (key) => done(control.noteKeyUse(key)),
+
+    listIssuers: () => parts(control.listIssuers()),
+    addIssuer: (spec, { actor }) => done(control.addIssuer(spec, actor)),
+    removeIssuer: ({ ref }, { actor }) => done(control.removeIssuer(ref, actor)),
+    addIssuerRule: async ({ issuer, rule }, { actor }) => ({ ref: await control.addIssuerRule(issuer, rule, actor) }),
+    removeIssuerRule: ({ issuer, id }, { actor }) => done(control.removeIssuerRule(issuer, id, actor)),
+    signIn: (request) => control.signIn(request),
 
     getAlerts: () => control.getAlerts(),
     addAlertChannel: (spec) => done(control.addAlertChannel(spec)),

@@ -596,7 +596,14 @@ export function fakeDeps(): FakeDeps {
     audit: { read: async function* () {} },
     plugins: new FakePlugins(),
     swarm: new FakeSwarm(),
-    users: { openSession: noState, listAddresses: () => [] },
+    users: {
+      openSession: noState,
+      listAddresses: () => [],
+      swarmAddress: () => '',
+      listIssuers: () => [],
+      checkIssuer: noState,
+      verifyToken: noState,
+    },
     swarmBackups: { backUp: noState, verify: noState, restore: noState },
     serviceImages: {
       hasOwn: async () => false,

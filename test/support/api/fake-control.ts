@@ -300,6 +300,14 @@ export class FakeControl implements Control {
   updateUser: Control['updateUser'] = async () => undefined
   removeUser: Control['removeUser'] = async () => undefined
   redeemInvitation: Control['redeemInvitation'] = async () => ''
+  renewKey: Control['renewKey'] = async ({ keyId }) => ({ id: keyId, createdAtMs: 0 })
+  noteKeyUse: Control['noteKeyUse'] = async () => undefined
+  listIssuers: Control['listIssuers'] = async () => []
+  addIssuer: Control['addIssuer'] = async () => undefined
+  removeIssuer: Control['removeIssuer'] = async () => undefined
+  addIssuerRule: Control['addIssuerRule'] = async () => ''
+  removeIssuerRule: Control['removeIssuerRule'] = async () => undefined
+  signIn: Control['signIn'] = async () => ({ user: '', keyId: '', certPem: '', lifetimeMs: 0 })
   async rebalance(): Promise<void> {}
   async planRebalance(): Promise<RebalancePlan> {
     return { moves: [], skipped: [], isPartial: false }

@@ -1,15 +1,20 @@
-import { existsSync } from 'node:fs'
+import { existsSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import axe from 'axe-core'
 import { chromium, type Browser, type BrowserContextOptions, type Page } from 'playwright-core'
+import type { LabHost } from '../../lab/lab-host.js'
 import { startDashboard, type DashboardProcess } from './dashboard-process.js'
 
-/** Headless Chromium that resolves no names, so that it reaches only 127.0.0.1. */
-export function launchBrowser(): Promise<Browser> {
+/** Headless Chromium that resolves no names, so that it reaches only 127.0.0.1, and the lab's host on which it runs. */
+export function launchBrowser(host?: LabHost): Promise<Browser> {
   const candidates = (process.env['PATH'] ?? '').split(delimiter).map((directory) => join(directory, 'chromium'))
   const executablePath = candidates.find((path) => existsSync(path))
   if (executablePath === undefined) throw new Error('chromium is not installed: run scripts/setup.sh')
-  return chromium.launch({ executablePath, args: ['--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1'] })
+  const rules = '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1'
+  if (!host) return chromium.launch({ executablePath, args: [rules] })
+  const onHost = join(host.folder, 'chromium')
+  writeFileSync(onHost, `#!/bin/sh\nexec nsenter --net='${host.netns}' '${executablePath}' "$@"\n`, { mode: 0o755 })
+  return chromium.launch({ executablePath: onHost, args: [`${rules}, EXCLUDE ${host.ipv4}`] })
 }
 
 export interface DashboardSession extends AsyncDisposable {

@@ -1,5 +1,6 @@
 import 'reflect-metadata'
 import { webcrypto } from 'node:crypto'
+import { isIP } from 'node:net'
 import * as x509 from '@peculiar/x509'
 
 /** A certificate with its key. */
@@ -33,9 +34,7 @@ export async function issueCertificate(
     extensions: [
       ...extensions,
       new x509.BasicConstraintsExtension(issuer === undefined, undefined, true),
-      ...(issuer
-        ? [new x509.SubjectAlternativeNameExtension([{ type: name === '127.0.0.1' ? 'ip' : 'dns', value: name }])]
-        : []),
+      ...(issuer ? [new x509.SubjectAlternativeNameExtension([{ type: isIP(name) ? 'ip' : 'dns', value: name }])] : []),
     ],
   })
   const der = Buffer.from(await webcrypto.subtle.exportKey('pkcs8', keys.privateKey))

@@ -49,9 +49,16 @@ describe('the declared access', () => {
     ])
   })
 
-  it('lets a viewer only read, and an unknown key only redeem an invitation', () => {
-    for (const name of routesOf('viewer')) assert.match(name, /^(GET|HEAD) /)
-    for (const name of routesOf('anyone')) assert.equal(name, 'POST /skep/v1/invitations/redeem')
+  it('lets a viewer only read and renew their key, and a client without a key only ask for one', () => {
+    assert.deepEqual(
+      routesOf('viewer').filter((name) => !/^(GET|HEAD) /.test(name)),
+      ['POST /skep/v1/key/renew'],
+    )
+    assert.deepEqual(routesOf('anyone'), [
+      'POST /skep/v1/invitations/redeem',
+      'GET /skep/v1/sign-in',
+      'POST /skep/v1/sign-in',
+    ])
   })
 
   it("checks the object in each path that is open to users, except nodes and registries' images", () => {
@@ -61,7 +68,7 @@ describe('the declared access', () => {
 
   it('leaves hosts, nodes, plugins, users and the swarm to admins', () => {
     const ofAdmins =
-      /plugins|prune|\/swarm\/|\/users|audit|commit|containers\/create|images\/(load|create)|^(?!GET).*(?<!stacks\/:name)\/(nodes|volumes(?!\/:name\/(backup|restore|restore-as)$)|grants)/
+      /plugins|prune|\/swarm\/|\/users|issuers|audit|commit|containers\/create|images\/(load|create)|^(?!GET).*(?<!stacks\/:name)\/(nodes|volumes(?!\/:name\/(backup|restore|restore-as)$)|grants)/
     const open = routesOf('viewer', 'deployer').filter((name) => ofAdmins.test(name))
     assert.deepEqual(open, ['DELETE /volumes/:name'])
   })

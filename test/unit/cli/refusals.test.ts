@@ -26,7 +26,8 @@ const ofAdmins = `alert ls; alert rm a; alert test a; audit; builder prune -f; c
   stack grant shop --port 1; stack revoke shop --port 1; stack revoke blog --all; stack protect shop; stack unprotect shop
   swarm join-token worker; swarm join-token -q manager; swarm join-token --rotate worker; swarm unlock-key; swarm leave
   swarm update --task-history-limit 1; swarm rebalance; swarm resume; system df; system prune -f; user ls; user keys a; user rm a
-  user create a --role admin; user invite a; user update a --role admin; volume create v; volume prune -f; volume confirm v`
+  user create a --role admin; user invite a; user update a --role admin; volume create v; volume prune -f; volume confirm v
+  issuer ls; issuer address; issuer add a https://127.0.0.1; issuer allow a --user a; issuer revoke a b; issuer rm a`
 const ofDeployers = `${deploy} shop; stack rm shop; stack rm --volumes shop; stack rollback shop; service rm shop_web
   service scale -d shop_web=2; service update -d --force shop_web; service rollback -d shop_web; service promote shop_web
   service proceed shop_web
@@ -51,7 +52,7 @@ describe('a refusal', () => {
     daemon.backends.users.openSession = ({ name }) => ({
       confirm: () => undefined,
       user: () => must(store.view().get('user', name), 'the user exists'),
-      hasKnownKey: () => true,
+      knownKey: () => undefined,
       [Symbol.dispose]: () => undefined,
     })
     const users = new UsersClient(new Client({ host: daemon.host }))

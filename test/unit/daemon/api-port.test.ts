@@ -51,12 +51,13 @@ describe('the API port', function () {
     swarm = await usersFixture(port)
     await swarm.setPort(port, hosts)
     const { store, clock, control } = swarm
-    const sessions = new UserSessions({ store, clock, barrier: async () => undefined })
+    const sessions = new UserSessions({ store, clock, noteKeyUse: control.noteKeyUse, barrier: async () => undefined })
+    const deps = fakeDeps()
     const users: UsersBackend = {
+      ...deps.users,
       openSession: (credential, close) => sessions.open(credential, close),
       listAddresses: () => hosts.map((host) => `${host}:${port}`),
     }
-    const deps = fakeDeps()
     Object.assign(deps.swarm, { control: () => control })
     grpcConnections = 0
     const grpc = async (connection: NodeJS.EventEmitter): Promise<void> => {

@@ -6,6 +6,7 @@ import { checkName, defaultContextName } from '#client/config/contexts/store.js'
 import { forEachArgument } from '../../each.js'
 import { inspectFormatHelp, listFormatHelp, printInspect, printListing, type Listing } from '../../formatter.js'
 import { join } from './join.js'
+import { login } from './login.js'
 import { contextOf, defaultRow, endpointFlag, keepEnvironmentKey, replaceEndpoint, storeOf } from './stored.js'
 import { exportContext, importContext } from './transfer.js'
 
@@ -65,7 +66,7 @@ const create = verb({
     docker: endpoint,
     from: flag.string('create context from a named context'),
   },
-  run({ context, args: [name = ''], flags }) {
+  async run({ context, args: [name = ''], flags }) {
     const store = storeOf(context)
     checkName(name)
     if (store.has(name)) throw invalid(`context "${name}" already exists`)
@@ -74,7 +75,7 @@ const create = verb({
     const from = contextOf(context, flags.from ?? defaultContextName)
     const given = flags.docker === undefined ? undefined : endpointFlag(flags.docker, context)
     const isFromDefault = !given && from.name === defaultContextName
-    const { host, tls, managers } = (isFromDefault ? keepEnvironmentKey(context, name) : given) ?? from
+    const { host, tls, managers } = (isFromDefault ? await keepEnvironmentKey(context, name) : given) ?? from
     store.save({
       name,
       description: flags.description ?? (flags.from === undefined ? '' : from.description),
@@ -84,7 +85,6 @@ const create = verb({
     })
     context.stdout.write(`${name}\n`)
     context.stderr.write(`Successfully created context "${name}"\n`)
-    return Promise.resolve()
   },
 })
 
@@ -140,7 +140,7 @@ const use = verb({
     store.use(name)
     context.stdout.write(`${name}\n`)
     context.stderr.write(`Current context is now "${name}"\n`)
-    const variable = ['SKEP_KEY', 'SKEP_HOST', 'DOCKER_HOST'].find((one) => context.environment[one])
+    const variable = ['SKEP_KEY', 'SKEP_SWARM', 'SKEP_HOST', 'DOCKER_HOST'].find((one) => context.environment[one])
     if (variable && name !== defaultContextName) {
       context.stderr.write(
         `Warning: ${variable} environment variable overrides the active context. To use "${name}", either set the global --context flag, or unset ${variable} environment variable.\n`,
@@ -187,6 +187,7 @@ export const context = noun('context', 'Manage contexts', [
   importContext,
   inspect,
   join,
+  login,
   ls,
   rm,
   show,

@@ -2,7 +2,7 @@ import { resolve } from 'node:path'
 import { invalid } from '#base/errors.js'
 import { parseHost } from '#client/host.js'
 import type { Context } from '../../context.js'
-import { configFolder, endpointOf, environmentKey } from '#client/config/contexts/endpoint.js'
+import { configFolder, endpointOf, obtainEnvironmentKey } from '#client/config/contexts/endpoint.js'
 import { ContextStore, defaultContextName, type StoredContext } from '#client/config/contexts/store.js'
 import { csvFields } from '../../options/csv.js'
 
@@ -27,9 +27,9 @@ export function contextOf(context: Context, name: string): StoredContext {
 
 type StoredEndpoint = Pick<StoredContext, 'host' | 'tls' | 'managers'>
 
-/** Stores the key in `SKEP_KEY` for a new context. Undefined without that variable. */
-export function keepEnvironmentKey(context: Context, name: string): StoredEndpoint | undefined {
-  const key = environmentKey(context.globals, context.environment)
+/** Stores the key of `SKEP_KEY` or `SKEP_SWARM` for a new context. Undefined without those variables. */
+export async function keepEnvironmentKey(context: Context, name: string): Promise<StoredEndpoint | undefined> {
+  const key = await obtainEnvironmentKey(context.globals, context.environment)
   if (!key) return undefined
   const { managers, ...tls } = key
   return { host: `tcp://${managers[0]}`, managers, tls: storeOf(context).keepTls(name, tls) }

@@ -4,7 +4,7 @@ import { flag } from '#base/flags.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { packContext, unpackContext, type PortableContext } from '../../context-archive.js'
-import { environmentKey, managersOf, readTls } from '#client/config/contexts/endpoint.js'
+import { managersOf, obtainEnvironmentKey, readTls } from '#client/config/contexts/endpoint.js'
 import { formatKey, keyVariable, type PortableKey } from '#client/config/contexts/portable-key.js'
 import { checkName, defaultContextName } from '#client/config/contexts/store.js'
 import { writeArchiveFile } from '../../streams/archive-file.js'
@@ -20,7 +20,7 @@ export const exportContext = verb({
   flags: { key: flag.bool(`Print a user's context as one line, for the environment variable ${keyVariable}`) },
   async run({ context, args, flags }) {
     const [name = '', file = `${name}.dockercontext`] = args
-    const portable = readPortable(context, name)
+    const portable = await readPortable(context, name)
     if (flags.key) {
       if (args.length > 1 && file !== '-') throw invalid('--key prints to standard output: leave the file out')
       context.stdout.write(`${formatKey(keyOf(portable))}\n`)
@@ -39,9 +39,9 @@ export const exportContext = verb({
   },
 })
 
-function readPortable(context: Context, name: string): PortableContext {
+async function readPortable(context: Context, name: string): Promise<PortableContext> {
   const stored = contextOf(context, name)
-  const key = name === defaultContextName ? environmentKey(context.globals, context.environment) : undefined
+  const key = name === defaultContextName ? await obtainEnvironmentKey(context.globals, context.environment) : undefined
   if (!key) return { ...stored, skipVerify: stored.tls?.skipVerify ?? false, tls: readTls(stored) }
   const { managers, ...tls } = key
   return { name, description: '', host: `tcp://${managers[0]}`, skipVerify: false, tls, managers }

@@ -113,7 +113,7 @@ async function createSwarm(
     warn(
       context,
       contextName,
-      'the new context is overridden until you unset DOCKER_HOST, SKEP_HOST, SKEP_CONTEXT and SKEP_KEY',
+      'the new context is overridden until you unset DOCKER_HOST, SKEP_HOST, SKEP_CONTEXT, SKEP_KEY and SKEP_SWARM',
     )
 }
 

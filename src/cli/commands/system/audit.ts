@@ -3,6 +3,7 @@ import { withTimeout } from '#base/clock.js'
 import { invalid, kindOf, StatusError, unavailable } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { auditSince, type AuditEntry, type AuditQuery } from '#model/access/audit-json.js'
+import type { IdentityJson } from '#model/access/issuer-json.js'
 import { limitRequests, listMembers, nodeErrorText, type SwarmMember } from '../../all-nodes.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
@@ -129,10 +130,21 @@ async function noteFailedNodes({ api, signal }: Context, sinceMs: number, now: s
   }
 }
 
-const column = (header: string, field: keyof Row): Listing<Row>['columns'][string] => ({
+const column = (header: string, field: Exclude<keyof Row, 'SignIn'>): Listing<Row>['columns'][string] => ({
   header,
   value: (row) => String(row[field] ?? ''),
 })
+
+const signInColumn = (field: keyof IdentityJson): Listing<Row>['columns'][string] => ({
+  header: field.toUpperCase(),
+  value: ({ SignIn }) => SignIn?.[field] ?? '',
+})
+
+function describeDetails({ Details, SignIn }: Row): string {
+  const { Subject, Repository, Commit, Run } = SignIn ?? {}
+  const parts = Object.entries({ subject: Subject, repository: Repository, commit: Commit?.slice(0, 12), run: Run })
+  return [Details, ...parts.map(([name, value]) => value && `${name}=${value}`)].filter(Boolean).join(' ')
+}
 
 const listing: Listing<Row> = {
   columns: {
@@ -142,7 +154,12 @@ const listing: Listing<Row> = {
     Node: column('NODE', 'Node'),
     User: column('USER', 'User'),
     Key: column('KEY', 'Key'),
-    Details: column('DETAILS', 'Details'),
+    Details: { ...column('DETAILS', 'Details'), cell: describeDetails },
+    Issuer: signInColumn('Issuer'),
+    Subject: signInColumn('Subject'),
+    Repository: signInColumn('Repository'),
+    Commit: signInColumn('Commit'),
+    Run: signInColumn('Run'),
     From: column('FROM', 'From'),
     Action: column('ACTION', 'Action'),
     Object: column('OBJECT', 'Object'),

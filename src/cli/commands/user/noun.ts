@@ -1,14 +1,12 @@
-import { invalid, notFound } from '#base/errors.js'
+import { notFound } from '#base/errors.js'
 import { flag, type FlagValues } from '#base/flags.js'
-import { parseDuration } from '#base/values.js'
-import { respellDuration } from '#model/settings/spelling.js'
-import { roles, type Role } from '#model/access/user.js'
 import { shortKeyId, type InvitationSpecJson, type KeyJson, type UserJson } from '#model/access/user-json.js'
 import { noun, verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { forEachArgument } from '../../each.js'
 import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
 import { naturalOrder } from '../../table.js'
+import { parseRole, parseSeconds } from './flags.js'
 import { describeExpiry, describeStacks } from './whoami.js'
 
 const roleFlag = flag.string('Role of the user ("viewer", "deployer", "admin")')
@@ -18,24 +16,16 @@ const expiryFlags = {
     default: '24h',
     valueName: 'duration',
   }),
+  'no-renew': flag.bool('Do not let the user renew the key, so that their access ends when it expires'),
 }
 type ExpiryFlags = FlagValues<typeof expiryFlags>
 
-function parseRole(given: string | undefined): Role {
-  const role = roles.find((one) => one === given)
-  if (role) return role
-  const fault = given === undefined ? '--role is required' : `invalid --role ${JSON.stringify(given)}`
-  throw invalid(`${fault}: use viewer, deployer or admin`)
-}
-
 function parseExpiries(flags: ExpiryFlags): InvitationSpecJson {
-  const seconds = (name: keyof ExpiryFlags): number => {
-    const durationNs = parseDuration(respellDuration(flags[name]))
-    if (durationNs === undefined || durationNs < 0)
-      throw invalid(`invalid --${name} ${JSON.stringify(flags[name])}: use a duration such as 12h or 90d`)
-    return Math.ceil(durationNs / 1e9)
+  return {
+    KeySeconds: parseSeconds('expires', flags.expires),
+    InvitationSeconds: parseSeconds('invitation-expires', flags['invitation-expires']),
+    Renewable: !flags['no-renew'],
   }
-  return { KeySeconds: seconds('expires'), InvitationSeconds: seconds('invitation-expires') }
 }
 
 function printInvitation({ stdout, stderr }: Context, invitation: string, flags: ExpiryFlags): void {
@@ -84,6 +74,7 @@ const userListing: Listing<UserJson> = {
     Stacks: { header: 'STACKS', value: ({ Stacks }) => describeStacks(Stacks) },
     Keys: { header: 'KEYS', value: ({ Keys }) => String(Keys.length) },
     Invitations: { header: 'INVITATIONS', value: ({ Invitations }) => String(Invitations.length) },
+    Issuer: { header: 'ISSUER', value: ({ Issuer = '' }) => Issuer },
     Expires: { header: 'NEXT EXPIRY', value: ({ Keys }) => Keys.map(describeExpiry).sort()[0] ?? '' },
   },
   table: ['Name', 'Role', 'Stacks', 'Keys', 'Invitations', 'Expires'],
@@ -105,14 +96,19 @@ const ls = verb({
   },
 })
 
+const describeJob = (job: KeyJson['SignIn']): string =>
+  job?.Run ? `${job.Repository ?? job.Issuer} run ${job.Run}` : ''
+
 const keyListing: Listing<KeyJson & { State: string; CreatedAt?: string }> = {
   columns: {
     ID: { header: 'ID', value: shortKeyId },
     State: { header: 'STATE', value: ({ State }) => State },
     Created: { header: 'CREATED', value: ({ CreatedAt = '' }) => CreatedAt.replace(/\.\d+/, '') },
     Expires: { header: 'EXPIRES', value: describeExpiry },
+    LastUsed: { header: 'LAST USED', value: ({ LastUsedAt = '' }) => LastUsedAt.replace(/\.\d+/, '') },
+    Name: { header: 'NAME', value: ({ Name, SignIn }) => Name ?? describeJob(SignIn) },
   },
-  table: ['ID', 'State', 'Created', 'Expires'],
+  table: ['ID', 'State', 'Created', 'Expires', 'LastUsed', 'Name'],
   quiet: 'ID',
 }
 
@@ -130,6 +126,19 @@ const keys = verb({
       ...found.Invitations.map((invitation) => ({ ...invitation, State: 'invited' })),
     ]
     printListing(context, rows, keyListing, flags)
+  },
+})
+
+const renew = verb({
+  name: 'renew',
+  summary: 'Renew the key that you connect with',
+  details:
+    'The key is then valid for as long as it was at first, and so are its copies in SKEP_KEY and in other contexts. An expired key cannot be renewed, nor one that was given with --no-renew or for a sign-in.',
+  flags: {},
+  async run({ context }) {
+    const key = await context.api.direct().users.renewKey()
+    const expiry = key.ExpiresAt ? `expires at ${describeExpiry(key)}` : 'never expires'
+    context.stdout.write(`Key ${shortKeyId(key)} ${expiry}.\n`)
   },
 })
 
@@ -159,6 +168,7 @@ const rm = verb({
   name: 'rm',
   aliases: ['remove'],
   summary: 'Remove one or more users with their keys',
+  details: 'Rules of issuers that name the user go too. A person can sign in again as long as a rule matches them.',
   usage: 'NAME [NAME...]',
   minArgs: 1,
   maxArgs: Infinity,
@@ -170,4 +180,4 @@ const rm = verb({
     }),
 })
 
-export const user = noun('user', 'Manage users and their keys', [create, invite, keys, ls, rm, update])
+export const user = noun('user', 'Manage users and their keys', [create, invite, keys, ls, renew, rm, update])

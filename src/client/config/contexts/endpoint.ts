@@ -7,10 +7,15 @@ import { flag, type FlagValues } from '#base/flags.js'
 import { defaultHost, parseHost, userSocketName } from '#client/host.js'
 import type { ClientTls } from '#client/http.js'
 import type { ManagerDialer } from '#client/manager-dialer.js'
+import { formatSwarmAddress, parseSwarmAddress } from '#model/access/swarm-address.js'
 import { systemClock } from '#sys/system-clock.js'
+import type { JobSwarm } from './job-key.js'
 import { keyVariable, parseKey, type PortableKey } from './portable-key.js'
 import { tlsParts, type TlsMaterial } from './tls-material.js'
 import { ContextStore, defaultContextName, type StoredContext } from './store.js'
+
+/** With it, a CI job signs in with its ID token. */
+const swarmVariable = 'SKEP_SWARM'
 
 /** Flags that stand before the command. */
 export const globalFlags = {
@@ -44,6 +49,8 @@ export interface Endpoint {
   dial?: () => Promise<Duplex>
 }
 
+type UserEndpoint = Required<Endpoint>
+
 /** The directory of contexts and certificates. */
 export function configFolder(flags: GlobalFlagValues, environment: NodeJS.ProcessEnv): string {
   return flags.config ?? environment['SKEP_CONFIG'] ?? join(homedir(), '.skep')
@@ -55,8 +62,8 @@ function contextName(flags: GlobalFlagValues, environment: NodeJS.ProcessEnv, st
     if (flags.host.length > 0) throw invalid('conflicting options: cannot specify both --host and --context')
     return flags.context
   }
-  if (flags.host.length > 0 || environmentHost(environment) !== undefined || environment[keyVariable] !== undefined)
-    return defaultContextName
+  const hasCredential = (environment[keyVariable] ?? environment[swarmVariable]) !== undefined
+  if (flags.host.length > 0 || environmentHost(environment) !== undefined || hasCredential) return defaultContextName
   return environment['SKEP_CONTEXT'] || store.current()
 }
 
@@ -86,24 +93,67 @@ export function endpointOf(flags: GlobalFlagValues, environment: NodeJS.ProcessE
   if (flags.host.length > 1) throw invalid('specify only one -H')
   const key = environmentKey(flags, environment)
   if (key) return userEndpoint(key.managers, key)
+  const swarm = environmentSwarm(flags, environment)
+  if (swarm) return jobEndpoint(swarm, flags, environment)
   return {
     host: flags.host[0] ?? environmentHost(environment) ?? localHost(environment),
     tls: flagTls(flags, environment),
   }
 }
 
-/**
- * The key in `SKEP_KEY`. `-H` or `SKEP_HOST` may name its manager. `DOCKER_HOST` does not count, because
- * CI systems set it for their own daemon.
- */
-export function environmentKey(flags: GlobalFlagValues, environment: NodeJS.ProcessEnv): PortableKey | undefined {
-  const [text, host] = [environment[keyVariable], flags.host[0] ?? environment['SKEP_HOST']]
-  // An empty key is an error, because CI systems expand a missing secret to nothing.
+/** The key in `SKEP_KEY`, or else that of the job's sign-in at `SKEP_SWARM`. Undefined without either variable. */
+export async function obtainEnvironmentKey(
+  flags: GlobalFlagValues,
+  environment: NodeJS.ProcessEnv,
+): Promise<PortableKey | undefined> {
+  const key = environmentKey(flags, environment)
+  if (key) return key
+  const swarm = environmentSwarm(flags, environment)
+  return swarm && jobKey(swarm, flags, environment)
+}
+
+function environmentKey(flags: GlobalFlagValues, environment: NodeJS.ProcessEnv): PortableKey | undefined {
+  const text = environment[keyVariable]
+  // An empty variable is an error, because CI systems expand a missing one to nothing.
   if (text === undefined) return undefined
-  // Ignoring the key would run the command with other rights than its user expects.
-  if (host && parseHost(host, true).kind !== 'tcp')
-    throw invalid(`${keyVariable} cannot be used with ${host}: name a manager as tcp://HOST:PORT, or unset the key`)
-  return { ...parseKey(text), ...(host && { managers: managersOf({ host }) }) }
+  const chosen = chosenManager(flags, environment, keyVariable)
+  return { ...parseKey(text), ...chosen }
+}
+
+function environmentSwarm(flags: GlobalFlagValues, environment: NodeJS.ProcessEnv): JobSwarm | undefined {
+  const text = environment[swarmVariable]
+  if (text === undefined) return undefined
+  const address = parseSwarmAddress(text, swarmVariable)
+  return { ...address, audience: formatSwarmAddress(address), ...chosenManager(flags, environment, swarmVariable) }
+}
+
+/** `-H` or `SKEP_HOST` may name the manager. `DOCKER_HOST` does not count, because CI systems set it for their own daemon. */
+function chosenManager(
+  flags: GlobalFlagValues,
+  environment: NodeJS.ProcessEnv,
+  variable: string,
+): { managers: string[] } | undefined {
+  const host = flags.host[0] ?? environment['SKEP_HOST']
+  if (!host) return undefined
+  // Ignoring the variable would run the command with other rights than its user expects.
+  if (parseHost(host, true).kind !== 'tcp')
+    throw invalid(`${variable} cannot be used with ${host}: name a manager as tcp://HOST:PORT, or unset the variable`)
+  return { managers: managersOf({ host }) }
+}
+
+async function jobKey(swarm: JobSwarm, flags: GlobalFlagValues, environment: NodeJS.ProcessEnv): Promise<PortableKey> {
+  const { ensureJobKey } = await import('./job-key.js')
+  return ensureJobKey(swarm, environment, join(configFolder(flags, environment), 'job-keys'), systemClock)
+}
+
+/** The job signs in at its first connection. */
+function jobEndpoint(swarm: JobSwarm, flags: GlobalFlagValues, environment: NodeJS.ProcessEnv): Endpoint {
+  let signedIn: Promise<UserEndpoint> | undefined
+  const dial = async (): Promise<Duplex> => {
+    signedIn ??= jobKey(swarm, flags, environment).then((key) => userEndpoint(key.managers, key))
+    return (await signedIn).dial()
+  }
+  return { host: `tcp://${swarm.managers[0]}`, tls: { verify: true }, dial }
 }
 
 /** The addresses of a user's context, in the order in which they are tried. */
@@ -115,7 +165,7 @@ function userEndpoint(
   managers: readonly string[],
   { ca, cert, key }: TlsMaterial,
   onChange?: (managers: readonly string[]) => void,
-): Endpoint {
+): UserEndpoint {
   const tls = { ca, cert, key, verify: true }
   let dialer: ManagerDialer | undefined
   const dial = async (): Promise<Duplex> => {

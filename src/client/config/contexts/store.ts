@@ -12,6 +12,8 @@ export interface StoredContext {
   tls?: { ca?: string; cert?: string; key?: string; skipVerify?: boolean }
   /** In the context of a user: each `host:port` that is tried after `host`. */
   managers?: readonly string[] | undefined
+  /** Set if its key is from a sign-in at this issuer. */
+  issuer?: string
 }
 
 /** The context for flags, the environment and the default socket. It is never stored. */
@@ -148,7 +150,7 @@ export function checkName(name: string): void {
 }
 
 /** Creates the directory, and checks it or a file in it. An earlier `sudo skep` may have left them to root. */
-function ensureWritable(folder: string, path = folder): void {
+export function ensureWritable(folder: string, path = folder): void {
   try {
     mkdirSync(folder, { recursive: true, mode: 0o700 })
     accessSync(path, constants.W_OK)

@@ -45,12 +45,12 @@ export async function usersFixture(port = 2378) {
     update: (over: Partial<UserChange>) =>
       control.updateUser({ name: 'ci', addStacks: [], removeStacks: [], removeKeys: [], ...over }, socket),
     /** Returns the id of the key. */
-    redeem: async (invitation: string, namedCurve = 'P-256') => {
+    redeem: async (invitation: string, namedCurve = 'P-256', keyName = '') => {
       const publicKeyPem = generateKeyPairSync('ec', { namedCurve })
         .publicKey.export({ type: 'spki', format: 'pem' })
         .toString()
       return fingerprintOf(
-        parseCertificate(await control.redeemInvitation({ ...parseInvitation(invitation), publicKeyPem })),
+        parseCertificate(await control.redeemInvitation({ ...parseInvitation(invitation), publicKeyPem, keyName })),
       )
     },
   }

@@ -53,7 +53,11 @@ describe('the connections of users', () => {
   beforeEach(async () => {
     swarm = await usersFixture()
     hasQuorum = true
-    sessions = new UserSessions({ ...swarm, barrier: () => new Promise((resolve) => hasQuorum && resolve()) })
+    sessions = new UserSessions({
+      ...swarm,
+      noteKeyUse: swarm.control.noteKeyUse,
+      barrier: () => new Promise((resolve) => hasQuorum && resolve()),
+    })
     keyId = await swarm.redeem(await swarm.create({ keyLifetimeMs: hourMs }))
   })
 

@@ -1,0 +1,153 @@
+import { invalid } from '#base/errors.js'
+import { formatClaim, parseClaim } from '#model/access/claims.js'
+import {
+  encodeIdentity,
+  issuersPath,
+  signInBytesMax,
+  signInPath,
+  type IssuersJson,
+  type IssuerSpecJson,
+  type RuleJson,
+  type RuleSpecJson,
+  type SignedInJson,
+  type SignInJson,
+} from '#model/access/issuer-json.js'
+import type { IssuerRule, IssuerSpec, RuleSpec } from '#model/access/issuer.js'
+import { shortKeyId } from '#model/access/user-json.js'
+import { roles } from '#model/access/user.js'
+import { complete, count, listOf, maybe, oneOf, text } from '#model/schema/json-check.js'
+import type { ApiDeps } from '../backends.js'
+import type { Handler, Route } from '../route.js'
+import { userConnectionOf } from './user-connection.js'
+
+const issuerSpec = complete<IssuerSpecJson>({
+  Name: text,
+  URL: text,
+  ClientID: maybe(text),
+  Scopes: maybe(listOf(text)),
+  RedirectPort: maybe(count),
+  CACert: maybe(text),
+})
+const ruleSpec = complete<RuleSpecJson>({
+  Claims: listOf(text),
+  User: maybe(text),
+  Role: maybe(oneOf(...roles)),
+  Stacks: maybe(listOf(text)),
+  KeySeconds: maybe(count),
+})
+const signInBody = complete<SignInJson>({
+  IDToken: text,
+  AccessToken: maybe(text),
+  PublicKey: text,
+  KeyName: maybe(text),
+})
+
+/** Not in Docker's API: the issuers of OpenID Connect, their rules, and the exchange of a token for a key. */
+export function issuerRoutes({ swarm, users }: Pick<ApiDeps, 'swarm' | 'users'>): Route[] {
+  const list: Handler = async (exchange) => {
+    const issuers = await swarm.control().listIssuers()
+    exchange.json(200, {
+      Address: users.swarmAddress(),
+      Issuers: issuers.map((one) => ({ ...encodeIssuer(one), Rules: one.rules.map(encodeRule) })),
+    } satisfies IssuersJson)
+  }
+
+  const add: Handler = async (exchange) => {
+    const spec = decodeIssuer(await exchange.readJson(issuerSpec))
+    await users.checkIssuer(spec)
+    await swarm.control().addIssuer(spec, exchange.actor)
+    exchange.empty(201)
+  }
+
+  const remove: Handler = async (exchange) => {
+    using _held = userConnectionOf(exchange)?.hold()
+    await swarm.control().removeIssuer(exchange.param('name'), exchange.actor)
+    exchange.empty(204)
+  }
+
+  const addRule: Handler = async (exchange) => {
+    const rule = decodeRule(await exchange.readJson(ruleSpec))
+    exchange.json(201, { ID: await swarm.control().addIssuerRule(exchange.param('name'), rule, exchange.actor) })
+  }
+
+  const removeRule: Handler = async (exchange) => {
+    using _held = userConnectionOf(exchange)?.hold()
+    await swarm.control().removeIssuerRule(exchange.param('name'), exchange.param('id'), exchange.actor)
+    exchange.empty(204)
+  }
+
+  /** A browser shows all of this to anybody who begins to sign in. */
+  const listForPeople: Handler = (exchange) => {
+    const issuers = users.listIssuers().filter(({ clientId }) => clientId !== '')
+    exchange.json(200, issuers.map(encodeIssuer))
+  }
+
+  const signIn: Handler = async (exchange) => {
+    const body = await exchange.readJson(signInBody)
+    const { IDToken: idToken, AccessToken: accessToken = '', PublicKey: publicKeyPem, KeyName: keyName = '' } = body
+    if (idToken.length + accessToken.length > signInBytesMax)
+      throw invalid(`the tokens of a sign-in may have ${signInBytesMax} bytes`)
+    const verified = await users.verifyToken({
+      idToken,
+      accessToken,
+      publicKeyPem,
+      keyName,
+      onIdentified: (issuer, identity) => exchange.audited?.noteClient({ SignIn: encodeIdentity(issuer, identity) }),
+    })
+    const { user, keyId, certPem, lifetimeMs } = await swarm.control().signIn(verified)
+    exchange.audited?.noteClient({ User: user, Object: user, Key: shortKeyId({ ID: keyId }) })
+    exchange.json(201, { User: user, Certificate: certPem, KeySeconds: lifetimeMs / 1000 } satisfies SignedInJson)
+  }
+
+  return [
+    { method: 'GET', path: issuersPath, handle: list },
+    { method: 'POST', path: issuersPath, handle: add },
+    { method: 'DELETE', path: `${issuersPath}/:name`, handle: remove },
+    { method: 'POST', path: `${issuersPath}/:name/rules`, handle: addRule },
+    { method: 'DELETE', path: `${issuersPath}/:name/rules/:id`, handle: removeRule },
+    { method: 'GET', path: signInPath, handle: listForPeople },
+    { method: 'POST', path: signInPath, handle: signIn },
+  ]
+}
+
+function decodeIssuer({
+  Name,
+  URL,
+  ClientID = '',
+  Scopes = [],
+  RedirectPort = 0,
+  CACert = '',
+}: IssuerSpecJson): IssuerSpec {
+  const scopes = ClientID !== '' && Scopes.length === 0 ? ['profile', 'email'] : Scopes
+  return { id: Name, url: URL, clientId: ClientID, scopes, redirectPort: RedirectPort, caPem: CACert }
+}
+
+function encodeIssuer({ id, url, clientId, scopes, redirectPort, caPem }: IssuerSpec): IssuerSpecJson {
+  return {
+    Name: id,
+    URL: url,
+    ...(clientId && { ClientID: clientId, Scopes: scopes }),
+    ...(redirectPort > 0 && { RedirectPort: redirectPort }),
+    ...(caPem && { CACert: caPem }),
+  }
+}
+
+function decodeRule({ Claims, User, Role, Stacks = [], KeySeconds = Role ? 86_400 : 3_600 }: RuleSpecJson): RuleSpec {
+  if (!Role && Stacks.length > 0) throw invalid('--stack needs --role: with --user, the stacks of that user apply')
+  return {
+    claims: [...new Set(Claims)].map(parseClaim),
+    ...(User && { user: User }),
+    ...(Role && { rights: { role: Role, stacks: Stacks } }),
+    keyLifetimeMs: KeySeconds * 1000,
+  }
+}
+
+function encodeRule({ id, claims, user, rights, keyLifetimeMs }: IssuerRule): RuleJson {
+  return {
+    ID: id,
+    Claims: claims.map(formatClaim),
+    ...(user && { User: user }),
+    ...(rights && { Role: rights.role, Stacks: [...rights.stacks] }),
+    KeySeconds: keyLifetimeMs / 1000,
+  }
+}

@@ -1,0 +1,90 @@
+import { once } from 'node:events'
+import { createServer, type Server } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import * as oidc from 'openid-client'
+import { anySignal } from '#base/abort.js'
+import { withTimeout } from '#base/clock.js'
+import { messageOf, StatusError, unavailable } from '#base/errors.js'
+import { openBrowser } from '#dashboard/server/open-browser.js'
+import { showClaim } from '#model/access/claims.js'
+import type { IssuerSpecJson, SignInJson } from '#model/access/issuer-json.js'
+import { clockToleranceMs } from '#model/access/issuer.js'
+import { explainFetchFailure, limitedFetch } from '#registry/limited-fetch.js'
+import { Transport } from '#registry/transport.js'
+import type { Context } from '../../context.js'
+import { version } from '../../version.js'
+
+const waitMinutesMax = 10
+const callbackPath = '/callback'
+
+/** The authorization code flow with PKCE, and a redirect to the loopback interface (RFC 8252, section 7.3). */
+export async function signInWithBrowser(
+  context: Context,
+  issuer: IssuerSpecJson,
+  nonce: string,
+): Promise<Pick<SignInJson, 'IDToken' | 'AccessToken'>> {
+  const variable = (name: string): string => context.environment[name] || context.environment[name.toLowerCase()] || ''
+  const proxies = { httpProxy: '', httpsProxy: variable('HTTPS_PROXY'), noProxy: variable('NO_PROXY') }
+  using transport = new Transport({ userAgent: `skep/${version}`, proxies })
+  const trust = { id: 'issuer', insecure: false, ...(issuer.CACert && { ca: [issuer.CACert] }) }
+  const server = createServer()
+  const ended = new AbortController()
+  using signal = anySignal(context.signal, ended.signal)
+  try {
+    const client = { [oidc.clockTolerance]: clockToleranceMs / 1000 }
+    const configuration = await oidc.discovery(new URL(issuer.URL), issuer.ClientID ?? '', client, oidc.None(), {
+      [oidc.customFetch]: limitedFetch(transport, trust),
+    })
+    await once(server.listen(issuer.RedirectPort ?? 0, '127.0.0.1'), 'listening')
+    const redirectUri = `http://127.0.0.1:${(server.address() as AddressInfo).port}${callbackPath}`
+    const [state, verifier] = [oidc.randomState(), oidc.randomPKCECodeVerifier()]
+    const { href } = oidc.buildAuthorizationUrl(configuration, {
+      redirect_uri: redirectUri,
+      scope: [...new Set(['openid', ...(issuer.Scopes ?? [])])].join(' '),
+      code_challenge: await oidc.calculatePKCECodeChallenge(verifier),
+      code_challenge_method: 'S256',
+      state,
+      nonce,
+    })
+    context.stderr.write(`Sign in at this address:\n${href}\n`)
+    openBrowser(href, context.environment, signal)
+    const late = (): Error => new Error(`nobody has signed in within ${waitMinutesMax} minutes`)
+    const query = await withTimeout(context.clock, waitMinutesMax * 60_000, waitForRedirect(server, state), late)
+    const tokens = await oidc.authorizationCodeGrant(configuration, new URL(`${redirectUri}?${query}`), {
+      pkceCodeVerifier: verifier,
+      expectedState: state,
+      expectedNonce: nonce,
+    })
+    return { IDToken: tokens.id_token ?? '', AccessToken: tokens.access_token }
+  } catch (thrown) {
+    throw explainFailure(issuer, thrown)
+  } finally {
+    ended.abort()
+    server.close()
+    server.closeAllConnections()
+  }
+}
+
+/** Returns the query of the redirect. Any page or program on this machine can send other requests. */
+function waitForRedirect(server: Server, state: string): Promise<string> {
+  return new Promise((resolve) => {
+    server.on('request', ({ url = '' }, response) => {
+      const query = new URLSearchParams(url.slice(callbackPath.length))
+      if (!url.startsWith(`${callbackPath}?`) || query.get('state') !== state) return void response.writeHead(404).end()
+      response.once('close', () => resolve(query.toString()))
+      response
+        .writeHead(200, { 'Content-Type': 'text/plain' })
+        .end('You can close this page. skep shows the result in your terminal.\n')
+    })
+  })
+}
+
+function explainFailure({ Name }: IssuerSpecJson, thrown: unknown): StatusError {
+  const isRefusal = thrown instanceof oidc.AuthorizationResponseError || thrown instanceof oidc.ResponseBodyError
+  if (!isRefusal) return unavailable(`cannot sign in at issuer ${Name}: ${showClaim(explainFetchFailure(thrown))}`)
+  const reason = showClaim(thrown.error_description ?? messageOf(thrown))
+  return new StatusError(
+    'unauthorized',
+    `issuer ${Name} has refused the sign-in (${showClaim(thrown.error)}): ${reason}`,
+  )
+}

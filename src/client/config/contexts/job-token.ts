@@ -1,0 +1,48 @@
+import { TimeLimit, type Clock } from '#base/clock.js'
+import { invalid, messageOf, unavailable } from '#base/errors.js'
+
+export const tokenVariable = 'SKEP_ID_TOKEN'
+const timeoutMs = 30_000
+
+/** How a CI job proves who it is. */
+export interface JobToken {
+  /** Only this job knows it. */
+  secret: string
+  /** Whether `read` gives a new token each time. */
+  isRenewable: boolean
+  read(): Promise<string>
+}
+
+/** Throws `invalid` with the remedy if the job has no token. */
+export function findJobToken(environment: NodeJS.ProcessEnv, audience: string, clock: Clock): JobToken {
+  // GitLab puts a token into each variable that the job lists under `id_tokens`.
+  const given = environment[tokenVariable]?.trim()
+  if (given) return { secret: given, isRenewable: false, read: async () => given }
+  const { ACTIONS_ID_TOKEN_REQUEST_URL: url, ACTIONS_ID_TOKEN_REQUEST_TOKEN: secret } = environment
+  if (url && secret) return { secret, isRenewable: true, read: () => requestFromGitHub(url, secret, audience, clock) }
+  throw invalid(`this job has no ID token: ${adviceFor(environment)}`)
+}
+
+function adviceFor({ GITHUB_ACTIONS, GITLAB_CI }: NodeJS.ProcessEnv): string {
+  if (GITHUB_ACTIONS) return 'give it the permission "id-token: write". Pull requests from forks never get it'
+  if (GITLAB_CI) return `add "id_tokens: {${tokenVariable}: {aud: $SKEP_SWARM}}" to it`
+  return `set ${tokenVariable}, or unset SKEP_SWARM and sign in with "skep context login"`
+}
+
+/** GitHub's "OpenID Connect reference", under "Methods for requesting the OIDC token". */
+async function requestFromGitHub(url: string, secret: string, audience: string, clock: Clock): Promise<string> {
+  using limit = new TimeLimit(clock, timeoutMs, () => new Error('it does not answer'))
+  try {
+    const response = await fetch(`${url}&audience=${encodeURIComponent(audience)}`, {
+      headers: { Authorization: `Bearer ${secret}` },
+      signal: limit.signal,
+    })
+    // The parser's message would quote the answer.
+    const { value } = (await response.json().catch(() => ({}))) as { value?: unknown }
+    if (!response.ok || typeof value !== 'string') throw new Error(`it answers with status ${response.status}`)
+    return value
+  } catch (thrown) {
+    const reason = messageOf((thrown as Error).cause ?? thrown).replaceAll(secret, '[hidden]')
+    throw unavailable(`cannot get the job's ID token from GitHub: ${reason}. Run the job again`)
+  }
+}

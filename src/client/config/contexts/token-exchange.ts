@@ -1,0 +1,40 @@
+import { delay, type Clock } from '#base/clock.js'
+import { kindOf, messageOf, StatusError } from '#base/errors.js'
+import { signInPath, type SignedInJson, type SignInJson } from '#model/access/issuer-json.js'
+import { issuersSince } from '#model/access/issuer.js'
+import { complete, count, text } from '#model/schema/json-check.js'
+import type { NewKey } from './new-key.js'
+
+/** Long enough for an election, and for a manager to read an issuer's new key. */
+const retryForMs = 30_000
+const retryEveryMs = 2_000
+const answer = complete<SignedInJson>({ User: text, Certificate: text, KeySeconds: count })
+
+/** Has the swarm accept the key for a token. */
+export async function exchangeToken(
+  key: NewKey,
+  tokens: Omit<SignInJson, 'PublicKey'>,
+  clock: Clock,
+): Promise<SignedInJson> {
+  const endMs = clock.monotonicMs() + retryForMs
+  for (;;) {
+    try {
+      return answer(await askSignIn(key, { ...tokens, PublicKey: key.publicKeyPem }), '')
+    } catch (thrown) {
+      const isPassing = kindOf(thrown) === 'unavailable' || kindOf(thrown) === 'exhausted'
+      if (!isPassing || clock.monotonicMs() >= endMs) throw thrown
+    }
+    await delay(clock, retryEveryMs)
+  }
+}
+
+/** Without a body, it asks where people sign in. */
+export async function askSignIn(key: NewKey, body?: SignInJson): Promise<unknown> {
+  try {
+    return await key.ask(body ? 'POST' : 'GET', signInPath, body)
+  } catch (thrown) {
+    // Older managers give this answer to all but an invitation.
+    if (!messageOf(thrown).startsWith('this swarm does not know your key')) throw thrown
+    throw new StatusError('unsupported', `signing in needs skep ${issuersSince} or later: upgrade the managers`)
+  }
+}

@@ -1,0 +1,123 @@
+/*
+ * What the claims of a token mean. Sources: OpenID Connect Core 1.0, sections 2 and 5.1; GitHub's "OpenID Connect
+ * reference"; GitLab's "OpenID Connect (OIDC) Authentication Using ID Tokens".
+ */
+import { invalid } from '#base/errors.js'
+import type { Claim, Identity, IssuerRule } from './issuer.js'
+import { roles } from './user.js'
+
+export type TokenClaims = Readonly<Record<string, unknown>>
+
+const claimsMax = 16
+const textLengthMax = 256
+
+/** github.com, an enterprise on ghe.com, and GitHub Enterprise Server. */
+const gitHubIssuer = /^https:\/\/token\.actions\.|\/_services\/token$/
+/** Names are not among them, because others can register a name that was given up. Each customer shapes their own `sub`. */
+const gitHubOwnerClaims = ['repository_id', 'repository_owner_id', 'enterprise_id']
+const repositoryClaims = [...gitHubOwnerClaims, 'project_id', 'namespace_id']
+/**
+ * Claims whose value no other customer of an issuer can choose. `hd` is the domain at Google, and `tid` and `oid` are
+ * the tenant and the person at Microsoft.
+ */
+const ownerClaims = [...repositoryClaims, 'organization_id', 'email', 'hd', 'tid', 'oid']
+/** Also `cognito:groups`, GitLab's `groups_direct`, and claims that are URLs. */
+const groupClaim = /(^|[:/])(groups|roles)(_direct|\/\w+)?$/
+/** A job's subject consists of names. */
+const jobSubject = /^(repo|project_path):/
+/** Anybody can start these with a pull request from a fork, yet their tokens name the repository and its main branch. */
+const outsiderEvents = ['pull_request_target', 'workflow_run']
+
+export const formatClaim = ({ name, value }: Claim): string => `${name}=${value}`
+
+/** Throws `invalid`. */
+export function parseClaim(text: string): Claim {
+  const [, name, value] = /^([^=\s\p{C}]+)=(\P{C}+)$/u.exec(text) ?? []
+  if (!name || !value || text.length > 2 * textLengthMax)
+    throw invalid(`invalid claim ${quoteClaim(text)}: use NAME=VALUE, with up to ${2 * textLengthMax} characters`)
+  return { name, value }
+}
+
+/** Throws `invalid` for claims that the tokens of strangers could have. */
+export function checkRuleClaims(issuerUrl: string, claims: readonly Claim[]): void {
+  if (claims.length > claimsMax) throw invalid(`a rule may have ${claimsMax} claims`)
+  const pattern = claims.find(({ value }) => value.includes('*'))
+  if (pattern)
+    throw invalid(`invalid claim ${quoteClaim(formatClaim(pattern))}: values are exact, so "*" matches nothing`)
+  const isGitHub = gitHubIssuer.test(issuerUrl)
+  const namesOwner = ({ name, value }: Claim): boolean => {
+    if (isGitHub) return gitHubOwnerClaims.includes(name)
+    return name === 'sub' ? !jobSubject.test(value) : ownerClaims.includes(name) || groupClaim.test(name)
+  }
+  if (!claims.some(namesOwner)) {
+    const wanted = isGitHub ? 'repository_id' : 'project_id (GitLab), or groups, email or sub (people)'
+    throw invalid(
+      `other customers of the issuer could match this rule, also by taking over a name: add the claim ${wanted}`,
+    )
+  }
+  const event = claims.find(({ name, value }) => name === 'event_name' && outsiderEvents.includes(value))
+  if (event && !claims.some(({ name }) => name === 'workflow_ref'))
+    throw invalid(
+      `anybody can start a ${event.value} workflow: add the claim workflow_ref, and name a workflow that checks nothing out`,
+    )
+}
+
+/** An address counts only where the issuer has verified it. */
+export function withoutUnverifiedEmail({ email, ...claims }: TokenClaims): TokenClaims {
+  return email !== undefined && hasClaim(claims, { name: 'email_verified', value: 'true' })
+    ? { ...claims, email }
+    : claims
+}
+
+/** The event, if the token is of a workflow that outsiders can start. */
+export function outsiderEventOf(claims: TokenClaims): string | undefined {
+  return outsiderEvents.find((value) => hasClaim(claims, { name: 'event_name', value }))
+}
+
+/**
+ * The rules that decide about a token: the one for a user that has the most claims, or else all of those with the
+ * highest role. Only people get roles.
+ */
+export function matchRules(rules: readonly IssuerRule[], claims: TokenClaims, isPerson: boolean): IssuerRule[] {
+  const matching = rules.filter((rule) => matchesRule(rule, claims))
+  const [ofUser] = matching.filter(({ user }) => user).sort((a, b) => b.claims.length - a.claims.length)
+  if (ofUser) return [ofUser]
+  const highest = roles.findLast((role) => matching.some(({ rights }) => rights?.role === role))
+  return isPerson ? matching.filter(({ rights }) => rights?.role === highest) : []
+}
+
+function matchesRule(rule: IssuerRule, claims: TokenClaims): boolean {
+  const asksFor = (names: readonly string[]): boolean => rule.claims.some(({ name }) => names.includes(name))
+  if (outsiderEventOf(claims) && !asksFor(['event_name'])) return false
+  // A job's token also has the groups of whoever has started it, even in a stranger's repository.
+  if (repositoryClaims.some((name) => name in claims) && !asksFor(repositoryClaims)) return false
+  return rule.claims.every((claim) => hasClaim(claims, claim))
+}
+
+/** The names are GitHub's, and then GitLab's. */
+export function identityOf(claims: TokenClaims): Identity {
+  const read = (...names: string[]): string => showClaim(names.map((name) => claims[name]).find(isScalar) ?? '')
+  return {
+    subject: read('sub'),
+    repository: read('repository', 'project_path'),
+    commit: read('sha'),
+    run: read('run_id', 'pipeline_id'),
+  }
+}
+
+/** A value from a token as one line of limited length. */
+export function showClaim(value: unknown): string {
+  const text = isScalar(value) ? String(value) : (JSON.stringify(value) ?? '')
+  return text.slice(0, textLengthMax).replace(/[\p{C}\p{Zl}\p{Zp}]/gu, '\ufffd')
+}
+
+export const quoteClaim = (value: unknown): string => `"${showClaim(value)}"`
+
+/** A list, such as `groups`, has each of its items. */
+function hasClaim(claims: TokenClaims, { name, value }: Claim): boolean {
+  return [claims[name]].flat().some((one) => isScalar(one) && String(one) === value)
+}
+
+function isScalar(value: unknown): value is string | number | boolean {
+  return typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean'
+}

@@ -1,0 +1,128 @@
+import { generateKeyPairSync, randomUUID } from 'node:crypto'
+import { once } from 'node:events'
+import { createServer as createHttpServer, type RequestListener, type Server } from 'node:http'
+import { createServer } from 'node:https'
+import type { AddressInfo } from 'node:net'
+import { SignJWT } from 'jose'
+import Provider from 'oidc-provider'
+import { inNetns } from '#engine/kernel/netns.js'
+import type { LabHost } from '../../lab/lab-host.js'
+import { issueCertificate } from '../http/issue-certificate.js'
+
+type Claims = Record<string, unknown>
+
+export const clientId = 'skep-cli'
+
+/** A real OpenID provider. People sign in with any password, and it signs the tokens of jobs with the same key. */
+export class OidcIssuer implements Disposable {
+  /** The claims of each person by their subject, which is also their login. */
+  readonly people = new Map<string, Claims>()
+  /** The path of each request. */
+  readonly requests: string[] = []
+  /** Answers in the provider's place. */
+  standIn: RequestListener | undefined
+  private key = createSigningKey()
+  private provider: Provider
+  private handle: ReturnType<Provider['callback']>
+  private readonly runnerJobs = new Map<string, Claims>()
+
+  private constructor(
+    readonly url: string,
+    readonly caPem: string,
+    private readonly runnerUrl: string,
+    private readonly servers: readonly [Server, Server],
+    private readonly nowMs: () => number,
+  ) {
+    this.provider = this.createProvider()
+    this.handle = this.provider.callback()
+    servers[0].on('request', (request, response) => {
+      this.requests.push(request.url ?? '')
+      if (this.standIn) this.standIn(request, response)
+      else void this.handle(request, response)
+    })
+    servers[1].on('request', ({ url = '', headers }, response) => {
+      const claims = this.runnerJobs.get(headers.authorization?.replace(/^bearer /i, '') ?? '')
+      const aud = new URL(url, runnerUrl).searchParams.get('audience')
+      if (claims) void this.sign({ ...claims, aud }).then((value) => response.end(JSON.stringify({ value })))
+      else response.writeHead(401).end()
+    })
+  }
+
+  /** On a host of the lab, or else on the loopback interface. */
+  static async start(host?: LabHost, nowMs: () => number = Date.now): Promise<OidcIssuer> {
+    const address = host?.ipv4 ?? '127.0.0.1'
+    const ca = await issueCertificate('issuer CA')
+    const { pem, keyPem } = await issueCertificate(address, ca)
+    const listen = async (server: Server): Promise<string> => {
+      // Without an address, the socket is created at once, and so in the host's namespace.
+      await once(host ? inNetns(host.netns, () => server.listen(0)) : server.listen(0, address), 'listening')
+      return `${address}:${(server.address() as AddressInfo).port}`
+    }
+    const servers = [createServer({ cert: pem, key: keyPem }), createHttpServer()] as const
+    const [url, runnerUrl] = [`https://${await listen(servers[0])}`, `http://${await listen(servers[1])}`]
+    return new OidcIssuer(url, ca.pem, runnerUrl, servers, nowMs)
+  }
+
+  /** A token for five minutes. A claim that is `undefined` is left out. */
+  sign(claims: Claims): Promise<string> {
+    const iat = Math.floor(this.nowMs() / 1000)
+    return new SignJWT({ iss: this.url, iat, exp: iat + 300, jti: randomUUID(), ...claims })
+      .setProtectedHeader({ alg: 'RS256', kid: this.key.kid })
+      .sign(this.key.privateKey)
+  }
+
+  /** The variables of a GitHub job with the permission `id-token: write`, by GitHub's "OpenID Connect reference". */
+  startGitHubJob(claims: Claims): Record<string, string> {
+    const secret = randomUUID()
+    this.runnerJobs.set(secret, claims)
+    return {
+      GITHUB_ACTIONS: 'true',
+      ACTIONS_ID_TOKEN_REQUEST_URL: `${this.runnerUrl}/token?api-version=2.0`,
+      ACTIONS_ID_TOKEN_REQUEST_TOKEN: secret,
+    }
+  }
+
+  /** As after a sign-in, for the UserInfo endpoint. */
+  async issueAccessToken(accountId: string): Promise<string> {
+    const scope = 'openid email profile groups'
+    const grant = new this.provider.Grant({ accountId, clientId })
+    grant.addOIDCScope(scope)
+    const client = await this.provider.Client.find(clientId)
+    if (!client) throw new Error('the provider has no client')
+    const grantId = await grant.save()
+    return new this.provider.AccessToken({ accountId, client, grantId, scope, gty: 'authorization_code' }).save()
+  }
+
+  /** Withdraws the signing key, and publishes another. */
+  rotateKey(): void {
+    this.key = createSigningKey()
+    this.provider = this.createProvider()
+    this.handle = this.provider.callback()
+  }
+
+  [Symbol.dispose](): void {
+    for (const server of this.servers) server.close().closeAllConnections()
+  }
+
+  private createProvider(): Provider {
+    return new Provider(this.url, {
+      clients: [
+        {
+          client_id: clientId,
+          application_type: 'native',
+          token_endpoint_auth_method: 'none',
+          redirect_uris: ['http://127.0.0.1/callback'],
+        },
+      ],
+      jwks: { keys: [{ ...this.key.privateKey.export({ format: 'jwk' }), kid: this.key.kid }] },
+      cookies: { keys: [randomUUID()] },
+      claims: { email: ['email', 'email_verified'], profile: ['preferred_username'], groups: ['groups'] },
+      ttl: { AccessToken: 600, Grant: 600, IdToken: 600, Interaction: 600, Session: 600 },
+      findAccount: (_context, sub) => ({ accountId: sub, claims: () => ({ ...this.people.get(sub), sub }) }),
+    })
+  }
+}
+
+function createSigningKey() {
+  return { kid: randomUUID(), privateKey: generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey }
+}

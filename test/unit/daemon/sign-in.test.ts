@@ -1,0 +1,409 @@
+import { strict as assert } from 'node:assert'
+import { generateKeyPairSync } from 'node:crypto'
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { SignJWT, UnsecuredJWT, decodeJwt } from 'jose'
+import { apiRoutes } from '#api/routes.js'
+import { ApiServer } from '#api/server.js'
+import type { UsersBackend } from '#api/users/backend.js'
+import { nullLogger } from '#base/log.js'
+import { ensureJobKey } from '#client/config/contexts/job-key.js'
+import { createKey } from '#client/config/contexts/new-key.js'
+import { exchangeToken } from '#client/config/contexts/token-exchange.js'
+import { ApiPort } from '#daemon/users/api-port.js'
+import { keysMaxAgeMs, keysPauseMs } from '#daemon/users/issuer-client.js'
+import { TokenVerifier } from '#daemon/users/token-verifier.js'
+import { restoreSteps, type RestoreContext } from '#manager/swarm-backup/restore-steps.js'
+import { apiCaDigestIn } from '#manager/users/rules/api-addresses.js'
+import { UserSessions } from '#manager/users/user-sessions.js'
+import { checkRuleClaims, parseClaim } from '#model/access/claims.js'
+import { signInBytesMax, signInPath } from '#model/access/issuer-json.js'
+import type { IssuerSpec, RuleSpec, SignedIn } from '#model/access/issuer.js'
+import { formatSwarmAddress, keyBinding, type SwarmAddress } from '#model/access/swarm-address.js'
+import { sha256 } from '#pki/user-certificate.js'
+import { systemClock } from '#sys/system-clock.js'
+import { fakeDeps } from '#test/support/api/fake-backends.js'
+import { clientId, OidcIssuer } from '#test/support/api/oidc-issuer.js'
+import { eventually } from '#test/support/eventually.js'
+import { freePort } from '#test/support/free-port.js'
+import { refused } from '../manager/control/fixture.js'
+import { hourMs, newUser, socket, usersFixture, type UsersFixture } from '../manager/users/fixture.js'
+
+type Claims = Record<string, unknown>
+
+const { publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
+const publicKeyPem = publicKey.export({ type: 'spki', format: 'pem' }).toString()
+const job = {
+  sub: 'repo:acme/shop:ref:refs/heads/main',
+  repository: 'acme/shop',
+  repository_id: '74',
+  ref: 'refs/heads/main',
+  event_name: 'push',
+  sha: 'c0ffee',
+  run_id: '9',
+}
+
+describe('the claims of a rule', () => {
+  const [github, gitlab] = ['https://token.actions.githubusercontent.com', 'https://gitlab.com']
+  const check = (url: string, claims: string): void =>
+    checkRuleClaims(url, claims.split(' ').filter(Boolean).map(parseClaim))
+
+  it('must have one that no other customer of the issuer can have', () => {
+    const common = ['', 'ref=refs/heads/main', 'aud=x environment=production', 'email_verified=true']
+    for (const claims of [...common, 'repository=acme/shop', 'sub=environment:production'])
+      for (const url of [github, 'https://git.example.com/_services/token'])
+        assert.throws(() => check(url, claims), /other customers.*repository_id/, claims)
+    for (const claims of [...common, 'project_path=acme/shop', 'sub=project_path:acme/shop:ref_type:branch:ref:main'])
+      assert.throws(() => check(gitlab, claims), /other customers.*project_id/, claims)
+    check(github, 'repository_id=74')
+    for (const claims of ['project_id=20', 'groups_direct=acme', 'email=ada@example.com', 'sub=17'])
+      check(gitlab, claims)
+  })
+
+  it('are exact, and name the workflow for an event that outsiders can start', () => {
+    assert.throws(() => check(github, 'repository_id=74 ref=refs/heads/*'), /values are exact/)
+    for (const text of ['ref', '=a', 'ref=', 'ref=a\nb']) assert.throws(() => parseClaim(text), /use NAME=VALUE/)
+    assert.throws(() => check(github, 'repository_id=74 event_name=workflow_run'), /add the claim workflow_ref/)
+  })
+})
+
+describe('signing in with a token', function () {
+  this.timeout(60_000)
+  let issuer: OidcIssuer
+  let swarm: UsersFixture
+  let verifier: TokenVerifier
+  let spec: IssuerSpec
+  let address: SwarmAddress
+  let mainRule: string
+
+  const allow = (claims: string, rule: Partial<RuleSpec>): Promise<string> =>
+    swarm.control.addIssuerRule(
+      'id',
+      { claims: claims.split(' ').map(parseClaim), keyLifetimeMs: hourMs, ...rule },
+      socket,
+    )
+  const signJob = (claims: Claims = {}): Promise<string> =>
+    issuer.sign({ ...job, aud: formatSwarmAddress(address), ...claims })
+  const exchange = async (idToken: string, accessToken = ''): Promise<SignedIn> => {
+    const request = { idToken, accessToken, publicKeyPem, keyName: '', onIdentified: () => undefined }
+    return swarm.control.signIn(await verifier.verify(swarm.store.view(), request))
+  }
+  const signInJob = async (claims?: Claims): Promise<SignedIn> => exchange(await signJob(claims))
+  const signInPerson = async (sub: string, claims: Claims, inToken: Claims = {}, tokenOf = sub): Promise<SignedIn> => {
+    issuer.people.set(tokenOf, claims)
+    const nonce = sha256(keyBinding(address.caDigest, publicKeyPem))
+    return exchange(
+      await issuer.sign({ sub, aud: clientId, nonce, ...inToken }),
+      await issuer.issueAccessToken(tokenOf),
+    )
+  }
+  const userOf = (name: string) => swarm.store.view().get('user', name)
+  const keyIdsOf = (name: string): string[] | undefined => userOf(name)?.keys.map(({ id }) => id)
+  const nowSeconds = (): number => Math.floor(swarm.clock.nowMs() / 1000)
+
+  before(async () => (issuer = await OidcIssuer.start(undefined, () => swarm.clock.nowMs())))
+  after(() => issuer[Symbol.dispose]())
+  beforeEach(async () => {
+    swarm = await usersFixture()
+    verifier = new TokenVerifier({ httpProxy: '', httpsProxy: '', noProxy: '' }, swarm.clock)
+    spec = { id: 'id', url: issuer.url, clientId, scopes: [], redirectPort: 0, caPem: issuer.caPem }
+    address = { managers: ['127.0.0.1:2378'], caDigest: apiCaDigestIn(swarm.store.view()) }
+    issuer.standIn = undefined
+    issuer.requests.length = 0
+    await swarm.create()
+    await swarm.control.addIssuer(spec, socket)
+    mainRule = await allow('repository_id=74 ref=refs/heads/main', { user: 'ci' })
+  })
+  afterEach(() => verifier[Symbol.dispose]())
+
+  it('gives a job a key for an hour, which records the job as text', async () => {
+    const { user, keyId } = await signInJob({ repository: 'acme/\u001b[2Jshop\n' })
+    const [key] = userOf('ci')?.keys ?? []
+    assert.deepEqual([user, key?.id, key?.expiresAtMs], ['ci', keyId, swarm.clock.nowMs() + hourMs])
+    const identity = { subject: job.sub, repository: 'acme/\ufffd[2Jshop\ufffd', commit: 'c0ffee', run: '9' }
+    assert.deepEqual(key?.origin, { issuer: 'id', ruleIds: [mainRule], identity })
+    await refused('conflict', 'cannot be renewed', swarm.control.renewKey({ user, keyId }))
+  })
+
+  it('refuses a wrong token with its reason, and writes nothing', async () => {
+    const { index } = swarm.store.view()
+    const otherSwarm = formatSwarmAddress({ ...address, caDigest: '0'.repeat(64) })
+    const wrongClaims: [Claims, string][] = [
+      [{ exp: undefined }, 'lacks the claim "exp"'],
+      [{ iat: undefined }, 'lacks the claim "iat"'],
+      [{ sub: undefined }, 'lacks the claim "sub"'],
+      [{ sub: 'x'.repeat(300) }, '"sub" of this token is not valid'],
+      [{ exp: nowSeconds() - 61 }, 'has expired'],
+      [{ iat: nowSeconds() - 90_000 }, 'has expired'],
+      [{ nbf: nowSeconds() + 90 }, 'check the clocks'],
+      [{ iss: `${issuer.url}/other` }, 'does not trust the issuer'],
+      [{ aud: otherSwarm }, 'is for the audience'],
+      [{ aud: [] }, 'is for the audience'],
+      [{ aud: [formatSwarmAddress(address), otherSwarm] }, 'is for the audience'],
+      [{ aud: clientId }, 'for another key or swarm'],
+      [{ repository_id: '75' }, 'repository_id=75'],
+      [{ ref: 'refs/heads/main2' }, 'no rule of issuer id matches'],
+      [{ event_name: 'pull_request_target' }, 'anybody can start a pull_request_target'],
+      [{ event_name: 'workflow_run' }, 'anybody can start a workflow_run'],
+    ]
+    for (const [claims, reason] of wrongClaims) await refused('unauthorized', reason, signInJob(claims))
+    const [first, second] = [await signJob(), await signJob()]
+    const wrongTokens = [
+      new UnsecuredJWT(decodeJwt(first)).encode(),
+      await new SignJWT(decodeJwt(first)).setProtectedHeader({ alg: 'HS256' }).sign(new Uint8Array(32)),
+      first.replace(/[^.]+$/, second.split('.')[2] ?? ''),
+    ]
+    for (const token of wrongTokens) await refused('unauthorized', 'this token is not valid', exchange(token))
+    await refused('unauthorized', 'not an ID token', exchange('SKEPKEY-1-abc'))
+    assert.equal(swarm.store.view().index, index)
+  })
+
+  it('accepts an issuer whose clock is 20 s ahead, and an address from before a manager was added', async () => {
+    const aud = formatSwarmAddress({ ...address, managers: ['[fd00::1]:2400', 'old.example.com:2400'] })
+    assert.equal((await signInJob({ iat: nowSeconds() + 20, nbf: nowSeconds() + 20, aud })).user, 'ci')
+  })
+
+  it('takes a token once, even at the same moment or after its issuer was added again, and forgets it when it expires', async () => {
+    const token = await signJob()
+    const results = await Promise.allSettled([exchange(token), exchange(token)])
+    assert.deepEqual(results.map(({ status }) => status).sort(), ['fulfilled', 'rejected'])
+    await swarm.control.removeIssuer('id', socket)
+    await swarm.control.addIssuer(spec, socket)
+    await allow('repository_id=74', { user: 'ci' })
+    swarm.clock.jump(358_000)
+    await signInJob()
+    await refused('unauthorized', 'already used', exchange(token))
+    swarm.clock.jump(3_000)
+    await signInJob()
+    assert.equal(swarm.store.view().count('usedToken'), 2)
+    await refused('unauthorized', 'has expired', exchange(token))
+  })
+
+  it('refuses the tokens from before a restore', async () => {
+    const token = await signJob()
+    const context = { nowMs: swarm.clock.nowMs() + 1 } as RestoreContext
+    const step = restoreSteps.find(({ name }) => name === 'refuseEarlierTokens')
+    await swarm.store.update((tx) => step?.(tx, context))
+    swarm.clock.jump(2_000)
+    await refused('unauthorized', 'older than the restore', exchange(token))
+    await signInJob()
+  })
+
+  it('chooses the rule with the most claims, and lets an outsider event match only its own', async () => {
+    await swarm.create({ name: 'previews' })
+    await allow('repository_id=74', { user: 'previews' })
+    assert.deepEqual([(await signInJob()).user, (await signInJob({ ref: 'x' })).user], ['ci', 'previews'])
+    await allow('repository_id=74 event_name=pull_request_target workflow_ref=w', { user: 'previews' })
+    assert.equal((await signInJob({ event_name: 'pull_request_target', workflow_ref: 'w' })).user, 'previews')
+    await refused(
+      'unauthorized',
+      'anybody can start',
+      signInJob({ event_name: 'pull_request_target', workflow_ref: 'v' }),
+    )
+  })
+
+  it("does not let a job in a stranger's project pass for the member who has started it", async () => {
+    await allow('groups_direct=acme', { user: 'ci' })
+    const claims = { repository_id: undefined, project_id: '666', groups_direct: ['acme'] }
+    await refused('unauthorized', 'no rule', signInJob(claims))
+  })
+
+  it('ends the keys of a removed rule or issuer, and the rules of a removed user', async () => {
+    const invited = await swarm.redeem(await swarm.control.inviteUser(newUser, socket))
+    await allow('repository_id=75', { user: 'ci' })
+    await signInJob()
+    const { keyId } = await signInJob({ repository_id: '75' })
+    const request = { idToken: await signJob(), accessToken: '', publicKeyPem, keyName: '', onIdentified() {} }
+    const underWay = await verifier.verify(swarm.store.view(), request)
+    await swarm.control.removeIssuerRule('id', mainRule, socket)
+    await refused('unavailable', 'have changed', swarm.control.signIn(underWay))
+    assert.deepEqual(keyIdsOf('ci'), [invited, keyId])
+    await swarm.control.removeIssuer('id', socket)
+    assert.deepEqual(keyIdsOf('ci'), [invited])
+
+    await swarm.control.addIssuer(spec, socket)
+    await allow('repository_id=74', { user: 'ci' })
+    await swarm.control.removeUser('ci', socket)
+    await swarm.create({ role: 'admin', stacks: [] })
+    await refused('unauthorized', 'no rule', signInJob())
+  })
+
+  it('leaves room for invitations, and keeps the address when the port is opened again', async () => {
+    for (let count = 0; count < 22; count++) await signInJob()
+    await swarm.control.inviteUser(newUser, socket)
+    swarm.clock.jump(hourMs)
+    await signInJob()
+    assert.equal(keyIdsOf('ci')?.length, 21)
+    await swarm.control.removeUser('ci', socket)
+    await swarm.setPort(0).then(() => swarm.setPort(2378))
+    assert.equal(apiCaDigestIn(swarm.store.view()), address.caDigest)
+  })
+
+  it('refuses wrong issuers and rules', async () => {
+    await refused('invalid', 'must begin with https://', verifier.checkIssuer({ ...spec, url: 'http://127.0.0.1' }))
+    await refused('invalid', 'so that must be its URL', verifier.checkIssuer({ ...spec, url: `${issuer.url}/` }))
+    await refused('invalid', 'failed to verify certificate', verifier.checkIssuer({ ...spec, caPem: '' }))
+    await refused('conflict', 'already exists', swarm.control.addIssuer({ ...spec, id: 'second' }, socket))
+    await refused('forbidden', 'only an admin', swarm.control.removeIssuer('id', { kind: 'user', name: 'ci' }))
+    await refused('invalid', 'either --user', allow('groups=a', {}))
+    await refused('invalid', 'other customers', allow('ref=main', { user: 'ci' }))
+    await refused('notFound', 'user cj not found', allow('groups=a', { user: 'cj' }))
+    await refused('invalid', 'at most 7 days', allow('groups=a', { user: 'ci', keyLifetimeMs: 200 * hourMs }))
+    await refused('conflict', 'same claims', allow('ref=refs/heads/main repository_id=74', { user: 'ci' }))
+  })
+
+  it('asks an issuer at a fixed pace whatever it is sent, and learns a new signing key', async () => {
+    const before = await signJob({ exp: nowSeconds() + 3_600 })
+    await signInJob()
+    issuer.rotateKey()
+    swarm.clock.jump(1)
+    for (let count = 0; count < 10; count++) await refused('unavailable', 'try again in 10 s', signInJob())
+    assert.equal(issuer.requests.length, 2)
+    swarm.clock.jump(keysPauseMs)
+    await signInJob()
+    swarm.clock.jump(keysPauseMs)
+    await refused('unauthorized', 'has not published the key', exchange(before))
+
+    issuer.standIn = (_request, response) => response.writeHead(200).end(' '.repeat(2 << 20))
+    issuer.requests.length = 0
+    swarm.clock.jump(keysMaxAgeMs)
+    for (let count = 0; count < 10; count++) await refused('unavailable', 'more than the 1048576 bytes', signInJob())
+    assert.equal(issuer.requests.length, 1)
+  })
+
+  describe('of a person', () => {
+    const ada = { email: 'Ada@example.com', email_verified: true, preferred_username: 'ada' }
+    const rightsOf = (name: string): unknown[] => [userOf(name)?.role, userOf(name)?.stacks]
+    let adminRule: string
+
+    beforeEach(async () => {
+      await allow('groups=shop', { rights: { role: 'deployer', stacks: ['shop'] } })
+      await allow('groups=blog', { rights: { role: 'deployer', stacks: ['blog'] } })
+      await allow('groups=staff', { rights: { role: 'viewer', stacks: [] } })
+      adminRule = await allow('groups=ops', { rights: { role: 'admin', stacks: [] } })
+    })
+
+    it('gives the role of the groups that only UserInfo has, and no earlier key the rights of a later one', async () => {
+      const { user } = await signInPerson('1', { ...ada, groups: ['staff', 'shop', 'blog'] })
+      assert.deepEqual([user, ...rightsOf(user)], ['ada@example.com', 'deployer', ['shop', 'blog']])
+      const { keyId } = await signInPerson('1', { ...ada, email: 'new@example.com', groups: ['shop', 'ops'] })
+      assert.deepEqual([...rightsOf(user), keyIdsOf(user)], ['admin', [], [keyId]])
+      await refused('conflict', 'only from the rules', swarm.control.inviteUser({ ...newUser, name: user }, socket))
+      await refused('conflict', 'only from the rules', swarm.update({ name: user, role: 'viewer' }))
+      await swarm.control.removeIssuerRule('id', adminRule, socket)
+      assert.equal(userOf(user), undefined)
+    })
+
+    it("never gives another user's name, or trusts an address that is not verified", async () => {
+      const { user } = await signInPerson('2', { preferred_username: 'ci', groups: ['staff'] })
+      assert.match(user, /^ci-[0-9a-f]{12}$/)
+      assert.deepEqual([...rightsOf('ci'), keyIdsOf('ci')], ['deployer', ['shop'], []])
+      await allow('email=Ada@example.com', { user: 'ci' })
+      await refused('unauthorized', 'no rule', signInPerson('3', { ...ada, email_verified: false }))
+      const other = { email: 'eve@example.com', email_verified: true }
+      await refused('unauthorized', 'no rule', signInPerson('3', other, { email: ada.email }))
+      assert.equal((await signInPerson('1', ada)).user, 'ci')
+    })
+
+    it("refuses another person's access token, another client's token, and roles for a job", async () => {
+      const admin = { groups: ['ops'] }
+      await refused('unauthorized', 'has not confirmed who you are', signInPerson('2', admin, {}, '1'))
+      await refused('unauthorized', 'audience', signInPerson('1', admin, { aud: [clientId, 'other'] }))
+      await refused('unauthorized', 'audience', signInPerson('1', admin, { azp: 'other' }))
+      await refused('unauthorized', 'another key', signInPerson('1', admin, { nonce: sha256('other') }))
+      await refused('unauthorized', 'no rule', signInJob({ repository_id: undefined, ...admin }))
+    })
+  })
+
+  describe('through the API port', () => {
+    let server: ApiServer
+    let apiPort: ApiPort
+    let sessions: UserSessions
+    let folder: string
+
+    const jobKey = (environment: NodeJS.ProcessEnv, clock = systemClock) =>
+      ensureJobKey({ ...address, audience: formatSwarmAddress(address) }, environment, folder, clock)
+
+    beforeEach(async () => {
+      const port = await eventually('a port is free', () =>
+        freePort().then((one) => (one < 30_000 || one > 32_767) && one),
+      )
+      await swarm.setPort(port)
+      address.managers = [`127.0.0.1:${port}`]
+      folder = mkdtempSync(join(tmpdir(), 'skep-job-keys-'))
+      const { store, clock, control } = swarm
+      const deps = fakeDeps()
+      Object.assign(deps.swarm, { control: () => control })
+      sessions = new UserSessions({ store, clock, noteKeyUse: control.noteKeyUse, barrier: async () => undefined })
+      const users: UsersBackend = {
+        ...deps.users,
+        openSession: (credential, close) => sessions.open(credential, close),
+        verifyToken: (request) => verifier.verify(store.view(), request),
+      }
+      server = new ApiServer({ routes: apiRoutes({ ...deps, users }), logger: nullLogger, clock, productVersion: '1' })
+      await new Promise((resolve) => {
+        const at = { host: '127.0.0.1', port }
+        apiPort = new ApiPort({
+          store,
+          clock,
+          log: nullLogger,
+          listen: (_, tls) => server.listenForUsers(at, tls, users).finally(() => resolve(0)),
+        })
+        void clock.advance(0)
+      })
+    })
+    afterEach(async () => {
+      apiPort[Symbol.dispose]()
+      sessions[Symbol.dispose]()
+      await server.close()
+      rmSync(folder, { recursive: true })
+    })
+
+    it('serves all commands of a GitLab job with one exchange, and keeps the key from other jobs', async () => {
+      const token = await signJob()
+      const keys = await Promise.all([1, 2, 3].map(() => jobKey({ SKEP_ID_TOKEN: token })))
+      assert.deepEqual(keys.slice(1), [keys[0], keys[0]])
+      assert.equal(keyIdsOf('ci')?.length, 1)
+      const [stored, ...others] = readdirSync(folder).map((name) => readFileSync(join(folder, name), 'utf8'))
+      assert.ok(others.length === 0 && stored?.includes('BEGIN ENCRYPTED PRIVATE KEY') && !stored.includes(token))
+      await refused('unauthorized', 'no rule', jobKey({ SKEP_ID_TOKEN: await signJob({ ref: 'other' }) }))
+      await refused('invalid', 'id_tokens', jobKey({ GITLAB_CI: 'true' }))
+    })
+
+    it('asks GitHub for a token, and for another when the key gets old', async () => {
+      const environment = issuer.startGitHubJob(job)
+      const first = await jobKey(environment)
+      assert.deepEqual(await jobKey(environment), first)
+      const later = { ...systemClock, nowMs: () => Date.now() + 0.6 * hourMs }
+      assert.notEqual((await jobKey(environment, later)).cert, first.cert)
+      await refused('unavailable', 'status 401', jobKey({ ...environment, ACTIONS_ID_TOKEN_REQUEST_TOKEN: 'wrong' }))
+      await refused('invalid', 'id-token: write', jobKey({ GITHUB_ACTIONS: 'true' }))
+    })
+
+    it("tries again until the manager has the issuer's new key", async () => {
+      await signInJob()
+      issuer.rotateKey()
+      swarm.clock.jump(1)
+      const key = await createKey(address, 'the address', systemClock)
+      let waits = 0
+      const setTimer = (delayMs: number, callback: () => void) => {
+        waits++
+        swarm.clock.jump(delayMs)
+        return systemClock.setTimer(0, callback)
+      }
+      const clock = { nowMs: () => swarm.clock.nowMs(), monotonicMs: () => swarm.clock.monotonicMs(), setTimer }
+      assert.equal((await exchangeToken(key, { IDToken: await signJob() }, clock)).User, 'ci')
+      assert.ok(waits > 0)
+    })
+
+    it("limits the size and the number of a stranger's requests", async () => {
+      const key = await createKey(address, 'the address', systemClock)
+      const send = (IDToken: string) => key.ask('POST', signInPath, { IDToken, PublicKey: publicKeyPem })
+      await refused('invalid', `at most ${signInBytesMax} bytes`, send('x'.repeat(signInBytesMax)))
+      for (let count = 0; count < 58; count++) await key.ask('GET', signInPath)
+      await refused('exhausted', 'too many requests', send(await signJob()))
+      assert.deepEqual(issuer.requests, [])
+    })
+  })
+})
