@@ -25,6 +25,9 @@ import { proxySettings, type DaemonConfig } from './config.js'
 import { readTrustPolicies } from './trust-policies.js'
 import { version } from '#sys/version.js'
 
+/** The certificates of registries are read from here too, after skepd's own. */
+export const dockersCertificates = '/etc/docker/certs.d'
+
 /** The images of this host: their store, the registries they come from, and the policies that admit them. */
 interface ImageParts {
   imageStore: ImageStore
@@ -89,7 +92,7 @@ export async function openImageParts(scope: Scope, deps: ImagePartsDeps): Promis
       mirrors: config['registry-mirror'],
       insecure: [...insecureByDefault, ...config['insecure-registry']],
       // Docker's own directory counts too, so that hosts set up for it need nothing new.
-      certificates: [join(dirname(config['config-file']), 'certs.d'), '/etc/docker/certs.d'],
+      certificates: [join(dirname(config['config-file']), 'certs.d'), dockersCertificates],
       downloadsAtOnce: config['max-concurrent-downloads'],
       uploadsAtOnce: config['max-concurrent-uploads'],
       downloadAttemptsMax: config['max-download-attempts'],

@@ -1,4 +1,5 @@
 import { conflict, kindOf, messageOf, StatusError } from '#base/errors.js'
+import type { EngineApi } from '#client/engine.js'
 import type { Config } from '#model/engine-api/secret.js'
 import { describeRecovery, journalName } from '#model/hosts/migration.js'
 import { migrationEntries, type Entry, type MigrationPhase } from '#model/hosts/migration-entry.js'
@@ -20,14 +21,8 @@ export class Journal {
 
   static async read(swarms: Swarms): Promise<Journal> {
     if (swarms.isLocal) return new Journal(swarms, undefined, (await onEach(swarms.hosts, readHostJournal)).flat())
-    const configs = await swarms.skep.configs.list({ name: [journalName] })
-    const config = configs.find(({ Spec }) => Spec?.Name === journalName)
-    try {
-      const json: unknown = config ? JSON.parse(Buffer.from(config.Spec?.Data ?? '', 'base64').toString()) : []
-      return new Journal(swarms, config, migrationEntries(json, ''))
-    } catch (thrown) {
-      throw conflict(`the config ${journalName} is no record of migrations: ${messageOf(thrown)}`)
-    }
+    const { config, entries } = await readSwarmJournal(swarms.skep)
+    return new Journal(swarms, config, entries)
   }
 
   /** Undefined for a stack that is at home in Docker. */
@@ -79,6 +74,18 @@ export class Journal {
     const spec = { Name: journalName, Data: Buffer.from(JSON.stringify(entries)).toString('base64') }
     const { ID: id, Version: version } = this.config ?? {}
     return id === undefined ? configs.create(spec) : configs.change(id, version?.Index ?? 0, spec)
+  }
+}
+
+/** The migrations of stacks, and the config that has them, if there were any. */
+export async function readSwarmJournal(manager: EngineApi): Promise<{ config: Config | undefined; entries: Entry[] }> {
+  const configs = await manager.configs.list({ name: [journalName] })
+  const config = configs.find(({ Spec }) => Spec?.Name === journalName)
+  try {
+    const json: unknown = config ? JSON.parse(Buffer.from(config.Spec?.Data ?? '', 'base64').toString()) : []
+    return { config, entries: migrationEntries(json, '') }
+  } catch (thrown) {
+    throw conflict(`the config ${journalName} is no record of migrations: ${messageOf(thrown)}`)
   }
 }
 

@@ -16,11 +16,12 @@ import { migrationFindings } from '../doctor/migration-findings.js'
 import type { HostParts } from '../host-parts.js'
 import { compareSettings } from './dockerd-settings.js'
 import { LocalDocker } from './local-docker.js'
+import { readRemovalFacts } from './removal/removal-facts.js'
 import { probeSites } from './site-probe.js'
 import { stagingFolder, VolumeHandover, type HandoverDeps } from './volume-handover.js'
 
 interface NodeMigrationDeps extends HandoverDeps {
-  parts: Pick<HostParts, 'volumes' | 'engine' | 'images' | 'db'>
+  parts: Pick<HostParts, 'volumes' | 'engine' | 'images' | 'db' | 'networks' | 'programs'>
   config: DaemonConfig
   /** The path of skepd's socket. */
   ownSocket: string
@@ -91,6 +92,7 @@ export class NodeMigration implements MigrationBackend {
     if (step.Kind === 'compare-settings')
       return compareSettings(await docker.client.json('GET', '/info', { signal }), this.deps.config)
     if (step.Kind === 'probe') return { Answers: await probeSites(step.Sites, signal) }
+    if (step.Kind === 'check-removal') return readRemovalFacts(this.deps, step, { socket: docker.socket, signal })
     if (!session.isExclusive) throw conflict(`the step ${step.Kind} needs an exclusive session`)
     if (step.Kind === 'copy-image') return { Id: await this.copyImage(session, step.Id, step.Name) }
     if (step.Kind === 'write-journal') {

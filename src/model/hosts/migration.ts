@@ -1,5 +1,6 @@
 /** The messages between `skep migrate` and the nodes. */
 import { flag, listOf, mapOf, maybe, oneOf, text, variants } from '../schema/json-check.js'
+import type { RemovalFacts, RemovalQuestion } from './docker-removal.js'
 import {
   anonymousVolume,
   migrationEntries,
@@ -26,6 +27,8 @@ export type MigrationStep =
   /** Turns volumes into old copies. */
   | { Kind: 'set-aside'; Side: Side; Volumes: string[] }
   | { Kind: 'record'; DockerNodeId: string; States: MigrationState[] }
+  /** Changes nothing, and needs no dockerd. */
+  | ({ Kind: 'check-removal' } & RemovalQuestion)
   /** The host's own journal, of the containers that move without a swarm. */
   | { Kind: 'read-journal' }
   | { Kind: 'write-journal'; Entries: Entry[] }
@@ -52,6 +55,7 @@ export interface MigrationAnswers {
   record: object
   'read-journal': { Entries: Entry[] }
   'write-journal': object
+  'check-removal': RemovalFacts
 }
 
 const side = oneOf('docker', 'skep')
@@ -68,6 +72,7 @@ export const migrationStep = variants<MigrationStep, 'Kind'>('Kind', {
   record: { DockerNodeId: text, States: migrationStates },
   'read-journal': {},
   'write-journal': { Entries: migrationEntries },
+  'check-removal': { DockerRoot: maybe(text), Volumes: maybe(names) },
 })
 
 /** The config of skep's swarm that has the state of all migrations of stacks. */

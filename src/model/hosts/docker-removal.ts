@@ -1,0 +1,56 @@
+/** What a node tells `skep migrate check`. */
+
+export interface RemovalQuestion {
+  /** Docker's data directory. By default, the one that the settings of dockerd name. */
+  DockerRoot?: string
+  /** The volumes that have their data in it. By default, all that it has a directory for. */
+  Volumes?: string[]
+}
+
+export interface RemovalFacts {
+  Dockerd: 'running' | 'installed' | 'removed'
+  DockerRoot: HostPath
+  /** Absent if Docker's data directory does not exist. */
+  Stored?: StoredInDocker
+  /** Whether skepd itself listens on the socket that the session has for Docker's. */
+  ServesSocket: boolean
+  Dependents: Dependent[]
+  /** Sentences about the programs, certificates and plugins that skepd has from Docker. */
+  Breaks: string[]
+  Notes: string[]
+}
+
+/** What Docker's data directory has, which can be read while dockerd is stopped. */
+export interface StoredInDocker {
+  /** Only those that are not empty. */
+  Volumes: { Name: string; Bytes: number; ChangedAtMs: number }[]
+  /** Their names. */
+  Containers: string[]
+  HasSwarm: boolean
+}
+
+export interface HostPath {
+  Path: string
+  /** Without links. */
+  Real: string
+}
+
+/** A service, container, volume or setting of skep, with what it takes from its host. */
+export interface Dependent {
+  /** Begins a sentence: `shop_db`, `The volume logs`. */
+  Name: string
+  /** Only for services and containers. */
+  Image?: string
+  Paths: HostPath[]
+  Addresses: string[]
+}
+
+/** The IPv4 addresses that occur anywhere in a text or an object. */
+export function listAddressesIn(value: unknown): string[] {
+  return [...new Set(JSON.stringify(value).match(/(?<![\d.])\d{1,3}(\.\d{1,3}){3}(?!\.?\d)/g))]
+}
+
+/** Whether the path is a program of Docker's packages: docker-ce, docker.io, containerd.io and those that they bring. */
+export function isDockersProgram(path: string): boolean {
+  return /^(\/usr)?\/s?bin\/(docker(d|-[\w-]+)?|containerd[\w-]*|ctr|runc)$/.test(path)
+}
