@@ -45,6 +45,8 @@ import { replicatedLoop } from './orchestrator/replicated/loop.js'
 import { startOrderLoop } from './orchestrator/start-order/loop.js'
 import { taskReaperLoop } from './orchestrator/task-reaper.js'
 import { schedulerLoop } from './scheduler/scheduler.js'
+import type { GitHost } from './sources/git-host.js'
+import { sourceLoop } from './sources/source-loop.js'
 import { stackOutcomeLoop } from './stacks/outcome-loop.js'
 import type { LoopDeps } from './store/store-loop.js'
 import { externalSigner } from './trust/ca/external-ca.js'
@@ -67,6 +69,7 @@ export interface LeaderLoopDeps extends LoopDeps {
   /** The network plugins of this host. */
   networkPlugins?: NetworkPluginCalls | undefined
   acmeNetwork?: AcmeNetwork | undefined
+  git?: GitHost | undefined
   alertSender?: AlertSender | undefined
   alertHoldMs?: number | undefined
   httpSigner?: HttpSigner | undefined
@@ -86,6 +89,7 @@ export function leaderLoops({
   released,
   networkPlugins,
   acmeNetwork,
+  git,
   alertSender,
   alertHoldMs,
   httpSigner,
@@ -152,6 +156,7 @@ export function leaderLoops({
     sleepLoop({ ...asking, waitForNodes }),
     autoscaleLoop({ ...orchestration, usage }),
     canaryLoop({ ...orchestration, requests: usage.requests }),
+    ...(git ? [sourceLoop({ ...deps, git, log: deps.log.child({ part: 'sources' }) })] : []),
     stopWaitLoop(orchestration),
     stackOutcomeLoop({ ...orchestration, needsLogin: (service) => loginUses.isPending(service) }),
     problems,

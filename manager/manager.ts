@@ -27,6 +27,7 @@ import type { AlertSender } from './monitoring/alerts/notification.js'
 import type { ClusterUsage } from './monitoring/usage/cluster-usage.js'
 import type { RaftNode } from './raft/node.js'
 import { createServices } from './services.js'
+import type { GitHost } from './sources/git-host.js'
 import { recordOldestRelease } from './store/releases.js'
 import { MemoryStore } from './store/memory-store.js'
 import type { Store } from './store/store.js'
@@ -44,6 +45,8 @@ export interface ManagerOptions extends Omit<OpenRaftOptions, 'store' | 'release
   /** The network plugins of this host, which a leader asks about networks of the cluster. */
   networkPlugins?: NetworkPluginCalls
   acmeNetwork?: AcmeNetwork | undefined
+  /** A manager without it follows no repositories. */
+  git?: GitHost | undefined
   /** A manager without it sends no alerts. */
   alertSender?: AlertSender | undefined
   /** Replaces the minute for which alerts wait. */
@@ -116,7 +119,7 @@ export class Manager implements AsyncDisposable {
     const raft = new RaftGroup(clock)
     const store = new MemoryStore(raft, wireChangeCodec, clock, { beforeCommit: recordEvents })
     const released = scope.use(new ReleasedAddresses(store, clock))
-    const { alertSender, alertHoldMs } = options
+    const { alertSender, alertHoldMs, git } = options
     const deps = { identity, store, raft, leadership, clock, rng, ids, log, alertSender, alertHoldMs }
 
     // The other members send messages as soon as this manager joins their group, so the services come first.
@@ -150,7 +153,7 @@ export class Manager implements AsyncDisposable {
     const { dispatcher, logBroker, usage } = services
     const leader = scope.use(
       new Leader(deps, () =>
-        leaderLoops({ ...deps, dispatcher, logBroker, usage, released, networkPlugins, acmeNetwork, httpSigner }),
+        leaderLoops({ ...deps, dispatcher, logBroker, usage, released, networkPlugins, acmeNetwork, git, httpSigner }),
       ),
     )
     const founded = options.start?.kind === 'found' ? options.start.founded : undefined

@@ -3,10 +3,12 @@ import { unknownActor, type Actor } from '#model/access/actor.js'
 import { outdatedPlan, type AppliedChange, type ApplyResult, type ChangeRequest } from '#model/stacks/change-plan.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { checkServiceCount } from '#model/stacks/stack.js'
+import { isGitFollower } from '#model/stacks/stack-source.js'
 import { findImageChange } from '#model/images/image-change.js'
 import { ClusterWarnings } from '../orchestrator/cluster-warnings.js'
 import type { ControlDeps } from '../control/deps.js'
 import { volumeRisksOf, volumeWaitsOf } from '../control/volume-warnings.js'
+import { recordFollowedCommit } from '../stacks/followed-commit.js'
 import { changeBytesMax } from '../stacks/record.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
 import type { Steps } from '../store/steps.js'
@@ -45,6 +47,7 @@ export async function applyChanges(
     if (result.errors.length > 0) throw new Refusal(result.errors)
     // Others have had their turns while the plan was made.
     if (planned && !deepEqual(bases, planned.bases)) throw outdatedPlan(planned.plan.id)
+    if (isGitFollower(actor)) recordFollowedCommit(tx, request, result.revision)
     return { ...result, changes: yield* withEffects(tx, result.changes, bases, deps, request.rollbackTo !== undefined) }
   }
   try {

@@ -46,6 +46,7 @@ export async function planDeployment(
   const steps = new Forecast(before, copy.view(), deps, remarks.rollbackTo !== undefined).changes()
   const forecast = (await runSteps(steps, deps.clock, () => deps.store.nextTurn())).map((change) => ({
     ...change,
+    ...(deployment.startingEmpty.includes(change.name) && { startsEmpty: true }),
     warnings: [...(warningsOf.get(`service ${change.name}`) ?? []), ...change.warnings],
   }))
   const others = applied.flatMap(plannedChangeOf)

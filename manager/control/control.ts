@@ -21,6 +21,7 @@ import { planRebalance, requestRebalance } from '../activities/balance/requests.
 import { createOneOff, renewOneOff } from '../activities/one-offs/requests.js'
 import { setScheduleHold } from '../activities/rules/schedule-hold.js'
 import { planDrain } from '../data/moves/plan.js'
+import { changeSource, getSource, removeSource, syncSource } from '../sources/requests.js'
 import { describeRevision, describeStack, listStacks } from '../stacks/history.js'
 import { resolve } from '../store/resolve.js'
 import { runSteps, type Steps } from '../store/steps.js'
@@ -78,6 +79,11 @@ export function createControl(deps: ControlDeps): Control {
 
     plan: (changes, actor) => deps.plan(changes, actor),
     apply: (changes, planId, actor) => deps.apply(changes, planId, actor),
+
+    getSource: async (stack, actor = unknownActor) => getSource(store.view(), stack, actor),
+    changeSource: (change, actor = unknownActor) => store.update((tx) => changeSource(tx, change, actor)),
+    syncSource: (request, actor = unknownActor) => store.update((tx) => syncSource(tx, request, actor)),
+    removeSource: (stack, actor = unknownActor) => store.update((tx) => removeSource(tx, stack, actor)),
 
     listStacks: () => read(listStacks(store.view(), clock.nowMs())),
     getStack: (name) => read(describeStack(store.view(), name, clock.nowMs())),

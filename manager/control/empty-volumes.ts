@@ -31,6 +31,8 @@ const namedNodesMax = 5
 export interface VolumeSurvey {
   /** The volumes of the new services that nodes have already. */
   presentVolumes: readonly PresentVolume[]
+  /** The names of the services with a volume that will start empty. */
+  startingEmpty: readonly string[]
   /** What to say of volumes that will start empty, by the name of the service. */
   emptyVolumes: ReadonlyMap<string, Pick<WrittenService, 'warnings' | 'notices'>>
 }
@@ -39,7 +41,7 @@ export interface VolumeSurvey {
 export async function surveyVolumes(deps: ControlDeps, services: readonly WantedService[]): Promise<VolumeSurvey> {
   // The admission, which comes later, says what is wrong.
   const wanted = services.filter(({ spec }) => localVolumeMounts(spec.task).length > 0 && isWellFormed(spec))
-  if (wanted.length === 0) return { presentVolumes: [], emptyVolumes: new Map() }
+  if (wanted.length === 0) return { presentVolumes: [], startingEmpty: [], emptyVolumes: new Map() }
   const view = deps.store.view()
   const uses = wanted.flatMap(({ id, spec }) => findUses(view, { id, spec: withScaledReplicas(spec) }))
   // Data on a node that the task cannot go to is worth a mention.
@@ -65,7 +67,8 @@ export async function surveyVolumes(deps: ControlDeps, services: readonly Wanted
       return [spec.name, { warnings: describe(own.filter((use) => !fresh.has(use))), notices: describe([...fresh]) }]
     }),
   )
-  return { presentVolumes: present, emptyVolumes }
+  const startingEmpty = unsettled.flatMap((use) => (describeUse(view, use, found) ? use.service.spec.name : []))
+  return { presentVolumes: present, startingEmpty, emptyVolumes }
 }
 
 /** Leaves out the volumes that the service's tasks have already. */

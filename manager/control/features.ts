@@ -2,6 +2,7 @@ import { protectionFeature, protectionSince } from '#model/access/protection.js'
 import type { Control, NewContent } from '#model/control.js'
 import { dropOldSince } from '#model/services/file-version.js'
 import type { ServiceSpec } from '#model/service.js'
+import { sourcesFeature, sourcesSince } from '#model/stacks/stack-source.js'
 import { featuresOf } from '../specs/features.js'
 import { checkManagersHave } from '../store/releases.js'
 import type { Store } from '../store/store.js'
@@ -30,6 +31,10 @@ export function withFeatureChecks(control: Control, store: Store): Control {
     async updateConfig(id, version, spec, content, ...rest) {
       checkContent(content)
       return control.updateConfig(id, version, spec, content, ...rest)
+    },
+    async changeSource(change, actor) {
+      checkManagersHave(store.view(), sourcesSince, sourcesFeature)
+      return control.changeSource(change, actor)
     },
     async createService(spec, ...rest) {
       check(spec)

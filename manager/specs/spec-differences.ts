@@ -1,6 +1,7 @@
 import { own } from '#base/own.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { httpLabel, httpRoutesOf, routeAddress, type HttpRoute } from '#model/http/http-route.js'
+import { buildInputsLabel } from '#model/stacks/stack-source.js'
 import { pinnedIdsOf, withPinnedImage } from '#model/images/pinned-image.js'
 import { serviceSpec, type PortConfig, type ServiceSpec } from '#model/service.js'
 
@@ -58,7 +59,7 @@ function describePort({ publishedPort, targetPort, protocol }: PortConfig): stri
 
 /** The fields that consist of named values. */
 function valuesOf({ labels, task: { container }, before }: ServiceSpec): Record<string, Fields | undefined> {
-  const { 'com.docker.stack.image': _file, [httpLabel]: _routes, ...given } = labels
+  const { 'com.docker.stack.image': _file, [httpLabel]: _routes, [buildInputsLabel]: _inputs, ...given } = labels
   return {
     Env: Object.fromEntries((container?.env ?? []).map((entry) => [entry.split('=', 1)[0], entry])),
     Labels: given,
@@ -126,7 +127,12 @@ function comparable(spec: ServiceSpec): Fields {
   const unpinned = { ...spec, task: withPinnedImage(spec.task, undefined) }
   const { TaskTemplate: task, Mode: _mode, Name: _name, Labels: all, ...rest } = serviceSpec.toJson(unpinned) as Fields
   // Docker's name for the image in the Compose file.
-  const { 'com.docker.stack.image': _file, [httpLabel]: _routes, ...given } = (all ?? {}) as Fields
+  const {
+    'com.docker.stack.image': _file,
+    [httpLabel]: _routes,
+    [buildInputsLabel]: _inputs,
+    ...given
+  } = (all ?? {}) as Fields
   const { ContainerSpec: container, Placement: placement, ...others } = task as Fields
   const {
     Image: _image,

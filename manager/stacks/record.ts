@@ -6,6 +6,7 @@ import type { Service } from '#model/service.js'
 import { deployedServicesMax, isStackName } from '#model/stacks/stack.js'
 import type { Stack, StoredRevision } from '#model/stacks/stack-record.js'
 import { writeEntries, type ServiceChange } from './entries.js'
+import { unfollowIfRemoved } from './followed-commit.js'
 import { isSameRevision, memberKinds, membersOf, stackOf } from './members.js'
 import { isWatched, judgeAtAGlance, withVerdict } from './outcome.js'
 import { isRemoved } from './removal.js'
@@ -66,6 +67,7 @@ export function* recordChanges(tx: WriteTx, origin: Origin, deployment?: StackDe
   tx.actor = origin.actor
   let deployed: number | undefined
   for (const [name, touched] of findTouched(tx)) {
+    unfollowIfRemoved(tx, name, origin.actor)
     if (isRemoved(tx, name)) {
       if (tx.get('stack', name)) removeStack(tx, name)
       continue

@@ -13,6 +13,8 @@ export const usersOfManagers = new WeakMap<Duplex, ApiUser>()
 /** The client of a connection to the API port, or of one that a forced command of ssh has opened. */
 export interface ConnectionUser {
   readonly origin: string
+  /** Set if the client is no user, but works for the leader. */
+  readonly actor?: Actor
   /** Undefined until the key has proved to be a user's. */
   name(): string | undefined
   /** For the audit log: whose key it is, also if it is refused because it has expired or the quorum is lost. */
@@ -71,6 +73,7 @@ export function rightsOn(connection: Duplex): Rights {
 
 export function actorOn(connection: Duplex): Actor {
   const user = connectionUsers.get(connection)
+  if (user?.actor) return user.actor
   const name = user ? user.name() : userOf(connection).user
   if (name === undefined) return user ? unknownActor : { kind: 'socket' }
   return { kind: user ? 'user' : 'tls', name }

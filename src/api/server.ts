@@ -15,7 +15,7 @@ import type { Logger } from '#base/log.js'
 import type { ApiUser } from '#model/access/api-user.js'
 import { headErrorHeader } from '#model/engine-api/extensions.js'
 import { AuditedRequest, auditRefusedGrpc, type AuditDeps } from './audit/audited-request.js'
-import { isUserConnection, usersOfManagers } from './connection-user.js'
+import { isUserConnection, setConnectionUser, usersOfManagers, type ConnectionUser } from './connection-user.js'
 import { Exchange, textHeaders, type Transport } from './exchange.js'
 import { httpStatusOf } from './error-status.js'
 import { chooseProtocol, isHttp2Start, releaseHttp2 } from './http2-connection.js'
@@ -69,8 +69,8 @@ const plainHttpAnswer = 'HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP req
 export class ApiServer {
   private readonly router: Router
   private readonly servers: Server[] = []
-  /** Listens nowhere: it is handed the connections of managers. */
-  private managersServer: Server | undefined
+  /** Listens nowhere: it is handed its connections. */
+  private innerServer: Server | undefined
   private readonly sockets = new Set<Duplex>()
   /** Aborts the current requests. */
   private readonly aborts = new Set<AbortController>()
@@ -129,10 +129,14 @@ export class ApiServer {
 
   /** Serves a connection that a manager has opened for a user. Its requests concern only this host. */
   serveManager(connection: Duplex, user: ApiUser): void {
-    if (this.closing) return void connection.destroy()
     usersOfManagers.set(connection, user)
-    this.managersServer ??= this.create(undefined)
-    this.managersServer.emit('connection', connection)
+    this.serveOpen(connection)
+  }
+
+  /** Serves a connection whose client the caller knows. */
+  serveUser(connection: Duplex, user: ConnectionUser): void {
+    setConnectionUser(connection, user)
+    this.serveOpen(connection)
   }
 
   /** Stops listening, aborts current requests and closes all connections. */
@@ -142,6 +146,12 @@ export class ApiServer {
     const closed = this.servers.map((server) => new Promise<void>((resolve) => server.close(() => resolve())))
     for (const socket of this.sockets) socket.destroy()
     await Promise.all(closed)
+  }
+
+  private serveOpen(connection: Duplex): void {
+    if (this.closing) return void connection.destroy()
+    this.innerServer ??= this.create(undefined)
+    this.innerServer.emit('connection', connection)
   }
 
   private create(tls: TlsFiles | undefined, asksForKey = false): Server {

@@ -3,7 +3,10 @@ import type { GrantChangeJson, RefusalsJson, StackGrantJson } from '#model/acces
 import type { RemovedVolumesJson, RevisionDetailsJson, StackJson } from '#model/stacks/stack-history.js'
 import { protectionSince } from '#model/access/protection.js'
 import type { KeptObjectJson } from '#model/stacks/stack.js'
+import type { SourceChangeJson, SourceJson } from '#model/stacks/source-requests.js'
+import { sourcesSince } from '#model/stacks/stack-source.js'
 import type { Client } from './client.js'
+import type { CallOptions } from './http.js'
 import type { Changes } from './plans.js'
 
 /** Not in Docker's API: stacks with their history. Each call throws `unsupported` if the daemon or the leader keeps none. */
@@ -62,8 +65,36 @@ export class StacksClient {
     await this.client.json('POST', '/skep/v1/grants', { body }).catch(explainMissing('has no grants'))
   }
 
+  /** Throws `notFound` if the stack follows no repository. */
+  inspectSource(name: string): Promise<SourceJson> {
+    return this.callSource('GET', name, 'source')
+  }
+
+  follow(name: string, body: SourceChangeJson): Promise<SourceJson> {
+    return this.callSource('POST', name, 'source', { body })
+  }
+
+  async unfollow(name: string): Promise<void> {
+    await this.callSource('DELETE', name, 'source')
+  }
+
+  sync(name: string, force: boolean): Promise<SourceJson> {
+    return this.callSource('POST', name, 'sync', { query: { force } })
+  }
+
+  /** Throws `conflict` unless this plan is the one that waits. */
+  approve(name: string, plan: string): Promise<SourceJson> {
+    return this.callSource('POST', name, 'approve', { query: { plan } })
+  }
+
   listRefusals(kind: 'service' | 'task', id: string): Promise<RefusalsJson> {
     return this.client.json('GET', `/skep/v1/${kind}s/${encodeURIComponent(id)}/refusals`)
+  }
+
+  private callSource(method: string, name: string, part: string, options?: CallOptions): Promise<SourceJson> {
+    return this.client
+      .json<SourceJson>(method, `/skep/v1/stacks/${encodeURIComponent(name)}/${part}`, options)
+      .catch(explainMissing('cannot follow repositories', sourcesSince))
   }
 
   private async get<T>(name: string, rest: string): Promise<T> {

@@ -64,6 +64,7 @@ import { reload } from './reload.js'
 import { linkDockerSocket } from './rootless/docker-socket.js'
 import type { RootlessSession } from './rootless/session.js'
 import { ServiceManager } from './service-manager.js'
+import { daemonGitHost } from './sources/daemon-git-host.js'
 import { StateDumper } from './state-dump.js'
 import { LastSwarmBackup } from './swarm-backups/last-backup.js'
 import { SwarmBackupSchedule } from './swarm-backups/schedule.js'
@@ -170,6 +171,7 @@ export async function startDaemon(
       clock,
       log: log.child({ part: 'api' }),
     })
+    const git = daemonGitHost({ dataRoot, execRoot, proxies: proxySettings(config, process.env), clock, ids, log })
     const swarm: SwarmNode = new SwarmNode({
       dataRoot: config['data-root'],
       engineId: id,
@@ -183,6 +185,7 @@ export async function startDaemon(
       ...(rootless && parts.outside && { outside: { interfaces: rootless.interfaces, network: parts.outside } }),
       hostPorts: hostPorts(),
       acmeNetwork: hostAcmeNetwork(proxySettings(config, process.env)),
+      git,
       alertSender: scope.use(new HostAlertSender(proxySettings(config, process.env))),
       alertHoldMs: config['alert-delay'] === undefined ? undefined : config['alert-delay'] / 1e6,
       networkPlugins: new ClusterNetworkCalls(parts.plugins, log.child({ part: 'network' })),
@@ -409,6 +412,7 @@ export async function startDaemon(
     const tls = await tlsFiles(config)
     for (const address of addresses) await server.listen(address, tls)
     users.serveWith(server)
+    git.serveWith(server)
     if (config['metrics-addr'] !== undefined) {
       const served = scope.use(await serveMetrics(parseMetricsAddress(config['metrics-addr']), () => metrics.read()))
       log.info('metrics are served', { port: served.port })

@@ -14,6 +14,7 @@ import type { AskNode } from './questions/question.js'
 import type { RebalancePlan } from './services/rebalance.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from './secret.js'
 import type { Service, ServiceSpec } from './service.js'
+import type { SourceChange, SourceDetails, SyncRequest } from './stacks/source-requests.js'
 import type { RevisionDetails, StackDetails } from './stacks/stack-history.js'
 import type { Task } from './task.js'
 import type { Issuer, IssuerSpec, RuleSpec, SignedIn, VerifiedSignIn } from './access/issuer.js'
@@ -85,6 +86,11 @@ export interface Control {
   apply(changes: ChangeRequest, planId?: string, actor?: Actor): Promise<ApplyResult>
 
   /** Each with only its newest revision. */
+  getSource(stack: string, actor?: Actor): Promise<SourceDetails>
+  changeSource(change: SourceChange, actor?: Actor): Promise<SourceDetails>
+  syncSource(request: SyncRequest, actor?: Actor): Promise<SourceDetails>
+  removeSource(stack: string, actor?: Actor): Promise<void>
+
   listStacks(): Promise<StackDetails[]>
   getStack(name: string): Promise<StackDetails>
   getRevision(stack: string, number: number): Promise<RevisionDetails>

@@ -8,6 +8,7 @@ import type { Rng } from '#base/rng.js'
 import { Sequencer } from '#base/sequencer.js'
 import type { NetworkPluginCalls } from '#manager/allocator/plugin-networks.js'
 import type { AcmeNetwork } from '#manager/http/acme/acme-network.js'
+import type { GitHost } from '#manager/sources/git-host.js'
 import type { AlertSender } from '#manager/monitoring/alerts/notification.js'
 import { OpenReports } from '#manager/monitoring/alerts/open-reports.js'
 import { isSilenced } from '#manager/monitoring/alerts/silences.js'
@@ -46,6 +47,7 @@ export interface ManagerRoleDeps {
   onRemovedBy?: (manager: Member) => void
   networkPlugins?: NetworkPluginCalls
   acmeNetwork?: AcmeNetwork | undefined
+  git?: GitHost | undefined
   alertSender?: AlertSender | undefined
   alertHoldMs?: number | undefined
   /** Asks the host of a node whose daemon is away whether it is still there. */
@@ -236,6 +238,7 @@ export async function managerOptions(
     identity,
     networkPlugins,
     acmeNetwork,
+    git,
     alertSender,
     alertHoldMs,
     probeNode,
@@ -266,6 +269,7 @@ export async function managerOptions(
     ...(keys && { seal: { keys, follow, renewed: (keyId) => lock.renewed(keyId) } }),
     ...(networkPlugins && { networkPlugins }),
     acmeNetwork,
+    git,
     alertSender,
     alertHoldMs,
     ...(probeNode && { probeNode }),

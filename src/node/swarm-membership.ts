@@ -13,6 +13,7 @@ import { Scope } from '#base/scope.js'
 import type { OutsideNetwork } from '#engine/network/outside-network.js'
 import type { NetworkPluginCalls } from '#manager/allocator/plugin-networks.js'
 import type { AcmeNetwork } from '#manager/http/acme/acme-network.js'
+import type { GitHost } from '#manager/sources/git-host.js'
 import type { AlertSender } from '#manager/monitoring/alerts/notification.js'
 import type { Manager } from '#manager/manager.js'
 import type { ManagerStart } from '#manager/membership/open-raft.js'
@@ -58,6 +59,7 @@ interface SwarmMembershipDeps {
   onCopy: (reason: string) => void
   networkPlugins?: NetworkPluginCalls
   acmeNetwork?: AcmeNetwork | undefined
+  git?: GitHost | undefined
   alertSender?: AlertSender | undefined
   alertHoldMs?: number | undefined
   /** Set if this node's addresses belong to a host on which the daemon runs without root. */
@@ -191,6 +193,7 @@ export class SwarmMembership {
       },
       ...(deps.networkPlugins && { networkPlugins: deps.networkPlugins }),
       acmeNetwork: deps.acmeNetwork,
+      git: deps.git,
       alertSender: deps.alertSender,
       alertHoldMs: deps.alertHoldMs,
       clock,

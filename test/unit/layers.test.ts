@@ -127,11 +127,13 @@ const layers: Record<string, readonly string[]> = {
   'manager/data': onOrchestrator,
   'manager/data/restore': [...onOrchestrator, 'manager/data', 'manager/control'],
   'manager/stacks': [...onOrchestrator, 'manager/specs'],
+  'manager/sources': [...onStore, 'src/pki', 'manager/specs'],
   'manager/control': [
     ...withWire,
     'manager/store',
     ...rules,
     'manager/specs',
+    'manager/sources',
     'manager/stacks',
     'manager/activities',
     'manager/activities/balance',

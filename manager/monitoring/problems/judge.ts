@@ -22,6 +22,7 @@ import { scheduleFaults } from './schedule-faults.js'
 import { wakeFaults } from './wake-faults.js'
 import { routeFaults } from './route-faults.js'
 import { deploymentFaults, serviceFaults } from './service-faults.js'
+import { sourceFaults } from './source-faults.js'
 import type { ServiceFacts } from './task-faults.js'
 import { freezeFaults, mismatchFaults } from './round-faults.js'
 import { backupFaults, moveFaults, protectionFaults, standbyFaults } from './volume-faults.js'
@@ -34,6 +35,7 @@ const storeChecks: readonly ((tx: ReadTx, nowMs: number) => Fault[])[] = [
   keyFaults,
   crowdingFaults,
   deploymentFaults,
+  sourceFaults,
   directoryFaults,
   moveFaults,
   backupFaults,

@@ -1,6 +1,8 @@
 import type { SourceState, SourceSummary, StackSource } from '#model/stacks/stack-source.js'
 import type { ReadTx } from '../../store/store.js'
 
+const failedDigestsMax = 50
+
 /** Undefined unless the stack follows a git repository. */
 export function sourceOf(tx: ReadTx, stack: string): StackSource | undefined {
   return tx.get('stackSource', stack)
@@ -32,4 +34,11 @@ export function judgeApplied(
   if (own.outcome === 'rolled_back' || (rollbackTo ?? Infinity) < own.number) return 'rolled back'
   if (own.outcome === 'running') return 'deploying'
   return own.outcome === 'failed' && !own.hasWorked ? 'failed' : 'up to date'
+}
+
+/** `failedDigests`, and the digest of the last change if that has failed too. */
+export function listFailedDigests(tx: ReadTx, source: StackSource): string[] {
+  const { applied, failedDigests } = source
+  const hasFailed = applied?.digest && ['failed', 'rolled back'].includes(judgeApplied(tx, source))
+  return hasFailed ? [...failedDigests, applied.digest].slice(-failedDigestsMax) : failedDigests
 }

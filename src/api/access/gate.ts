@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream'
 import { StatusError } from '#base/errors.js'
 import { RecentMap } from '#base/recent-map.js'
-import type { Actor } from '#model/access/actor.js'
+import { userNameOf, type Actor } from '#model/access/actor.js'
 import type { BuildLimits } from '#model/engine-api/build.js'
 import { requireRole } from '#model/access/refusals.js'
 import { commandOf } from '../audit/actions.js'
@@ -63,6 +63,7 @@ export async function admitBuildKitCall(
 }
 
 function nameOf(actor: Actor): string {
-  if (actor.kind !== 'user') throw new StatusError('unauthorized', 'the connection belongs to no user')
-  return actor.name
+  const name = userNameOf(actor)
+  if (name === undefined) throw new StatusError('unauthorized', 'the connection belongs to no user')
+  return name
 }

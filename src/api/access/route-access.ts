@@ -72,6 +72,13 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'GET /skep/v1/stacks/:name/removal': { role: 'deployer', check: 'stack' },
   'GET /skep/v1/tasks/:id/refusals': { role: 'deployer', check: 'task' },
 
+  // The leader checks these again.
+  'GET /skep/v1/stacks/:name/source': { role: 'deployer', check: 'stack' },
+  'POST /skep/v1/stacks/:name/source': { role: 'deployer', check: 'stack' },
+  'DELETE /skep/v1/stacks/:name/source': { role: 'deployer', check: 'stack' },
+  'POST /skep/v1/stacks/:name/sync': { role: 'deployer', check: 'stack' },
+  'POST /skep/v1/stacks/:name/approve': { role: 'deployer', check: 'stack' },
+
   // The leader checks the content of these changes, in the transaction that writes them.
   'POST /skep/v1/plan': { role: 'deployer' },
   'POST /skep/v1/apply': { role: 'deployer' },

@@ -58,6 +58,8 @@ export const actionNames: Readonly<Record<string, string>> = {
   'GET /images/:name/get': 'image save',
   'POST /skep/v1/images/:name/signatures': 'image sign',
   'POST /skep/v1/grants': 'stack grant',
+  'POST /skep/v1/stacks/:name/source': 'stack follow',
+  'DELETE /skep/v1/stacks/:name/source': 'stack unfollow',
   'POST /skep/v1/plan': 'stack plan',
   'GET /skep/v1/stacks/:name/removal': 'stack rm',
   'GET /skep/v1/nodes/:id/members': 'node update',

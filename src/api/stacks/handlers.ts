@@ -5,6 +5,7 @@ import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
 import { grantRoutes } from './grant-handlers.js'
 import { protectionRoutes } from './protection-handlers.js'
+import { sourceRoutes } from './source-handlers.js'
 import { volumeRemovalRoute } from './volume-removal.js'
 
 /** Not in Docker's API, where a stack is only a label. A rollback is a request for `plan` and `apply`. */
@@ -30,6 +31,7 @@ export function stackRoutes({ swarm, access, clock }: Pick<ApiDeps, 'swarm' | 'a
     { method: 'GET', path: '/skep/v1/stacks', handle: list },
     { method: 'GET', path: '/skep/v1/stacks/:name', handle: inspect },
     { method: 'GET', path: '/skep/v1/stacks/:name/revisions/:number', handle: revision },
+    ...sourceRoutes({ swarm }),
     volumeRemovalRoute({ swarm, access, clock }),
     ...grantRoutes({ swarm, access }),
     ...protectionRoutes({ swarm, access }),

@@ -1,5 +1,6 @@
 import { rfc3339 } from '#base/clock.js'
 import { invalid, StatusError } from '#base/errors.js'
+import { userNameOf } from '#model/access/actor.js'
 import { isAddress } from '#model/networks/address-text.js'
 import { anyObject, complete, count, flag, listOf, maybe, oneOf, text } from '#model/schema/json-check.js'
 import { isRedeemable, roles, type InvitationRequest, type User, type UserKey } from '#model/access/user.js'
@@ -106,7 +107,7 @@ export function userRoutes({ swarm, users, clock }: Pick<ApiDeps, 'swarm' | 'use
     const { actor, rights } = exchange
     const key = userConnectionOf(exchange)?.key()
     exchange.json(200, {
-      Name: actor.kind === 'user' ? actor.name : '',
+      Name: userNameOf(actor) ?? '',
       Role: rights.role,
       Stacks: [...rights.stacks],
       ...(key && { Key: encodeKey(key) }),

@@ -75,12 +75,10 @@ export async function prepareContext(options: ContextOptions): Promise<PreparedC
       `unable to prepare context: unable to evaluate symlinks in Dockerfile path: lstat ${given}: no such file or directory`,
     )
   const inside = given === undefined ? undefined : withSlashes(relative(folder, given))
-  const rules = given === undefined ? undefined : textIfThere(`${given}.dockerignore`)
-  const common = textIfThere(join(folder, '.dockerignore'))
-  const ignore = rules ?? common ?? ''
+  const ignore = ignoreRulesOf(folder, given)
   const applied = definitionOnly ? '**' : ignore
   if (inside !== undefined && !inside.startsWith('..') && !isAbsolute(inside)) {
-    const always = [inside, ...(rules === undefined ? ['.dockerignore'] : [`${inside}.dockerignore`])]
+    const always = [inside, existsSync(`${given}.dockerignore`) ? `${inside}.dockerignore` : '.dockerignore']
     const parts: ContextPart[] = [{ folder, prefix: '', ignore: applied, always }, ...named.parts]
     // The directories of named contexts have other names in each archive.
     const listing = options.listed && named.parts.length === 0 ? listContext(parts, options.nowMs) : undefined
@@ -104,8 +102,14 @@ export async function prepareContext(options: ContextOptions): Promise<PreparedC
   }
 }
 
+/** The Dockerfile's own `.dockerignore` has priority over the directory's. */
+export function ignoreRulesOf(folder: string, dockerfile: string | undefined): string {
+  const own = dockerfile === undefined ? undefined : textIfThere(`${dockerfile}.dockerignore`)
+  return own ?? textIfThere(join(folder, '.dockerignore')) ?? ''
+}
+
 /** Whether the daemon fetches the context itself. */
-function isRemote(context: string): boolean {
+export function isRemote(context: string): boolean {
   return (
     /^(https?|git|ssh):\/\//.test(context) ||
     /^git@/.test(context) ||
@@ -143,7 +147,7 @@ function namedContexts(items: readonly string[], extra: string): { parts: Contex
     parts.push({
       folder,
       prefix: `${extra}/${name}`,
-      ignore: textIfThere(join(folder, '.dockerignore')) ?? '',
+      ignore: ignoreRulesOf(folder, undefined),
       always: [],
     })
   }
@@ -151,7 +155,7 @@ function namedContexts(items: readonly string[], extra: string): { parts: Contex
   return { parts, query: { namedcontexts: JSON.stringify(values), ...(parts.length > 0 && { contextprefix: extra }) } }
 }
 
-function textIfThere(path: string): string | undefined {
+export function textIfThere(path: string): string | undefined {
   try {
     return readFileSync(path, 'utf8')
   } catch (thrown) {

@@ -13,6 +13,8 @@ import { reviewChanges, showsPlan, type ReviewOptions } from './review.js'
 
 export interface DeployOptions extends Omit<ImageOptions, 'needsApproval' | 'ifPlan'>, ReviewOptions {
   prune: boolean
+  /** For the history, if the file is not in a work tree of git. */
+  commit?: string
 }
 
 /**
@@ -42,9 +44,11 @@ export async function deployStack(
   const shown = showsPlan(context, options) || builds.length > 0 ? await review(builds) : undefined
   if (typeof shown === 'number') return shown
   await approveBuilds(context, builds)
-  const commit = await gitCommit
+  const commit = options.commit ?? (await gitCommit)
   const request = { ...changes, ...(commit !== undefined && { Commit: commit }) }
-  const applied = await applyChanges(context, request, shown, options).catch(unlessUnavailable)
+  const applied = await applyChanges(context, request, shown, options).catch(
+    options.decide ? undefined : unlessUnavailable,
+  )
   if (applied) printChanges(context, applied, await findUnpinned(context, prepared))
   else {
     const plan = shown ?? (await review())

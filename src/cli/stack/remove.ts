@@ -61,13 +61,15 @@ export async function removeStack(context: Context, stack: string, wait: boolean
   if (!kept) await checkRights(context, 'deployer', stack)
   for (const { Kind: kind, Name: name } of kept ?? [])
     stderr.write(`Keeping ${kind} ${name}, which the stack's file did not create\n`)
+  const hasFollowed = await removeSource(context, stack)
   const keptIds = new Set(kept?.map(({ ID }) => ID))
   const removed = new Map<string, StackObject>()
   let failed: { ids: Set<string>; why: unknown } | undefined
   let vain = 0
   for (let first = true; ; first = false) {
     const found = (await objectsOf(api, stack)).filter(({ id }) => !removed.has(id) && !keptIds.has(id))
-    if (first && found.length === 0 && keptIds.size === 0) stderr.write(`Nothing found in stack: ${stack}\n`)
+    if (first && found.length === 0 && keptIds.size === 0 && !hasFollowed)
+      stderr.write(`Nothing found in stack: ${stack}\n`)
     if (found.length === 0) break
     // A deployment may have used an object for a moment. If nothing changes, trying again does not help.
     vain = failed && found.every(({ id }) => failed?.ids.has(id)) ? vain + 1 : 0
@@ -90,6 +92,14 @@ export async function removeStack(context: Context, stack: string, wait: boolean
   // Networks are removed with the last task. The services are gone, so their tasks are found by the label only.
   while (wait && removed.size > 0 && (await api.tasks.list(ofStack(stack))).some(isUnfinished))
     await delay(clock, pollPeriodMs, signal)
+}
+
+/** Returns whether the stack has followed a repository. It may have nothing else yet. */
+async function removeSource({ api, stderr }: Context, stack: string): Promise<boolean> {
+  if (!(await api.stacks.inspect(stack).catch(() => undefined))?.Source) return false
+  stderr.write(`Removing the source of stack ${stack}\n`)
+  await api.stacks.unfollow(stack)
+  return true
 }
 
 /** Deletes the volumes of a removed stack, and prints them. Throws if any may be left. */

@@ -12,11 +12,13 @@ export interface ReviewOptions {
   ifPlan: string | undefined
   /** Asks nothing. */
   yes: boolean
+  /** Agrees to the plan or not, in place of a person. */
+  decide?: (plan: ChangePlanJson) => boolean
 }
 
 /** Whether the user gets to see the plan. */
-export function showsPlan({ stdin, stdout }: Context, { plan, ifPlan, yes }: ReviewOptions): boolean {
-  return plan || (!yes && ifPlan === undefined && Boolean(stdout.isTTY && stdin.isTTY))
+export function showsPlan({ stdin, stdout }: Context, { plan, ifPlan, yes, decide }: ReviewOptions): boolean {
+  return plan || decide !== undefined || (!yes && ifPlan === undefined && Boolean(stdout.isTTY && stdin.isTTY))
 }
 
 /**
@@ -47,6 +49,7 @@ export async function reviewChanges(
   }
   if (plan.Errors.length > 0) throw refusedChanges(plan.Errors)
   if (ifPlan !== undefined && ifPlan !== plan.Id) throw outdatedPlan(ifPlan, plan.Id)
+  if (options.decide) return options.decide(plan) ? plan : 1
   if (!showsPlan(context, options) || plan.Changes.length === 0) return plan
   stdout.write(planText(plan, prefix))
   const question = plan.RollbackTo === undefined ? 'Deploy this?' : 'Roll back?'

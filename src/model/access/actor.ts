@@ -23,3 +23,9 @@ export function describeActor(actor: Actor): string {
   if (actor.kind === 'follower') return `the swarm (following ${actor.name === 'git' ? 'git' : 'an image'})`
   return actor.kind === 'socket' ? "a client of the daemon's socket" : 'an unknown client'
 }
+
+/** The name under which a user or a follower has its rights. Undefined for the others. */
+export function userNameOf(actor: Actor): string | undefined {
+  if (actor.kind === 'follower') return `follower:${actor.stack}`
+  return actor.kind === 'user' ? actor.name : undefined
+}

@@ -150,6 +150,24 @@ export const problemCodes = {
     meaning: 'An update, scaling, drain, move or reboot has waited five minutes for a member of a cluster.',
     remedy: 'Bring the member back, or run "skep service proceed SERVICE".',
   },
+  'source-unreadable': {
+    section: 'services',
+    check: 'source',
+    meaning: 'The git repository or branch that a stack follows cannot be read.',
+    remedy: 'Fix the cause that the message names, and run "skep stack sync STACK".',
+  },
+  'commit-failed': {
+    section: 'services',
+    check: 'source',
+    meaning: 'The newest commit cannot be built, was refused, or has failed before.',
+    remedy: 'See the reason with "skep stack source STACK".',
+  },
+  'commit-waits': {
+    section: 'services',
+    check: 'source',
+    meaning: 'The newest commit waits for approval, or for the end of a hold.',
+    remedy: 'Run "skep stack approve STACK" or "skep stack resume STACK".',
+  },
   'deployment-failed': {
     section: 'services',
     check: 'deployment',

@@ -14,6 +14,7 @@ import { wentBackLabel } from '../data/volume-stamp.js'
 import { rebootLabel } from '../hosts/reboot.js'
 import type { Service } from '../service.js'
 import { awaitedLabel } from '../services/sleep.js'
+import { buildInputsLabel } from '../stacks/stack-source.js'
 
 /** The labels of the job that runs a service's `pre_start`. */
 export const PreStartLabel = {
@@ -54,6 +55,7 @@ export const ownLabels: readonly DeclaredLabel[] = [
     '0.3.0',
     'deployments skip the [keys that Docker ignores](migration.md#keys-that-docker-ignores)',
   ),
+  own(buildInputsLabel, 'service', '0.4.0', 'a digest of what its image was built from, in a stack that follows git'),
   own(awaitedLabel, 'container', '0.2.0', 'marks a task that requests may be waiting for'),
   own(backedUpWithLabel, 'volume', '0.2.0', 'the other volumes in its last backup'),
   own(backupSeriesLabel, 'volume', '0.2.0', 'distinguishes its backups from those of other volumes with the same name'),

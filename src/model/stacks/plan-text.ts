@@ -7,15 +7,8 @@ type Change = ChangePlanJson['Changes'][number]
  * start-first)`. Names lose `prefix`.
  */
 export function planText(plan: ChangePlanJson, prefix = ''): string {
-  const { Changes: changes, Errors: errors, Id: id, RollbackTo: revision } = plan
-  const stripPrefix = (text: string): string => (prefix === '' ? text : text.replaceAll(prefix, ''))
-  // Managers of 0.1.0 give no warnings.
-  const warnings = changes.flatMap((change) => change.Warnings ?? []).map((warning) => `warning: ${warning}`)
-  const lines = [
-    ...changes.map((change) => changeLine(change, stripPrefix)),
-    ...warnings,
-    ...errors.map((error) => stripPrefix(`error: ${error}`)),
-  ]
+  const { Errors: errors, Id: id, RollbackTo: revision } = plan
+  const lines = planLines(plan, prefix)
   const remarks = [
     ...(lines.length === 0 ? ['Nothing to do.'] : []),
     ...(plan.Notes ?? []).map((note) => `note: ${note}`),
@@ -30,6 +23,18 @@ export function planText(plan: ChangePlanJson, prefix = ''): string {
       : [`Plan ${id}: use --if-plan ${id} to ${verb} exactly this plan.`]),
     '',
   ].join('\n')
+}
+
+/** The changes, warnings and errors of `planText`. */
+export function planLines({ Changes: changes, Errors: errors }: ChangePlanJson, prefix: string): string[] {
+  const stripPrefix = (text: string): string => (prefix === '' ? text : text.replaceAll(prefix, ''))
+  // Managers of 0.1.0 give no warnings.
+  const warnings = changes.flatMap((change) => change.Warnings ?? []).map((warning) => `warning: ${warning}`)
+  return [
+    ...changes.map((change) => changeLine(change, stripPrefix)),
+    ...warnings,
+    ...errors.map((error) => stripPrefix(`error: ${error}`)),
+  ]
 }
 
 /** Whether a person should agree first: tasks with volumes are replaced or stopped, or something is removed. */

@@ -4,6 +4,9 @@ import type { Meta } from '../object.js'
 export const sourcesSince = '0.4.0'
 export const sourcesFeature = 'following a git repository'
 
+/** On a service that following has built: the digest of all that went into its image. */
+export const buildInputsLabel = 'skep.build-inputs'
+
 /** The git repository that a stack follows, and how far it has got. It exists before the stack's first deployment. */
 export interface StackSource {
   /** The stack's name. */
@@ -94,14 +97,7 @@ export interface SourceSummary {
 
 /** `failed` and `rolled back` also stand for the verdict on the newest commit's revision. */
 export type SourceState =
-  | 'checking'
-  | 'unreadable'
-  | 'deploying'
-  | 'up to date'
-  | 'waiting for approval'
-  | 'held'
-  | 'failed'
-  | 'rolled back'
+  'checking' | 'unreadable' | 'deploying' | 'up to date' | 'waiting for approval' | 'held' | 'failed' | 'rolled back'
 
 /** A `SourceSummary` in the API's JSON. */
 export interface SourceSummaryJson {

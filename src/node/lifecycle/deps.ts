@@ -4,6 +4,7 @@ import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import type { NetworkPluginCalls } from '#manager/allocator/plugin-networks.js'
 import type { AcmeNetwork } from '#manager/http/acme/acme-network.js'
+import type { GitHost } from '#manager/sources/git-host.js'
 import type { AlertSender } from '#manager/monitoring/alerts/notification.js'
 import type { Manager } from '#manager/manager.js'
 import type { TunnelServices } from '#wire/tunnel/tunnel-server.js'
@@ -25,6 +26,7 @@ export interface SwarmNodeDeps {
   /** The network plugins of this host, for the manager. */
   networkPlugins?: NetworkPluginCalls
   acmeNetwork?: AcmeNetwork | undefined
+  git?: GitHost | undefined
   alertSender?: AlertSender | undefined
   alertHoldMs?: number | undefined
   /** Without it, the node assumes that Docker is not on this host. */

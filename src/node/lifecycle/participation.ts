@@ -73,6 +73,7 @@ export class Participation {
       ...(onManager && { onManager }),
       ...(networkPlugins && { networkPlugins }),
       acmeNetwork: this.deps.acmeNetwork,
+      git: this.deps.git,
       alertSender: this.deps.alertSender,
       alertHoldMs: this.deps.alertHoldMs,
       ...(outside?.network.mtuAt(state.dataPathAddress) !== undefined && { outside: outside.network }),

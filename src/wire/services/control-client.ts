@@ -43,6 +43,11 @@ export function controlClient(client: Client<ControlMethods>): Control {
     plan: (changes, actor) => client.plan(changes, { actor }),
     apply: (changes, planId, actor) => client.apply({ changes, ...(planId !== undefined && { planId }) }, { actor }),
 
+    getSource: (ref, actor) => client.getSource({ ref }, { actor }),
+    changeSource: (change, actor) => client.changeSource(change, { actor }),
+    syncSource: (request, actor) => client.syncSource(request, { actor }),
+    removeSource: (ref, actor) => done(client.removeSource({ ref }, { actor })),
+
     listStacks: () => all(client.listStacks({})),
     getStack: (ref) => client.getStack({ ref }),
     getRevision: (stack, number) => client.getRevision({ stack, number }),

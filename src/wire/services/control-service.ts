@@ -27,6 +27,7 @@ import type { OneOff, OneOffRequest } from '#model/jobs/one-off.js'
 import type { RebalancePlan } from '#model/services/rebalance.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/secret.js'
 import type { Service, ServiceSpec } from '#model/service.js'
+import type { SourceChange, SourceDetails, SyncRequest } from '#model/stacks/source-requests.js'
 import type { RevisionDetails, StackDetails } from '#model/stacks/stack-history.js'
 import type { Task } from '#model/task.js'
 import type { Issuer, IssuerSpec, RuleSpec, SignedIn, VerifiedSignIn } from '#model/access/issuer.js'
@@ -71,6 +72,7 @@ export interface ListPart<T> {
 
 const managers: readonly CallerRole[] = ['manager']
 const readOnly = { readOnly: true }
+const sourceCodec = codec<SourceDetails>(skep.v1.SourceDetails)
 const refCodec = codec<RefRequest>(skep.v1.RefRequest)
 const get = <T>(object: Codec<T>) => unary(refCodec, object, managers, readOnly)
 const actOnRef = unary(refCodec, emptyCodec, managers)
@@ -155,6 +157,11 @@ export const controlService = service('Control', {
     codec<ApplyResult>(skep.v1.ApplyResult),
     managers,
   ),
+
+  getSource: get(sourceCodec),
+  changeSource: unary(codec<SourceChange>(skep.v1.SourceChange), sourceCodec, managers),
+  syncSource: unary(codec<SyncRequest>(skep.v1.SyncRequest), sourceCodec, managers),
+  removeSource: actOnRef,
 
   listStacks: serverStream(emptyCodec, codec<ListPart<StackDetails>>(skep.v1.StacksPart), managers, readOnly),
   getStack: get(codec<StackDetails>(skep.v1.StackDetails)),
@@ -301,6 +308,10 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
 
     plan: (changes, { actor }) => control.plan(changes, actor),
     apply: ({ changes, planId }, { actor }) => control.apply(changes, planId, actor),
+    getSource: ({ ref }, { actor }) => control.getSource(ref, actor),
+    changeSource: (change, { actor }) => control.changeSource(change, actor),
+    syncSource: (request, { actor }) => control.syncSource(request, actor),
+    removeSource: ({ ref }, { actor }) => done(control.removeSource(ref, actor)),
     listStacks: () => parts(control.listStacks()),
     getStack: ({ ref }) => control.getStack(ref),
     getRevision: ({ stack, number }) => control.getRevision(stack, number),

@@ -272,8 +272,11 @@ describe('the roles of users', function () {
             await expect(own, /403/)
             continue
           }
-          // Volumes belong to one host, and viewers see no images.
-          const isMissing = (check === 'volume' && host !== leader) || (check === 'image' && name !== 'deployer')
+          // Volumes belong to one host, viewers see no images, and the stack follows no repository.
+          const isMissing =
+            (check === 'volume' && host !== leader) ||
+            (check === 'image' && name !== 'deployer') ||
+            route.endsWith('/source')
           const isPlainRead = /^(GET|HEAD)/.test(route) && !/distribution|attach/.test(route)
           if (isPlainRead && check === 'stackVolume') {
             const told = await expect({ volumes: own['backedUp'] ?? '' }, /200/)

@@ -281,6 +281,18 @@ export class FakeControl implements Control {
     return []
   }
   async changeGrants(): Promise<void> {}
+  async getSource(stack: string): Promise<never> {
+    throw notFound(`stack ${stack} follows no repository`)
+  }
+  changeSource({ stack }: { stack: string }): Promise<never> {
+    return this.getSource(stack)
+  }
+  syncSource({ stack }: { stack: string }): Promise<never> {
+    return this.getSource(stack)
+  }
+  removeSource(stack: string): Promise<never> {
+    return this.getSource(stack)
+  }
   async getStack(name: string): Promise<never> {
     throw notFound(`stack ${name} not found`)
   }

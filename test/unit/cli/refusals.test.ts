@@ -30,7 +30,7 @@ const ofAdmins = `alert ls; alert rm a; alert test a; audit; builder prune -f; c
   issuer ls; issuer address; issuer add a https://127.0.0.1; issuer allow a --user a; issuer revoke a b; issuer rm a`
 const ofDeployers = `${deploy} shop; stack rm shop; stack rm --volumes shop; stack rollback shop; service rm shop_web
   service scale -d shop_web=2; service update -d --force shop_web; service rollback -d shop_web; service promote shop_web
-  service proceed shop_web
+  service proceed shop_web; stack follow shop -e A=b; stack unfollow shop; stack sync shop; stack approve shop; stack source shop
   service create -d --no-resolve-image --name shop_x x; secret create shop_x -; secret update shop_key -; secret rm shop_key
   config create shop_x -; network create -d overlay shop_x; network rm shop_default; volume rm shop_data`
 const ofOtherStack = `${deploy} blog; stack rm blog; stack rm --volumes blog; stack rollback blog; stack history blog

@@ -15,6 +15,7 @@ import { removeStack, removeVolumes } from '../../stack/remove.js'
 import { listTasks, taskFlags } from '../../task-table.js'
 import { serviceListing } from '../service/ls.js'
 import { config, deploy } from './deploy.js'
+import { approve, deployCheckout, follow, source, sync, unfollow } from './follow.js'
 import { grant, grants, revoke } from './grants.js'
 import { history } from './history.js'
 import { ls } from './ls.js'
@@ -106,8 +107,11 @@ function withStack(filters: Record<string, string[]>, stack: string): Record<str
 }
 
 export const stack = noun('stack', 'Manage Swarm stacks', [
+  approve,
   config,
   deploy,
+  deployCheckout,
+  follow,
   grant,
   grants,
   history,
@@ -119,5 +123,8 @@ export const stack = noun('stack', 'Manage Swarm stacks', [
   rm,
   rollback,
   services,
+  source,
+  sync,
+  unfollow,
   unprotect,
 ])

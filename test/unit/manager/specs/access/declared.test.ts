@@ -10,6 +10,7 @@ import { configSpec, secretSpec } from '#model/secret.js'
 import { serviceSpec } from '#model/service.js'
 import { ownLabels } from '#model/settings/own-labels.js'
 import { settings } from '#model/settings/settings.js'
+import { buildInputsLabel } from '#model/stacks/stack-source.js'
 import { admin, ci, refusalOf, specOf, startTeam } from './team.js'
 
 function findUndeclared(fields: Fields, rule: Rule<never>, path = ''): string[] {
@@ -36,7 +37,10 @@ describe('the access of deployers', () => {
       await refusalOf(control.createService(Object.assign(specOf(), { future: 1 }), ci)),
       /only admins may set future/,
     )
-    for (const { label } of [...ownLabels, { label: 'skep.future' }, { label: 'SKEP_backup.to' }])
+    // It only spares a build of the deployer's own stack, and a rollback has to bring it back.
+    await control.createService(specOf({ labels: { [buildInputsLabel]: 'x' } }, 'app', 'built'), ci)
+    const closed = ownLabels.filter(({ label }) => label !== buildInputsLabel)
+    for (const { label } of [...closed, { label: 'skep.future' }, { label: 'SKEP_backup.to' }])
       assert.match(
         await refusalOf(control.createService(specOf({ labels: { [label]: 'x' } }), ci)),
         /only admins may set the label/,

@@ -1,0 +1,36 @@
+import { asSentence } from '#base/sentence.js'
+import type { Fault } from '#model/monitoring/problem.js'
+import { shortCommit, type StackSource } from '#model/stacks/stack-source.js'
+import type { ReadTx } from '../../store/store.js'
+
+/** A commit whose revision fails is a `deployment-failed`. The reasons of other failures may quote files, and so stay out. */
+export function sourceFaults(tx: ReadTx): Fault[] {
+  return tx.list('stackSource').flatMap((source) => {
+    const subject = { kind: 'stack', id: source.id, name: source.id } as const
+    return [...readingFaults(source), ...commitFaults(source)].map((fault) => ({ ...fault, subject }))
+  })
+}
+
+type SourceFault = Omit<Fault, 'subject'>
+
+function readingFaults({ id, settings, error }: StackSource): SourceFault[] {
+  if (error === '') return []
+  const message = `Stack ${id} cannot follow ${settings.repository.url}. ${asSentence(error)}`
+  const remedy = `Fix that, and check it with "skep stack sync ${id}".`
+  return [{ code: 'source-unreadable', level: 'problem', message, remedy }]
+}
+
+function commitFaults({ id, head }: StackSource): SourceFault[] {
+  const fault = (code: Fault['code'], level: Fault['level'], state: string, remedy: string): SourceFault[] => [
+    { code, level, message: `Commit ${shortCommit(head?.commit ?? '')} of stack ${id} ${state}.`, remedy },
+  ]
+  if (head?.state === 'waiting')
+    return fault('commit-waits', 'problem', 'waits for approval', `Review it with "skep stack approve ${id}".`)
+  if (head?.state === 'held')
+    return fault('commit-waits', 'warning', 'waits, because the stack is held', `Run "skep stack resume ${id}".`)
+  if (head?.state === 'failed')
+    return fault('commit-failed', 'problem', 'cannot be deployed', `See the reason with "skep stack source ${id}".`)
+  if (head?.state !== 'skipped') return []
+  const remedy = `Push a fix, or try it again with "skep stack sync --force ${id}".`
+  return fault('commit-failed', 'problem', `is not deployed, because ${head.message}`, remedy)
+}

@@ -1,0 +1,29 @@
+import type { DeployOrder, DeployResult } from '#model/stacks/checkout.js'
+import type { Repository, SourceSettings } from '#model/stacks/stack-source.js'
+
+/**
+ * What the leader needs from its host to follow repositories. Every call ends within a time limit. An `invalid` error
+ * lasts as long as the commit and the settings do, and any other may pass. No error has a credential.
+ */
+export interface GitHost {
+  /** Asks once for the commits of all these branches. The answer lacks those that do not exist. */
+  look(repository: Repository, branches: readonly string[], signal: AbortSignal): Promise<ReadonlyMap<string, string>>
+  /** Fetches the newest commit of the branch. The signal also ends the work on the checkout. */
+  checkOut(request: CheckoutRequest, signal: AbortSignal): Promise<Checkout>
+}
+
+export interface CheckoutRequest {
+  stack: string
+  settings: SourceSettings
+  /** Whether a submodule may come from another host than the repository. */
+  mayDownload: (host: string) => boolean
+}
+
+export interface Checkout extends AsyncDisposable {
+  commit: string
+  subject: string
+  /** The digest of the rendered stack and of the inputs of its builds. */
+  render(): Promise<string>
+  /** Builds and plans as the stack's git follower, and applies the plan with this commit unless it needs approval. */
+  deploy(order: DeployOrder): Promise<DeployResult>
+}

@@ -1,0 +1,109 @@
+/** What users ask of a stack's source. The loop does the work. */
+import { conflict, notFound, StatusError } from '#base/errors.js'
+import type { Actor } from '#model/access/actor.js'
+import { deepEqual } from '#model/schema/equality.js'
+import { parseRepositoryAddress } from '#model/stacks/repository-address.js'
+import type { SourceChange, SourceDetails, SyncRequest } from '#model/stacks/source-requests.js'
+import { checkStackName } from '#model/stacks/stack.js'
+import { sourcesFeature, sourcesSince, type StackSource } from '#model/stacks/stack-source.js'
+import { changeSettings } from './settings.js'
+import { isGranted } from '../specs/access/owners.js'
+import { checkMayDeploy, deployerRights, lackOf, Refusal } from '../specs/access/refusal.js'
+import { listFailedDigests, sourceOf, summarizeSource } from '../stacks/rules/source.js'
+import { useRelease } from '../store/releases.js'
+import type { ReadTx, WriteTx } from '../store/store.js'
+
+/** Each costs the leader a few processes a minute. */
+const sourcesMax = 500
+
+export function getSource(tx: ReadTx, stack: string, actor: Actor): SourceDetails {
+  return describeSource(tx, findSource(tx, stack, actor))
+}
+
+export function changeSource(tx: WriteTx, change: SourceChange, actor: Actor): SourceDetails {
+  const { stack } = change
+  checkMayChoose(tx, stack, actor)
+  const old = sourceOf(tx, stack)
+  const settings = changeSettings(old?.settings, change)
+  const { host } = parseRepositoryAddress(settings.repository.url)
+  // As for a build, or a deployer could make a manager connect to any address.
+  if (settings.repository.url !== old?.settings.repository.url && deployerRights(tx, actor))
+    if (!mayDownload(tx, stack, host)) throw new Refusal([lackOf(tx, 'following', stack, downloadGrant(host))])
+  if (!old) {
+    if (tx.count('stackSource') >= sourcesMax)
+      throw conflict(`${sourcesMax} stacks may follow a repository: end that for one with "skep stack unfollow"`)
+    useRelease(tx, sourcesSince, sourcesFeature)
+    tx.create('stackSource', { id: stack, settings, request: 1, answered: 0, error: '', failedDigests: [] })
+  } else {
+    const { head: _, ...unread } = old
+    const next = deepEqual(old.settings, settings) ? old : { ...unread, settings, error: '' }
+    tx.update('stackSource', { ...next, request: old.request + 1 })
+  }
+  return getSource(tx, stack, actor)
+}
+
+export function syncSource(tx: WriteTx, { stack, force, approvedPlan }: SyncRequest, actor: Actor): SourceDetails {
+  const old = findSource(tx, stack, actor)
+  const { head, applied } = old
+  const next = { ...old, request: old.request + 1 }
+  if (approvedPlan !== undefined) {
+    if (head?.state !== 'waiting') throw conflict(`no change of stack ${stack} waits for approval`)
+    if (head.planId !== approvedPlan)
+      throw conflict(
+        `the plan that waits is ${head.planId}, and not the approved one. See "skep stack source ${stack}"`,
+      )
+    next.approval = { digest: head.digest, concerns: head.concerns }
+  }
+  if (force && head?.state !== 'deploying') {
+    next.failedDigests = listFailedDigests(tx, old).filter((digest) => digest !== head?.digest)
+    if (applied) next.applied = { ...applied, digest: '' }
+    delete next.head
+  }
+  tx.update('stackSource', next)
+  return getSource(tx, stack, actor)
+}
+
+export function removeSource(tx: WriteTx, stack: string, actor: Actor): void {
+  tx.remove('stackSource', findSource(tx, stack, actor).id)
+}
+
+export function mayDownload(tx: ReadTx, stack: string, host: string): boolean {
+  const { kind, value } = downloadGrant(host)
+  return isGranted(tx, [stack], kind, value)
+}
+
+const downloadGrant = (host: string) => ({ kind: 'allow', value: `Download=${host}` }) as const
+
+function checkMayChoose(tx: ReadTx, stack: string, actor: Actor): void {
+  checkStackName(stack)
+  checkMayDeploy(tx, actor, stack)
+  if (actor.kind === 'follower') throw new StatusError('forbidden', 'only users may change or approve what is followed')
+}
+
+function findSource(tx: ReadTx, stack: string, actor: Actor): StackSource {
+  checkMayChoose(tx, stack, actor)
+  const source = sourceOf(tx, stack)
+  if (source) return source
+  throw notFound(`stack ${stack} follows no repository: start with "skep stack follow ${stack} URL"`)
+}
+
+function describeSource(tx: ReadTx, source: StackSource): SourceDetails {
+  const { id, settings, request, answered, error, head, applied } = source
+  const summary = summarizeSource(tx, source)
+  const revision = head?.state === 'applied' ? applied?.revision : undefined
+  const hasFailed = summary.state === 'failed' || summary.state === 'rolled back'
+  const verdict = tx.get('stack', id)?.revisions.find(({ number }) => number === revision)?.message
+  return {
+    summary,
+    files: settings.files,
+    variables: Object.keys(settings.variables).sort(),
+    deployKey: settings.repository.publicKey,
+    request,
+    answered,
+    newestCommit: head?.commit ?? '',
+    subject: head?.subject ?? '',
+    message: error || ((hasFailed ? verdict : undefined) ?? head?.message ?? ''),
+    planId: head?.planId ?? '',
+    ...(revision !== undefined && { revision }),
+  }
+}

@@ -1,0 +1,164 @@
+/** What the leader runs in a sandbox for a stack that follows a repository: `stack deploy --build --prune`, unattended. */
+import { chmodSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { Writable } from 'node:stream'
+import { invalid, kindOf, messageOf } from '#base/errors.js'
+import { listSome } from '#base/list-some.js'
+import { ignoredSettingKeys } from '#compose/setting-keys.js'
+import {
+  holdForApproval,
+  type CheckoutOrder,
+  type CheckoutReply,
+  type DeployOrder,
+  type DeployResult,
+} from '#model/stacks/checkout.js'
+import { buildInputsLabel } from '#model/stacks/stack-source.js'
+import type { Context } from '../context.js'
+import { ExitError } from '../errors.js'
+import { withImageNames } from '../stack/built-images.js'
+import { deployStack } from '../stack/deploy.js'
+import { ignoredAddresses } from '../stack/ignored.js'
+import { loadStackFile, type StackFile } from '../stack/load.js'
+import { ofStack, scopedName } from '../stack/names.js'
+import { withConfigHints } from '../stack/refusals.js'
+import { digestBuilds, digestStack, type BuildInputs } from './digests.js'
+
+/** A message is stored with the stack. */
+const messageLengthMax = 8_000
+const buildLinesMax = 20
+/** Shorter values are rarely secret, and are parts of too many other words. */
+const secretLengthMin = 8
+const loginVariable = 'DOCKER_AUTH_CONFIG'
+
+export async function deployCheckout(context: Context, order: CheckoutOrder): Promise<CheckoutReply> {
+  // A Compose file can name any path. From here on, only the checkout has files to read.
+  chmodSync(order.programs, 0)
+  try {
+    const file = withImageNames(await loadCheckout(order), order.stack)
+    const builds = await digestBuilds(file, order.stack)
+    const digest = await digestStack(file, builds)
+    if (!order.deploy) return { digest }
+    const result = await deploy(context, order, order.deploy, await withNeededBuilds(context, order, file, builds))
+    return { digest, result: { ...result, message: cleanMessage(order, result.message) } }
+  } catch (thrown) {
+    const text = messageOf(thrown)
+    const isAboutFile =
+      /ENOENT|EACCES|no such file|permission denied|\/\S+ not found/i.test(text) && !text.includes('\n')
+    const hint = isAboutFile ? '\nOnly the files of the repository can be read, also through links.' : ''
+    return { error: cleanMessage(order, text + hint), kind: kindOf(thrown) }
+  }
+}
+
+async function loadCheckout({ stack, root, directory, files, variables }: CheckoutOrder): Promise<StackFile> {
+  const cwd = join(root, directory).replace(/\/$/, '')
+  if (!statSync(cwd, { throwIfNoEntry: false })?.isDirectory())
+    throw invalid(`the commit has no directory ${JSON.stringify(directory)}`)
+  const missing = new Set<string>()
+  const file = await loadStackFile(files, {
+    cwd,
+    environment: variables,
+    home: undefined,
+    interpolate: true,
+    stack,
+    resolvePaths: true,
+    stdin: () => Promise.reject(invalid('a Compose file of a repository cannot be "-"')),
+    onMissing: (name) => missing.add(name),
+  })
+  // The search goes on in the directories above, whose file is another application's.
+  if (files.length === 0 && file.folder !== cwd && !file.environment.get('COMPOSE_FILE'))
+    throw invalid(`the directory ${JSON.stringify(directory)} has no Compose file. Name one with --compose-file`)
+  // Nobody would read a warning, and the value may be a password.
+  if (missing.size > 0)
+    throw invalid(
+      `these variables are not set: ${listSome([...missing], 10)}. Set them with "skep stack follow ${stack} --env NAME=VALUE", or write \${NAME:-} for an empty one`,
+    )
+  return file
+}
+
+/**
+ * The file without `build` where the service runs an image of the same inputs. Without the build cache, as on a new leader,
+ * building it again would give another image and restart the service.
+ */
+async function withNeededBuilds(
+  { api }: Context,
+  { stack, deploy: order }: CheckoutOrder,
+  file: StackFile,
+  builds: ReadonlyMap<string, BuildInputs>,
+): Promise<StackFile> {
+  const present = await api.services.list({ filters: ofStack(stack) })
+  const built = new Map(present.map(({ Spec }) => [Spec?.Name, Spec?.Labels?.[buildInputsLabel]]))
+  const services = { ...file.services }
+  const neededBases = new Set<string>()
+  for (const [key, { digest, bases }] of [...builds].reverse()) {
+    const service = structuredClone(services[key])
+    const isChanged = service !== undefined && built.get(scopedName(stack, key)) !== digest
+    // A base's tag may name the build of a commit that has failed.
+    const isNeeded = order?.buildsAll || isChanged || neededBases.has(key)
+    if (isNeeded) for (const base of bases) neededBases.add(base)
+    if (!service) continue
+    service.deploy = { ...service.deploy, labels: { ...service.deploy?.labels, [buildInputsLabel]: digest } }
+    if (!isNeeded) delete service.build
+    // `useBuiltImage` does the same for a new build.
+    if (!isNeeded && service.pull_policy === 'always') delete service.pull_policy
+    services[key] = service
+  }
+  return { ...file, services }
+}
+
+async function deploy(
+  context: Context,
+  { stack, commit, variables }: CheckoutOrder,
+  order: DeployOrder,
+  file: StackFile,
+): Promise<DeployResult> {
+  const [stdout, stderr] = [new Tail(), new Tail()]
+  for (const warning of [...ignoredSettingKeys(file), ...ignoredAddresses(file)]) stderr.write(`${warning}\n`)
+  const login = variables[loginVariable]
+  // Builds also see the variables of the repository's .env file, which must not choose the client's configuration.
+  const own = { DOCKER_CONFIG: '/home', SKEP_CONFIG: '/home', [loginVariable]: login ?? '' }
+  const unattended = Object.create(context, {
+    stdout: { value: stdout },
+    stderr: { value: stderr },
+    environment: { value: { ...context.environment, ...own } },
+  }) as Context
+  let waiting: DeployResult | undefined
+  try {
+    await deployStack(unattended, stack, file, {
+      prune: true,
+      // A tag that has moved is no change of the repository.
+      resolveImage: 'changed',
+      withRegistryAuth: login !== undefined,
+      ...(Object.values(file.services).some(({ build }) => build) && { build: { quiet: false } }),
+      commit,
+      plan: false,
+      ifPlan: undefined,
+      yes: false,
+      decide: (plan) => !(waiting = holdForApproval(plan, stack, order)),
+    })
+  } catch (thrown) {
+    if (!(thrown instanceof ExitError)) throw withConfigHints(thrown, file)
+    throw invalid([...stdout.text.trim().split('\n').slice(-buildLinesMax), messageOf(thrown)].join('\n').trim())
+  }
+  return waiting ?? { state: 'applied', message: stderr.text.trim(), planId: '', concerns: [] }
+}
+
+/** Errors of Compose files and the output of builds may quote a variable. */
+function cleanMessage({ root, variables }: CheckoutOrder, text: string): string {
+  const secrets = Object.entries(variables).filter(([, value]) => value.length >= secretLengthMin)
+  const clean = secrets
+    .sort(([, a], [, b]) => b.length - a.length)
+    .reduce((rest, [name, value]) => rest.replaceAll(value, () => `\${${name}}`), text)
+    .replaceAll(`${root}/`, '')
+  const half = messageLengthMax / 2
+  return clean.length > messageLengthMax ? `${clean.slice(0, half)}\n…\n${clean.slice(-half)}` : clean
+}
+
+/** Keeps the end of what is written. */
+class Tail extends Writable {
+  text = ''
+
+  override _write(chunk: Buffer, _encoding: string, done: () => void): void {
+    this.text = (this.text + chunk.toString()).slice(-8 * messageLengthMax)
+    done()
+  }
+}

@@ -1,0 +1,92 @@
+/** Digests that change exactly when a deployment from a checkout would be another one. File times do not count. */
+import { createHash } from 'node:crypto'
+import { createReadStream } from 'node:fs'
+import { resolve } from 'node:path'
+import { invalid } from '#base/errors.js'
+import { TarType } from '#base/tar/header.js'
+import type { DataObject } from '#compose/specification.js'
+import { splitReference } from '#model/images/image-reference.js'
+import { ignoreRulesOf, isRemote, textIfThere } from '../build/build-context.js'
+import { contextFiles } from '../build/context-files.js'
+import { buildOrder } from '../compose/build-order.js'
+import type { StackFile } from '../stack/load.js'
+
+export interface BuildInputs {
+  digest: string
+  /** The services whose images it may be built on. */
+  bases: string[]
+}
+
+/** github.com/git-lfs/git-lfs, docs/spec.md */
+const lfsPointer = /^version https:\/\/git-lfs\.github\.com\/spec\/v1\noid /
+
+/** For the services that have `build`, each after its bases. All of them need their image's name. */
+export async function digestBuilds(file: StackFile, stack: string): Promise<Map<string, BuildInputs>> {
+  const { services, disabled, secrets = {} } = file
+  const all = { ...disabled, ...services }
+  const builds = new Map<string, BuildInputs>()
+  for (const key of buildOrder({ ...file, name: stack, secrets }, Object.keys(services))) {
+    const { build, image, platform } = all[key] ?? {}
+    if (!build) continue
+    // It can name any socket, also that of the API.
+    if (Object.keys(build.ssh ?? {}).length > 0)
+      throw invalid(`services.${key}.build.ssh: the swarm has no ssh agent. Use a build secret from a variable`)
+    const { context = '.', dockerfile = 'Dockerfile', dockerfile_inline: inline } = build
+    const path = inline === undefined && !isRemote(context) ? resolve(context, dockerfile) : undefined
+    const definition = inline ?? (path && textIfThere(path))
+    if (path !== undefined && definition === undefined) throw invalid(`services.${key}.build: ${path} not found`)
+    const parts: unknown[] = [build, image, platform, definition]
+    if (!isRemote(context)) parts.push(await digestContext(context, path))
+    for (const other of Object.values(build.additional_contexts ?? {}))
+      if (!isRemote(other) && !/^[\w-]+:/.test(other)) parts.push(await digestContext(other, undefined))
+    for (const { source = '' } of build.secrets ?? []) parts.push(await digestData(file, secrets[source]))
+    const text = JSON.stringify([build, definition])
+    const bases = [...builds.keys()].filter(
+      (other) => text.includes(`service:${other}`) || text.includes(splitReference(all[other]?.image ?? other).name),
+    )
+    builds.set(key, { digest: digestOf([parts, bases.map((other) => builds.get(other)?.digest)]), bases })
+  }
+  return builds
+}
+
+export async function digestStack(file: StackFile, builds: ReadonlyMap<string, BuildInputs>): Promise<string> {
+  const { services, networks, volumes, secrets = {}, configs = {} } = file
+  const contents: unknown[] = []
+  for (const objects of [secrets, configs])
+    for (const key of Object.keys(objects).sort()) contents.push(await digestData(file, objects[key]))
+  return digestOf([services, networks, volumes, secrets, configs, contents, Object.fromEntries(builds)])
+}
+
+async function digestContext(folder: string, dockerfile: string | undefined): Promise<string> {
+  const hash = createHash('sha256')
+  for (const files of contextFiles([{ folder, prefix: '', ignore: ignoreRulesOf(folder, dockerfile), always: [] }]))
+    for (const { type, name, linkName, path, stat } of files)
+      hash.update([type, name, linkName, stat.mode, type === TarType.file ? await digestFile(path) : '', ''].join('\0'))
+  return hash.digest('hex')
+}
+
+async function digestData({ environment }: StackFile, data: DataObject | undefined): Promise<string | undefined> {
+  if (data?.environment !== undefined) return environment.get(data.environment)
+  return data?.file === undefined ? undefined : digestFile(data.file)
+}
+
+async function digestFile(path: string): Promise<string> {
+  const hash = createHash('sha256')
+  let isFirst = true
+  for await (const chunk of createReadStream(path) as AsyncIterable<Buffer>) {
+    if (isFirst && lfsPointer.test(chunk.toString('latin1', 0, 100)))
+      throw invalid(`${path} is in Git LFS, which the swarm does not fetch. Commit the file itself, or deploy from CI`)
+    isFirst = false
+    hash.update(chunk)
+  }
+  return hash.digest('hex')
+}
+
+/** The order of keys does not count. */
+function digestOf(value: unknown): string {
+  const sorted = (_key: string, one: unknown): unknown =>
+    typeof one === 'object' && one !== null && !Array.isArray(one)
+      ? Object.fromEntries(Object.entries(one).sort(([a], [b]) => (a < b ? -1 : 1)))
+      : one
+  return createHash('sha256').update(JSON.stringify(value, sorted)).digest('hex')
+}

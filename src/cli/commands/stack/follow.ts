@@ -1,0 +1,201 @@
+import { conflict, invalid } from '#base/errors.js'
+import { flag } from '#base/flags.js'
+import { parseEnvFile } from '#compose/dotenv.js'
+import { checkoutVerb, type CheckoutOrder } from '#model/stacks/checkout.js'
+import { findHostKeys, parseRepositoryAddress } from '#model/stacks/repository-address.js'
+import type { SourceChangeJson, SourceJson } from '#model/stacks/source-requests.js'
+import { checkStackName } from '#model/stacks/stack.js'
+import { shortCommit } from '#model/stacks/stack-source.js'
+import { exec } from '#sys/exec.js'
+import { readTextFile, readTextStream } from '#sys/read-text.js'
+import { verb } from '../../command.js'
+import type { Context } from '../../context.js'
+import { forEachArgument } from '../../each.js'
+import { waitFlags } from '../../progress/wait-flags.js'
+import { secretFrom } from '../../prompt.js'
+import { askYesNo } from '../../prune.js'
+import { describeWaitingPlan, reportSync } from '../../stack/source-report.js'
+import { escapeControls, escapeInLines } from '../../terminal-text.js'
+
+const syncFlags = {
+  detach: flag.bool('Exit immediately instead of waiting for the deployment', { short: 'd' }),
+  quiet: flag.bool('Suppress progress output', { short: 'q' }),
+  ...waitFlags,
+}
+const exitCodes = 'Exits with 1 if the commit cannot be deployed, and with 2 if it waits for approval or a hold.'
+
+export const follow = verb({
+  name: 'follow',
+  summary: 'Deploy a stack from a git repository, and again after each push',
+  details: [
+    'The swarm looks for new commits each minute, and deploys as "stack deploy --build --prune" does, if the rendered stack or the input of a build has changed. It has the rights of a deployer of the stack. Removals, restarts of tasks with volumes and empty volumes wait for "skep stack approve".',
+    'For a stack that follows already, it changes what is given and keeps the rest. A new URL drops the credentials.',
+    'The variable DOCKER_AUTH_CONFIG gives the logins for private images, as {"auths": …} in config.json.',
+    'A commit may have 1 GiB, 100,000 files and 20 submodules, and its builds may take an hour. Submodules on other hosts, and a URL that a deployer gives, need the grant "--allow Download=HOST". Git LFS and build.ssh are not supported.',
+    exitCodes,
+  ].join('\n\n'),
+  usage: 'STACK [URL]',
+  minArgs: 1,
+  maxArgs: 2,
+  flags: {
+    branch: flag.string("Branch to follow (default: the repository's default branch)", { short: 'b' }),
+    cacert: flag.string("File with the CA certificate of an HTTPS server that the managers' hosts do not trust"),
+    'compose-file': flag.list('Path to a Compose file, from --directory', { short: 'c', valueName: 'strings' }),
+    directory: flag.string('Directory of the Compose file in the repository'),
+    env: flag.list('Store a variable for the Compose file (NAME=VALUE, or NAME for its value here)', { short: 'e' }),
+    'env-file': flag.list('Store the variables of this local file'),
+    'env-rm': flag.list('Remove a stored variable'),
+    'host-key': flag.list('Public key of the ssh server, as ssh-keyscan prints it (default: from ~/.ssh/known_hosts)'),
+    'password-stdin': flag.bool('Take the access token for HTTPS from stdin'),
+    username: flag.string('User name for the access token', { short: 'u' }),
+    ...syncFlags,
+  },
+  async run({ context, args: [stack = '', url], flags }) {
+    checkStackName(stack)
+    const address = url === undefined ? undefined : parseRepositoryAddress(url)
+    const password = flags['password-stdin'] ? await secretFrom(context, 'token') : undefined
+    if (password === '') throw invalid('the token on standard input is empty')
+    const usesKnownHosts = address?.isSsh && flags['host-key'].length === 0
+    const change: SourceChangeJson = {
+      ...(url !== undefined && { URL: url }),
+      ...(flags.branch !== undefined && { Branch: flags.branch }),
+      ...(flags.directory !== undefined && { Directory: flags.directory }),
+      Files: flags['compose-file'].flatMap((one) => one.split(',')),
+      ...(flags.username !== undefined && { Username: flags.username }),
+      ...(password !== undefined && { Password: password }),
+      ...(flags.cacert !== undefined && { CACertificate: readTextFile(flags.cacert) }),
+      HostKeys: usesKnownHosts ? await readKnownKeys(context, address.host) : [...flags['host-key']],
+      Variables: readVariables(context, flags['env-file'], flags.env),
+      RemoveVariables: [...flags['env-rm']],
+    }
+    const source = await context.api.stacks.follow(stack, change)
+    if (!address?.isSsh || source.Commit !== '') return reportSync(context, stack, source, flags)
+    context.stderr.write(`Add this read-only deploy key to the repository, and run "skep stack sync ${stack}":\n`)
+    context.stdout.write(`${source.DeployKey}\n`)
+    return 0
+  },
+})
+
+export const unfollow = verb({
+  name: 'unfollow',
+  summary: 'Stop following the repositories of stacks',
+  details: 'The services keep running. The stored variables, the token and the deploy key are deleted.',
+  usage: 'STACK [STACK...]',
+  minArgs: 1,
+  maxArgs: Infinity,
+  flags: {},
+  run({ context, args }) {
+    args.forEach(checkStackName)
+    return forEachArgument(context, args, async (stack) => {
+      await context.api.stacks.unfollow(stack)
+      return stack
+    })
+  },
+})
+
+export const sync = verb({
+  name: 'sync',
+  summary: "Look for a new commit in a stack's repository now, and deploy it",
+  details: `It also tries a commit again that could not be built or was refused. ${exitCodes}`,
+  usage: 'STACK',
+  minArgs: 1,
+  flags: {
+    force: flag.bool('Build and deploy the commit even if it was deployed before, has failed or was rolled back'),
+    ...syncFlags,
+  },
+  async run({ context, args: [stack = ''], flags }) {
+    checkStackName(stack)
+    return reportSync(context, stack, await context.api.stacks.sync(stack, flags.force), flags)
+  },
+})
+
+export const approve = verb({
+  name: 'approve',
+  summary: 'Show the plan of a commit that waits for approval, and deploy it',
+  details: exitCodes,
+  usage: 'STACK',
+  minArgs: 1,
+  flags: {
+    'if-plan': flag.string('Approve only the plan with this ID, as printed by "skep stack source"'),
+    yes: flag.bool('Do not prompt for confirmation', { short: 'y' }),
+    ...syncFlags,
+  },
+  async run({ context, args: [stack = ''], flags }) {
+    checkStackName(stack)
+    const { api, stdin, stdout } = context
+    const source = await api.stacks.inspectSource(stack)
+    if (source.State !== 'waiting for approval')
+      throw conflict(`no change of stack ${stack} waits for approval. See "skep stack source ${stack}"`)
+    stdout.write(describeWaitingPlan(source))
+    const asks = !flags.yes && flags['if-plan'] === undefined && stdin.isTTY && stdout.isTTY
+    if (asks && !(await askYesNo(context, 'Deploy this?'))) return 1
+    return reportSync(context, stack, await api.stacks.approve(stack, flags['if-plan'] ?? source.PlanID), flags)
+  },
+})
+
+export const source = verb({
+  name: 'source',
+  summary: 'Show the repository that a stack follows, and what became of its newest commit',
+  usage: 'STACK',
+  minArgs: 1,
+  flags: {},
+  async run({ context, args: [stack = ''] }) {
+    checkStackName(stack)
+    context.stdout.write(describeSource(await context.api.stacks.inspectSource(stack)))
+  },
+})
+
+export const deployCheckout = verb({
+  name: checkoutVerb,
+  summary: "Render or deploy a repository's commit for the leader",
+  hidden: true,
+  flags: {},
+  async run({ context }) {
+    const order = JSON.parse(await readTextStream(context.stdin, 'standard input')) as CheckoutOrder
+    const { deployCheckout: run } = await import('../../checkout/deploy-checkout.js')
+    context.stdout.write(JSON.stringify(await run(context, order)))
+  },
+})
+
+function describeSource(source: SourceJson): string {
+  const rows = Object.entries({
+    Repository: source.URL,
+    Branch: source.Branch,
+    Directory: source.Directory,
+    Files: source.Files.join(', '),
+    Variables: source.Variables.join(', '),
+    'Deploy key': source.DeployKey,
+    Deployed: shortCommit(source.Commit),
+    Newest: `${shortCommit(source.NewestCommit)} ${source.Subject}`.trim(),
+    State: source.State,
+    Plan: source.PlanID,
+  })
+  const lines = rows.flatMap(([name, text]) => (text === '' ? [] : `${`${name}:`.padEnd(12)}${escapeControls(text)}\n`))
+  return lines.join('') + (source.Message && `\n${escapeInLines(source.Message)}\n`)
+}
+
+/** Files are read as Compose reads `.env`. */
+function readVariables(
+  { environment }: Context,
+  files: readonly string[],
+  items: readonly string[],
+): Record<string, string> {
+  const variables = new Map<string, string>()
+  for (const file of files) parseEnvFile(readTextFile(file), file, (name) => environment[name], variables)
+  for (const item of items) {
+    const [name = ''] = item.split('=', 1)
+    const value = name === item ? environment[name] : item.slice(name.length + 1)
+    if (value === undefined)
+      throw invalid(`the variable ${JSON.stringify(name)} is not set here: write --env NAME=VALUE`)
+    variables.set(name, value)
+  }
+  return Object.fromEntries(variables)
+}
+
+/** The keys that this user's ssh trusts for the host. Empty without ssh. */
+async function readKnownKeys({ environment }: Context, host: string): Promise<string[]> {
+  const [, name = '', port = '22'] = /^\[?(.+?)\]?(?::(\d+))?$/.exec(host) ?? []
+  const args = ['-F', port === '22' ? name : `[${name}]:${port}`, '-f', `${environment['HOME'] ?? ''}/.ssh/known_hosts`]
+  const found = await exec('ssh-keygen', args, { env: environment }).catch(() => undefined)
+  return findHostKeys(found?.stdout ?? '')
+}

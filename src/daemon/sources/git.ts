@@ -1,0 +1,124 @@
+import { unavailable } from '#base/errors.js'
+import { parseRepositoryAddress } from '#model/stacks/repository-address.js'
+import type { Repository } from '#model/stacks/stack-source.js'
+import type { ProxySettings } from '#registry/proxies.js'
+import { runInSandbox, sandboxUid, type SandboxEnd } from './sandbox.js'
+
+export interface GitDeps {
+  /** See `Sandbox`. */
+  mountPoint: string
+  proxies: ProxySettings
+}
+
+export interface GitCall {
+  args: readonly string[]
+  /** A directory of the host that git sees as `/work`. */
+  folder?: string
+  fileBytesMax?: number
+  outputBytesMax?: number
+}
+
+/** What git needs to find and trust a server, on the distributions that skep runs on. */
+const networkFiles = [
+  '/etc/hosts',
+  '/etc/resolv.conf',
+  '/etc/ssl/certs',
+  '/etc/ca-certificates',
+  '/etc/crypto-policies',
+  '/etc/pki/ca-trust',
+  '/etc/pki/tls/certs',
+  '/var/lib/ca-certificates',
+]
+const messageLengthMax = 400
+
+/** Runs git in a sandbox, with the credentials of one repository and no settings of the host. */
+export function runGit(
+  { mountPoint, proxies }: GitDeps,
+  repository: Repository,
+  { args, folder, fileBytesMax = 0, outputBytesMax = 1024 ** 2 }: GitCall,
+  signal: AbortSignal,
+): Promise<SandboxEnd> {
+  return runInSandbox(
+    {
+      mountPoint,
+      command: ['git', ...args],
+      mounts: { ...Object.fromEntries(networkFiles.map((path) => [path, path])), ...(folder && { '/work': folder }) },
+      files: filesOf(repository),
+      env: {
+        GIT_ALLOW_PROTOCOL: 'https:ssh',
+        GIT_CONFIG_NOSYSTEM: '1',
+        GIT_TERMINAL_PROMPT: '0',
+        https_proxy: proxies.httpsProxy,
+        no_proxy: proxies.noProxy,
+      },
+      hasNetwork: true,
+      fileBytesMax,
+      outputBytesMax,
+    },
+    signal,
+  )
+}
+
+/** The keys are those of git-config(1) and ssh_config(5). */
+function filesOf(repository: Repository): Record<string, string> {
+  const { url, password, caCertificate, hostKeys, privateKey } = repository
+  const { isSsh, prefix } = parseRepositoryAddress(url)
+  const settings = [
+    // A redirect could lead anywhere, with the credentials.
+    '[http]\nfollowRedirects = false',
+    // One pack is one file, whose size is limited. Checked trees have no second entry that leads through a link.
+    '[fetch]\nunpackLimit = 1\nfsckObjects = true\n[fetch "fsck"]\nzeroPaddedFilemode = ignore',
+    '[core]\nbigFileThreshold = 16m\n[pack]\nthreads = 1\n[gc]\nauto = 0\n[maintenance]\nauto = false',
+    '[init]\ntemplateDir = /home/template\ndefaultBranch = main',
+    ...(isSsh ? [] : [`[http "${prefix}"]`]),
+    ...(password === '' ? [] : [`extraHeader = Authorization: Basic ${basicCredentials(repository)}`]),
+    ...(caCertificate === '' ? [] : ['sslCAInfo = /home/ca.pem\nsslCAPath = /home/template']),
+  ]
+  return {
+    '/etc/passwd': `git:x:${sandboxUid}:${sandboxUid}::/home:/bin/sh\n`,
+    '/etc/nsswitch.conf': 'passwd: files\nhosts: files dns\n',
+    '/home/.gitconfig': `${settings.join('\n')}\n`,
+    // These attributes would make files larger than their blobs.
+    '/home/template/info/attributes': '* -ident -working-tree-encoding\n',
+    '/home/ca.pem': caCertificate,
+    '/home/.ssh/config': 'BatchMode yes\nStrictHostKeyChecking yes\nUpdateHostKeys no\nLogLevel ERROR\n',
+    '/home/.ssh/known_hosts': hostKeys.map((key) => `* ${key}\n`).join(''),
+    '/home/.ssh/id_ed25519': privateKey,
+  }
+}
+
+/** GitHub and GitLab take any name with an access token. */
+function basicCredentials({ username, password }: Repository): string {
+  return Buffer.from(`${username || 'git'}:${password}`).toString('base64')
+}
+
+const knownFailures: readonly (readonly [RegExp, string])[] = [
+  [
+    /Host key verification failed/,
+    "the server's host key is not the pinned one. If it was replaced, give the new one with --host-key",
+  ],
+  [
+    /Permission denied \(.*publickey/,
+    'the server refuses the deploy key. Add the key that "skep stack source" shows to the repository',
+  ],
+  [
+    /could not read Username|returned error: 40[13]/,
+    'the server refuses access. Give a valid token with --password-stdin',
+  ],
+  [/returned error: 30\d/, 'the server redirects to another address. Give the final URL, which usually ends with .git'],
+]
+
+/** The error for a failed call, in one line. The server has written parts of it, and may repeat the credentials. */
+export function gitFailure(repository: Repository, { code, stderr }: SandboxEnd): Error {
+  if (code === null) return unavailable("the server's answer is too long")
+  const known = knownFailures.find(([pattern]) => pattern.test(stderr))?.[1]
+  const secrets = repository.password === '' ? [] : [basicCredentials(repository), repository.password]
+  const text = secrets
+    .reduce((rest, secret) => rest.replaceAll(secret, '[hidden]'), stderr)
+    .replace(/^fatal: Could not read from remote repository\.[^]*/m, '')
+    .replace(/^(fatal|error): /gm, '')
+    .replace(/:\/\/[^/\s]*@/g, '://')
+    .replace(/[\p{Cc}\s]+/gu, ' ')
+    .trim()
+  return unavailable(known ?? (text.slice(0, messageLengthMax) || `git exited with code ${code}`))
+}

@@ -1,0 +1,55 @@
+/** What the leader and the `skep` that it runs on a checkout say to each other. */
+import type { ErrorKind } from '#base/errors.js'
+import type { ChangePlanJson } from './change-plan.js'
+import { needsConsent, planLines } from './plan-text.js'
+
+/** The hidden verb of `skep stack`. It reads a `CheckoutOrder`, and prints a `CheckoutReply`. */
+export const checkoutVerb = 'deploy-checkout'
+
+export interface CheckoutOrder {
+  stack: string
+  commit: string
+  /** The directories of the checkout, and of the host's programs, which the process closes once it is loaded. */
+  root: string
+  programs: string
+  directory: string
+  files: string[]
+  variables: Record<string, string>
+  /** Without it, the stack is only rendered. */
+  deploy?: DeployOrder
+}
+
+export interface DeployOrder {
+  /** The concerns that a person has agreed to. */
+  approved: readonly string[]
+  /** Also builds the images whose inputs have not changed. */
+  buildsAll: boolean
+}
+
+/** As the fields of `SourceHead`. */
+export interface DeployResult {
+  state: 'applied' | 'waiting'
+  message: string
+  planId: string
+  concerns: string[]
+}
+
+export type CheckoutReply = { digest: string; result?: DeployResult } | { error: string; kind: ErrorKind }
+
+/**
+ * The steps of a plan that a person has to agree to. An approval is for these and the change's digest. The plan's id
+ * would not do, because it differs after scaling, and after a build on another leader.
+ */
+export function listConcerns(plan: ChangePlanJson): string[] {
+  return plan.Changes.flatMap((change) => [
+    ...(needsConsent({ ...plan, Changes: [change] }) ? [`${change.Action} ${change.Kind} ${change.Name}`] : []),
+    ...(change.StartsEmpty ? [`start ${change.Name} with an empty volume`] : []),
+  ])
+}
+
+/** Undefined if the plan may be applied without asking. */
+export function holdForApproval(plan: ChangePlanJson, stack: string, order: DeployOrder): DeployResult | undefined {
+  const concerns = listConcerns(plan)
+  if (concerns.every((concern) => order.approved.includes(concern))) return undefined
+  return { state: 'waiting', message: planLines(plan, `${stack}_`).join('\n'), planId: plan.Id, concerns }
+}

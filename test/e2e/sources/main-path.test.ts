@@ -1,0 +1,93 @@
+import { strict as assert } from 'node:assert'
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { StackJson } from '#model/stacks/stack-history.js'
+import type { Lab } from '../../lab/lab.js'
+import type { LabHost } from '../../lab/lab-host.js'
+import { converged, printLogs, startSwarm } from '../../lab/swarm.js'
+import { eventually } from '../../support/eventually.js'
+import { forgeToken, LabForge, quickService } from '../../support/sources/lab-forge.js'
+
+describe('the main path of following a git repository', function () {
+  this.timeout(180_000)
+  let lab: Lab
+  let host: LabHost
+  let forge: LabForge
+
+  const password = 'a-password-of-the-shop'
+  const web = quickService({ image: undefined, build: 'web', environment: ['PASSWORD=${PASSWORD}'] })
+  const sync = (): Promise<string> => host.skep('stack', 'sync', '-q', 'shop')
+  const inWeb = (line: string): Promise<string> => host.skep('exec', 'shop_web.1', 'sh', '-c', line)
+  const listCommits = async (): Promise<unknown[]> =>
+    (await host.getJson<StackJson>('/skep/v1/stacks/shop')).Revisions.map(({ Commit }) => Commit)
+
+  before(async () => {
+    lab = await startSwarm({ hosts: 1, managers: 1 })
+    host = lab.host(1)
+    forge = await LabForge.start(host)
+  })
+  afterEach(async function () {
+    if (this.currentTest?.state === 'failed') await printLogs(lab, 15)
+  })
+  after(async () => {
+    forge?.[Symbol.dispose]()
+    await lab?.close()
+  })
+
+  it('builds and deploys a commit over HTTPS once the stack has the grants, although an admin has set it up', async () => {
+    const commit = await forge.push('team', {
+      'shop/compose.yaml': { services: { web } },
+      'shop/web/Dockerfile': 'FROM busybox\nCOPY page /page\n',
+      'shop/web/.dockerignore': '*.md',
+      'shop/web/page': 'one',
+    })
+    const refused = await forge.follow(host, 'shop', 'team', '--directory=shop', `--env=PASSWORD=${password}`)
+    assert.match(`${refused.code} ${refused.stderr}`, /^1 .* cannot be deployed[^]*stack grant shop --build shop-web/)
+    await host.skep('stack', 'grant', '*', '--image=busybox')
+    await host.skep('stack', 'grant', 'shop', '--build=shop-web')
+    assert.match(await sync(), new RegExp(`up to date with commit ${commit.slice(0, 7)}`))
+    assert.equal(await inWeb('cat /page; echo " $PASSWORD"'), `one ${password}`)
+    assert.deepEqual(await listCommits(), [commit])
+  })
+
+  it('restarts nothing for a commit elsewhere, and deploys a new input of the build', async () => {
+    const before = await listCommits()
+    await forge.push('team', { 'blog/post': 'text', 'shop/web/README.md': 'ignored' })
+    await sync()
+    assert.deepEqual(await listCommits(), before)
+    const commit = await forge.push('team', { 'shop/web/page': 'two' })
+    await sync()
+    assert.deepEqual([await inWeb('cat /page'), await listCommits()], ['two', [...before, commit]])
+  })
+
+  it('deploys a changed variable without building again', async () => {
+    await host.skep('stack', 'follow', '-q', 'shop', '--env=PASSWORD=changed')
+    assert.equal(await inWeb('cat /page; echo " $PASSWORD"'), 'two changed')
+    assert.equal((await host.skep('audit', '--stack=shop')).match(/stack deploy/g)?.length, 3)
+    assert.equal((await host.skep('audit')).match(/image build/g)?.length, 2)
+  })
+
+  it('waits for approval before it starts an empty volume', async () => {
+    const services = { web, db: quickService({ volumes: ['data:/data'] }) }
+    await forge.push('team', { 'shop/compose.yaml': { services, volumes: { data: {} } } })
+    const { code, stdout } = await host.trySkep('stack', 'sync', 'shop')
+    assert.match(`${code} ${stdout}`, /^2 .*waits for approval:\ndb: new[^]*shop_data of shop_db starts empty/)
+    assert.equal(await host.skep('service', 'ls', '--format={{.Name}}'), 'shop_web')
+    await host.skep('stack', 'approve', '-q', 'shop')
+    await converged(host, 'shop_db', 1)
+  })
+
+  it('shows no credential, keeps no checkout, and ends with the stack', async () => {
+    const shown = [
+      await host.skep('stack', 'source', 'shop'),
+      await host.skep('audit'),
+      (await host.api('GET', '/skep/v1/stacks/shop/source')).body,
+      readFileSync(host.logPath, 'utf8'),
+    ].join()
+    assert.match(shown, /Variables: +PASSWORD\n/)
+    for (const secret of [forgeToken, password, 'PRIVATE KEY']) assert.ok(!shown.includes(secret), secret)
+    await eventually('no checkout is left', () => readdirSync(join(host.dataRoot, 'checkouts')).length === 0)
+    await host.skep('stack', 'rm', 'shop')
+    await assert.rejects(sync(), /stack shop follows no repository/)
+  })
+})

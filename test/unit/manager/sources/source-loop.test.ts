@@ -1,0 +1,225 @@
+import { strict as assert } from 'node:assert'
+import { invalid, unavailable } from '#base/errors.js'
+import { sourceFaults } from '#manager/monitoring/problems/source-faults.js'
+import { sourceLoop } from '#manager/sources/source-loop.js'
+import type { Actor } from '#model/access/actor.js'
+import type { SourceChange } from '#model/stacks/source-requests.js'
+import { gitFollower } from '#model/stacks/stack-source.js'
+import { FakeGitHost, type Step } from '#test/support/sources/fake-git-host.js'
+import { refused } from '../control/fixture.js'
+import { member, startShop } from '../stacks/fixture.js'
+
+const url = 'https://git.example.com/shop.git'
+const admin: Actor = { kind: 'socket' }
+const never = new Promise<void>(() => undefined)
+
+/** The stack `shop` follows a repository whose commit c1 runs `web:1`. */
+async function startFollowing() {
+  const shop = await startShop()
+  const { manager, store, control } = shop
+  const git = new FakeGitHost(() => control)
+  const startLoop = () => {
+    const started = sourceLoop({ ...manager.deps, git })
+    started.start()
+    return started
+  }
+  let loop = startLoop()
+  const follow = async (change: Partial<SourceChange>, actor: Actor = admin): Promise<void> => {
+    const blank = { stack: 'shop', files: [], hostKeys: [], variables: {}, removedVariables: [] }
+    await control.changeSource({ ...blank, ...change }, actor)
+    await manager.quiet()
+  }
+  const sync = async (more: { force?: boolean; approvedPlan?: string } = {}): Promise<void> => {
+    await control.syncSource({ stack: 'shop', force: false, ...more }, admin)
+    await shop.settle()
+  }
+  const wait = (minutes: number): Promise<void> => manager.pass(minutes * 60_000, 5_000)
+  /** A commit with a service for each image: `web`, and then `worker`. */
+  const push = (commit: string, ...images: string[]): void =>
+    git.push(url, commit, ({ TAG = '' }) => images.map((image, at) => member(at ? 'worker' : 'web', image + TAG)))
+  await store.update((tx) => {
+    for (const cluster of tx.list('cluster')) tx.update('cluster', { ...cluster, managerReleaseMin: '0.4.0' })
+  })
+  push('c1', 'web:1')
+  await follow({ url })
+  await shop.settle()
+  return {
+    ...shop,
+    git,
+    follow,
+    sync,
+    wait,
+    push,
+    source: () => control.getSource('shop', admin),
+    commits: () =>
+      store
+        .view()
+        .get('stack', 'shop')
+        ?.revisions.map(({ commit }) => commit),
+    faults: () => sourceFaults(store.view()).map(({ code, subject }) => `${code} ${subject.id}`),
+    count: (step: Step) => git.steps.filter((one) => one.startsWith(`${step} `)).length,
+    changeLeader: async () => {
+      await loop[Symbol.asyncDispose]()
+      loop = startLoop()
+    },
+    [Symbol.asyncDispose]: async () => {
+      await loop[Symbol.asyncDispose]()
+      await shop[Symbol.asyncDispose]()
+    },
+  }
+}
+
+describe('the loop that follows git repositories', () => {
+  it('deploys a new commit within a minute, but none that changes nothing', async () => {
+    await using shop = await startFollowing()
+    shop.push('c2', 'web:2')
+    await shop.wait(1)
+    assert.deepEqual(shop.commits(), ['c1', 'c2'])
+    shop.push('c3', 'web:2')
+    await shop.wait(2)
+    const { summary, newestCommit } = await shop.source()
+    assert.deepEqual([shop.count('build'), summary.commit, newestCommit, summary.state], [2, 'c2', 'c3', 'up to date'])
+    await shop.follow({ variables: { TAG: '-slim' } })
+    await shop.settle()
+    assert.deepEqual(shop.running('web'), ['web:2-slim'])
+  })
+
+  it('asks each repository once a minute for all its stacks, and writes nothing, while one of them is down too', async () => {
+    await using shop = await startFollowing()
+    const urls = ['a', 'b', 'down'].map((name) => `https://git.example.com/${name}`)
+    for (const one of urls) shop.git.push(one, 'empty', () => [])
+    let tries = 0
+    shop.git.before = (_step, subject) => {
+      if (subject.endsWith('down')) throw unavailable(`cannot connect after ${++tries} ms`)
+    }
+    for (let at = 0; at < 49; at++) await shop.follow({ stack: `s${at}`, url: urls[at % 3] ?? '' })
+    await shop.changeLeader()
+    await shop.wait(1)
+    const { index } = shop.store.view()
+    shop.git.steps.length = 0
+    await shop.wait(3)
+    assert.deepEqual(
+      shop.git.steps.sort(),
+      [...urls, url].flatMap((one) => Array<string>(3).fill(`look ${one}`)).sort(),
+    )
+    assert.equal(shop.store.view().index, index)
+  })
+
+  it('reports a repository that stays unreadable, and goes on asking it', async () => {
+    await using shop = await startFollowing()
+    shop.git.before = () => Promise.reject(unavailable('no route to host'))
+    await shop.wait(1)
+    assert.deepEqual(shop.faults(), [])
+    await shop.wait(1)
+    assert.deepEqual(shop.faults(), ['source-unreadable shop'])
+    shop.git.before = () => undefined
+    await shop.wait(1)
+    assert.deepEqual(shop.faults(), [])
+  })
+
+  it('does not deploy a change again that has failed, until a user forces it', async () => {
+    await using shop = await startFollowing()
+    for (const [commit, image] of Object.entries({ c2: 'bad', c3: 'bad', c4: 'web:4' })) {
+      shop.push(commit, image)
+      await shop.sync()
+      assert.equal((await shop.source()).summary.state, image === 'bad' ? 'failed' : 'up to date')
+    }
+    shop.push('c2', 'bad')
+    await shop.sync()
+    assert.deepEqual([shop.commits(), shop.faults()], [['c1', 'c2', 'c4'], ['commit-failed shop']])
+    await shop.sync({ force: true })
+    assert.deepEqual(shop.commits(), ['c1', 'c2', 'c4', 'c2'])
+  })
+
+  it('builds a commit that cannot be built only once, and again on request', async () => {
+    await using shop = await startFollowing()
+    shop.git.before = (step) => (step === 'build' ? Promise.reject(invalid('exit code 1')) : undefined)
+    shop.push('c2', 'web:2')
+    await shop.wait(2)
+    await shop.changeLeader()
+    await shop.wait(2)
+    assert.deepEqual([shop.count('build'), shop.faults()], [2, ['commit-failed shop']])
+    shop.git.before = () => undefined
+    await shop.sync()
+    assert.deepEqual([shop.running('web'), shop.faults()], [['web:2'], []])
+  })
+
+  it('fetches less and less often while that fails, and at once for a user', async () => {
+    await using shop = await startFollowing()
+    shop.git.before = (step) => (step === 'fetch' ? Promise.reject(unavailable('early EOF')) : undefined)
+    shop.push('c2', 'web:2')
+    await shop.sync()
+    await shop.wait(5)
+    assert.deepEqual([shop.count('fetch'), shop.faults()], [4, ['source-unreadable shop']])
+    shop.git.before = () => undefined
+    await shop.sync()
+    assert.deepEqual([shop.running('web'), shop.faults()], [['web:2'], []])
+  })
+
+  it('removes a service only after approval of that very change', async () => {
+    await using shop = await startFollowing()
+    shop.push('c2', 'web:1', 'worker:1')
+    await shop.sync()
+    shop.push('c3', 'web:1')
+    await shop.sync()
+    const { planId, message } = await shop.source()
+    assert.deepEqual([shop.faults(), message], [['commit-waits shop'], 'worker: removed (stops 1 task)'])
+    const approval = { stack: 'shop', force: false, approvedPlan: planId }
+    await refused('forbidden', 'only users', shop.control.syncSource(approval, gitFollower('shop')))
+    shop.push('c4', 'web:4')
+    await shop.sync({ approvedPlan: planId })
+    assert.deepEqual([shop.commits(), shop.faults()], [['c1', 'c2'], ['commit-waits shop']])
+    await refused('conflict', 'not the approved one', shop.sync({ approvedPlan: planId }))
+    await shop.sync({ approvedPlan: (await shop.source()).planId })
+    assert.deepEqual([shop.commits(), shop.faults()], [['c1', 'c2', 'c4'], []])
+  })
+
+  for (const step of ['fetch', 'build', 'apply', 'applied'] as const)
+    it(`deploys a failing commit once if the leader changes at the step "${step}"`, async () => {
+      await using shop = await startFollowing()
+      let goOn = (): void => undefined
+      shop.git.before = (at) => (at === step ? new Promise((resolve) => (goOn = resolve)) : undefined)
+      shop.push('c2', 'bad')
+      await shop.sync()
+      shop.git.before = () => undefined
+      await shop.changeLeader()
+      await shop.settle()
+      goOn()
+      await shop.wait(2)
+      const { summary, answered, request } = await shop.source()
+      assert.deepEqual([shop.commits(), summary.state, answered], [['c1', 'c2'], 'failed', request])
+    })
+
+  it('lets a stack pass while the fetches of many others hang', async () => {
+    await using shop = await startFollowing()
+    shop.git.before = (step, stack) => (step === 'fetch' && stack !== 'shop' ? never : undefined)
+    for (let at = 0; at < 6; at++) await shop.follow({ stack: `s${at}`, url })
+    assert.equal(shop.count('fetch'), 1 + 4)
+    shop.push('c2', 'web:2')
+    await shop.sync()
+    assert.deepEqual(shop.commits(), ['c1', 'c2'])
+  })
+
+  it('does not bring back a stack that was removed during its build', async () => {
+    await using shop = await startFollowing()
+    shop.git.before = (step) => (step === 'apply' ? shop.control.removeService('shop_web', admin) : undefined)
+    shop.push('c2', 'web:2')
+    await shop.wait(3)
+    assert.deepEqual([shop.count('apply'), await shop.control.listStacks()], [2, []])
+  })
+
+  it('lets a deployer follow only for its own stack, and only a host that is granted', async () => {
+    await using shop = await startFollowing()
+    await shop.store.update((tx) =>
+      tx.create('user', { id: 'ci', role: 'deployer', stacks: ['shop'], keys: [], invitations: [] }),
+    )
+    const ci: Actor = { kind: 'user', name: 'ci' }
+    await refused('forbidden', 'may deploy only shop', shop.follow({ stack: 'blog', url }, ci))
+    await shop.follow({ branch: 'next' }, ci)
+    const moved = { url: 'https://other.example.com/shop' }
+    await refused('forbidden', '--allow Download=other.example.com', shop.follow(moved, ci))
+    const added = [{ kind: 'allow', value: 'Download=other.example.com' } as const]
+    await shop.control.changeGrants({ stack: 'shop', added, removed: [] }, admin)
+    await shop.follow(moved, ci)
+  })
+})
