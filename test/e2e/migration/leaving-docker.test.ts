@@ -1,8 +1,9 @@
 import { strict as assert } from 'node:assert'
-import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { must } from '#base/assert.js'
 import { findProgram } from '#engine/runtime/programs.js'
+import { hostPrograms } from '#model/hosts/host-programs.js'
 import { Lab } from '../../lab/lab.js'
 import { builtDaemon, type LabHost } from '../../lab/lab-host.js'
 import { repositoryRoot } from '../../lab/lab-paths.js'
@@ -26,11 +27,11 @@ describe('leaving Docker on hosts whose only runtime is its runc', function () {
   let task: string
 
   const pathOf = async (name: string): Promise<string> => must(await findProgram(name, process.env), `${name} exists`)
-  /** These two change only what the daemon sees, in its mount namespace. */
-  const uninstall = async (name: string): Promise<string> =>
-    host.runOk('nsenter', ['-t', String(host.daemon?.pid), '-m', 'mount', '--bind', '/dev/null', await pathOf(name)])
-  const installCrun = async (): Promise<string> =>
-    host.runOk('nsenter', ['-t', String(host.daemon?.pid), '-m', 'umount', await pathOf('crun')])
+  /** Changes only what the daemon sees, in its mount namespace. */
+  const forDaemon = (...words: string[]): Promise<string> =>
+    host.runOk('nsenter', ['-t', String(host.daemon?.pid), '-m', ...words])
+  const uninstall = (path: string): Promise<string> => forDaemon('mount', '--bind', '/dev/null', path)
+  const install = (path: string): Promise<string> => forDaemon('umount', path)
 
   async function check(wantedCode: number, ...args: string[]): Promise<string> {
     const { code, stdout, stderr } = await host.trySkep('migrate', 'check', '--from', docker.socketPath, ...args)
@@ -133,9 +134,33 @@ describe('leaving Docker on hosts whose only runtime is its runc', function () {
     await host.skep('service', 'rm', 'idle')
   })
 
+  it('lists the init program and the certificates that skepd takes from Docker', async () => {
+    await host.skep('run', '-d', '--name', 'worker', '--init', '--network', 'none', 'tools:1')
+    const inits = new Set(
+      hostPrograms.init.files
+        .flat()
+        .filter(existsSync)
+        .map((path) => realpathSync(path)),
+    )
+    for (const path of inits) await uninstall(path)
+    // An overlay gives the daemon a directory of Docker, whether this machine has one or not.
+    const changes = join(swarms.lab.folder, 'etc')
+    mkdirSync(join(changes, 'docker/certs.d/registry.example'), { recursive: true })
+    await forDaemon('mount', '-t', 'overlay', '-o', `lowerdir=${changes}:/etc`, 'overlay', '/etc')
+    assertLists(
+      await check(1),
+      /no init program for worker\. Install catatonit/,
+      /skepd reads the certificates of registry\.example from \/etc\/docker\/certs\.d/,
+    )
+    assert.match((await host.trySkep('doctor')).stdout, /PROBLEM +programs +.*Cannot find docker-init/)
+    await forDaemon('umount', '--lazy', '/etc')
+    for (const path of inits) await install(path)
+    await host.skep('rm', '-f', 'worker')
+  })
+
   it('finds nothing once all is fixed, as the guide shows', async () => {
     await swarms.docker('volume', 'rm', 'uploads')
-    await installCrun()
+    await install(await pathOf('crun'))
     const printed = await check(0)
     assert.ok(matchesPage(printed, guideAfter), printed)
     assert.match(printed, /runc has started db\. Without Docker, they use skep's copy/)
@@ -164,7 +189,7 @@ describe('leaving Docker on hosts whose only runtime is its runc', function () {
   })
 
   it('keeps the task healthy without Docker and its runc, and gives the next one crun', async () => {
-    for (const name of ['runc', 'dockerd']) await uninstall(name)
+    for (const name of ['runc', 'dockerd']) await uninstall(await pathOf(name))
     const sinceMs = Date.now()
     const { stdout } = await host.trySkep('doctor')
     assertLists(stdout, /ok +runtime +crun /, /WARNING +runtime +.*runc is no longer installed, and has started db/)
@@ -179,12 +204,12 @@ describe('leaving Docker on hosts whose only runtime is its runc', function () {
   })
 
   it('reports that conmon is gone', async () => {
-    await uninstall('conmon')
+    await uninstall(await pathOf('conmon'))
     const { code, stdout } = await host.trySkep('doctor')
     assert.equal(code, 1)
     assert.match(stdout, /PROBLEM +conmon +.*is not installed\. Containers may not start/)
     assert.doesNotMatch(stdout, /ok +runtime/)
-    await host.runOk('nsenter', ['-t', String(host.daemon?.pid), '-m', 'umount', await pathOf('conmon')])
+    await install(await pathOf('conmon'))
   })
 
   it('works without a swarm, and when Docker is gone', async () => {
