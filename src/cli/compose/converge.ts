@@ -1,5 +1,6 @@
 import type { Project } from '#compose/project.js'
 import type { Service } from '#compose/specification.js'
+import { dockerIdLabel } from '#model/hosts/moved-containers.js'
 import type { Context } from '../context.js'
 import { ExitError } from '../errors.js'
 import { serviceHash } from './config-hash.js'
@@ -7,6 +8,7 @@ import { containerRequest } from './container-request.js'
 import { copyData } from './files.js'
 import { runHooks } from './hooks.js'
 import { inheritedMounts } from './inherited-mounts.js'
+import { listDifferences } from './moved-container.js'
 import { containerName, imageName, labelOf, serviceLabels, shortName } from './names.js'
 import type { ProjectContainer } from './observed.js'
 import type { LogLines } from './log-lines.js'
@@ -117,10 +119,11 @@ export class Converger {
     const present = found.map((one) => (this.stops.has(one.id) ? { ...one, running: false } : one))
     const count = replicasOf(service)
     const hash = serviceHash(this.withContainers(service))
+    const moved = await this.findUnchangedMoved(name, service, present)
     const isCurrent = (one: ProjectContainer): boolean => {
       const { Labels: labels = {} } = one.summary
       return (
-        labels[labelOf.configHash] === hash &&
+        (labels[labelOf.configHash] === hash || moved.has(one.id)) &&
         labels[labelOf.image] === this.images.get(name) &&
         this.isAttached(one, service)
       )
@@ -152,6 +155,27 @@ export class Converger {
       }),
     )
     this.made.set(name, [...kept, ...created])
+  }
+
+  /** The ids of the containers that have come from Docker, and whose settings are those of the file. */
+  private async findUnchangedMoved(
+    name: string,
+    service: Service,
+    present: readonly ProjectContainer[],
+  ): Promise<Set<string>> {
+    const {
+      project,
+      context: { api },
+    } = this
+    const containerOf = (other: string): string => this.containerOf(other)
+    const ids = new Set<string>()
+    for (const { id, number } of present.filter(({ summary }) => summary.Labels?.[dockerIdLabel])) {
+      const container = await api.containers.inspect(id)
+      const { Config: image = {} } = await api.images.inspect(container.Image ?? '')
+      const request = containerRequest({ project, name, service, number, labels: {}, inherited: [], containerOf })
+      if (listDifferences(container, request, image).length === 0) ids.add(id)
+    }
+    return ids
   }
 
   /** Creates the new container before the old one goes, so that a mistake leaves the old one running. */

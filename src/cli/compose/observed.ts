@@ -53,8 +53,6 @@ export function isOrphan(
 
 function projectContainer(summary: ContainerSummary): ProjectContainer {
   const { Id: id = '', Names: names = [], Labels: labels = {}, State: state } = summary
-  // Such as `db:service_healthy:true,cache:service_started:false`.
-  const dependencies = (labels[labelOf.dependencies] ?? '').split(',').map((text) => text.split(':'))
   return {
     id,
     name: (names[0] ?? '').replace(/^\//, ''),
@@ -62,13 +60,19 @@ function projectContainer(summary: ContainerSummary): ProjectContainer {
     number: Number(labels[labelOf.number] ?? 0),
     oneOff: labels[labelOf.oneOff] === 'True',
     running: state === 'running' || state === 'restarting' || state === 'paused',
-    dependsOn: Object.fromEntries(
-      dependencies.flatMap(([name, text, restart]) => {
-        const condition =
-          text === 'service_healthy' || text === 'service_completed_successfully' ? text : 'service_started'
-        return name ? [[name, { condition, restart: restart === 'true' }]] : []
-      }),
-    ),
+    dependsOn: parseDependencies(labels),
     summary,
   }
+}
+
+/** Reads a label such as `db:service_healthy:true,cache:service_started:false`. */
+export function parseDependencies(labels: Readonly<Record<string, string>>): NonNullable<Service['depends_on']> {
+  const dependencies = (labels[labelOf.dependencies] ?? '').split(',').map((text) => text.split(':'))
+  return Object.fromEntries(
+    dependencies.flatMap(([name, text, restart]) => {
+      const condition =
+        text === 'service_healthy' || text === 'service_completed_successfully' ? text : 'service_started'
+      return name ? [[name, { condition, restart: restart === 'true' }]] : []
+    }),
+  )
 }

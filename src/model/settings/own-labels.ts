@@ -2,6 +2,7 @@ import type { DeclaredLabel } from './setting.js'
 import { changedLaterLabel, keptAsideLabel, keptUntilLabel, supersededLabel } from '../data/kept-volume.js'
 import { backedUpWithLabel, backupSeriesLabel } from '../data/volume-backup.js'
 import { chosenPortsLabel, dockerNodeIdLabel, ignoreKeysLabel } from '../hosts/migration.js'
+import { dockerIdLabel } from '../hosts/moved-containers.js'
 import { lostContentLabel } from '../data/volume-loss.js'
 import {
   oneOffDetachedLabel,
@@ -56,6 +57,7 @@ export const ownLabels: readonly DeclaredLabel[] = [
     'deployments skip the [keys that Docker ignores](migration.md#keys-that-docker-ignores)',
   ),
   own(buildInputsLabel, 'service', '0.4.0', 'a digest of what its image was built from, in a stack that follows git'),
+  own(dockerIdLabel, 'container', '0.4.0', 'its ID in Docker before a [migration](migration.md)'),
   own(awaitedLabel, 'container', '0.2.0', 'marks a task that requests may be waiting for'),
   own(backedUpWithLabel, 'volume', '0.2.0', 'the other volumes in its last backup'),
   own(backupSeriesLabel, 'volume', '0.2.0', 'distinguishes its backups from those of other volumes with the same name'),
