@@ -308,6 +308,7 @@ export async function startDaemon(
       clock,
     }
     const migration = new NodeMigration({
+      docker,
       parts,
       config,
       ownSocket: (config.host.find((host) => host.startsWith('unix:///')) ?? defaultHost).slice('unix://'.length),

@@ -144,6 +144,8 @@ export interface EngineContext {
   logs: ContainerLogs
   /** Lets the agent save the anonymous volumes of a container that is being removed. */
   saveVolumes?: (record: ContainerRecord) => Promise<void>
+  /** The path that a new container gets for the source of a bind mount, if that may be another. */
+  bindSource?: (name: string, labels: Record<string, string> | undefined, source: string) => string
   logPlugins: LogPlugins
   observer: EngineObserver
   stats: StatsSampler

@@ -167,7 +167,8 @@ export function releaseInDocker(swarms: Swarms, services: readonly Service[]): P
 }
 
 /** Pauses the nodes of these hosts, and resumes all others that it has paused, also in an earlier command. */
-export async function pauseOnly({ docker, hosts }: Swarms, hostIds: readonly string[]): Promise<void> {
+export async function pauseOnly({ docker, hosts, isLocal }: Swarms, hostIds: readonly string[]): Promise<void> {
+  if (isLocal) return
   for (const { ID: id = '', Spec: present } of await docker.nodes.list()) {
     const pauses = hosts.some((host) => host.dockerNode.ID === id && hostIds.includes(host.id))
     const { [pausedLabel]: mark, ...labels } = present?.Labels ?? {}

@@ -12,9 +12,9 @@ import { healthTimeoutMs, mergeHealthChecks, type HealthTiming } from './time-li
 import { printObstacles, waitWithProgress } from './wait.js'
 
 /** A task without a health check counts as running at once. This is how long Docker watches one in an update. */
-const stableMs = 5_000
+export const stableMs = 5_000
 /** `--timeout` may be short to give up on skep early. Docker is the last resort, and gets this much longer. */
-const lastResortMs = 60_000
+export const lastResortMs = 60_000
 const portsTimeoutMs = 10_000
 
 export interface Health {
@@ -35,6 +35,7 @@ export async function waitUntilHealthy(
   places: readonly Place[],
   givenMs: number | undefined,
 ): Promise<Health> {
+  if (services.length === 0) return { sinceMs: 0 }
   const { context } = swarms
   const timeoutMs = healthTimeoutMs([...(await readHealthChecks(swarms, side, services)).values()], givenMs)
   const startMs = context.clock.monotonicMs()

@@ -1,8 +1,9 @@
 import type { SwarmTask } from '#model/engine-api/extensions.js'
 import type { SystemInfo } from '#model/engine-api/system.js'
-import { serviceNameLabel } from '#model/hosts/migration.js'
 import type { AnonymousVolume } from '#model/hosts/migration-entry.js'
 import { describeFilled, findAnonymous, findOlderNode, nameAnonymous } from './anonymous-volumes.js'
+import { findRecord, isUp, networkNamesOf, type Container } from './containers/containers.js'
+import { planContainers, recordContainers, withContainerVolumes } from './containers/plan.js'
 import { isStopped, originalSpec } from './docker-services.js'
 import { onEach, type Host, type Swarms } from './hosts.js'
 import { findImageFaults, findImages, type ImageCopy } from './images.js'
@@ -19,7 +20,7 @@ import {
   findUnhealthy,
 } from './service-checks.js'
 import { findPlaces, networkIdsOf, placesOf, unitOf, type Group, type Place, type Service } from './services.js'
-import type { Survey, Surveys } from './survey.js'
+import { withoutContainers, type Survey, type Surveys } from './survey.js'
 import {
   asHostVolumes,
   checkSources,
@@ -37,9 +38,11 @@ export interface Plan extends Group, Remarks {
   /** As their owners have written them for Docker, and as skep gets them. */
   services: Service[]
   translated: Service[]
+  /** Docker's containers of the projects, and the plain ones. */
+  containers: Container[]
   /** The places on which skep can start the tasks. It chooses nodes for the others. */
   firstPlaces: Place[]
-  /** False if an interrupted command has stopped the services. */
+  /** False if an interrupted command has stopped the services or containers. */
   isServing: boolean
   objects: Objects
   images: ImageCopy[]
@@ -78,12 +81,16 @@ export async function planMove(
     ...(options.skipsAnonymousVolumes ? [] : resumeAnonymous(begun, stopped)),
     ...(await planAnonymous(swarms, docker, serving, places, options, remarks)),
   ]
-  const volumes = [...findVolumes(swarms.hosts, docker, services, places), ...asHostVolumes(swarms.hosts, anonymous)]
+  const containers = docker.standalone.filter(({ unit }) => group.names.includes(unit))
+  const ofServices = [...findVolumes(swarms.hosts, docker, services, places), ...asHostVolumes(swarms.hosts, anonymous)]
+  const volumes = withContainerVolumes(ofServices, containers, docker)
   const names = services.map(({ Spec }) => Spec.Name)
   const fresh = {
     Names: group.names,
     Services: names,
     Places: places,
+    ...(containers.length > 0 && { Containers: recordContainers(containers, begun) }),
+    ...(swarms.isLocal && { IsLocal: true }),
     Volumes: listCopied(volumes),
     Anonymous: anonymous,
     Sites: begun?.Sites ?? [],
@@ -95,9 +102,11 @@ export async function planMove(
       : { ...fresh, Phase: begun?.Phase ?? 'in-docker', TakenAtMs: {}, Digests: {}, Removed: [] },
     services,
     translated: services.map((one) => ({ ...one, Spec: translateSpec(one, docker.networks) })),
+    containers,
     firstPlaces: [],
-    isServing: !present.some(isStopped),
-    objects: findObjects(docker, services, group.names),
+    isServing:
+      !present.some(isStopped) && !containers.some((one) => begun && findRecord(begun, one)?.IsRunning && !isUp(one)),
+    objects: findObjects(docker, services, group.names, containers.flatMap(networkNamesOf)),
     images: await findImages(swarms, services, places, docker.containers),
     volumes,
     ...remarks,
@@ -110,9 +119,9 @@ export async function planMove(
     if (hasSwitched) return
     checkNetworkDrivers(host, info, plan)
     await checkVolumes(host, info, surveys, plan, begun)
-    checkContainers(host, surveys, plan)
+    await planContainers(swarms, host, info, docker, plan, begun)
   })
-  if (hasSwitched) plan.faults.push(...findRestarted(present, begun))
+  if (hasSwitched) plan.faults.push(...findRestarted(present, containers, begun))
   else {
     for (const service of services) checkService(service, placesOf(places, service), docker.tasks, plan)
     if (!begun && plan.isServing)
@@ -181,7 +190,7 @@ async function checkVolumes(
   begun?: Entry,
 ): Promise<void> {
   const { faults, notes } = plan
-  const measured = await checkSources(host, 'docker', docker, plan.entry, plan)
+  const measured = await checkSources(host, 'docker', withoutContainers(docker, plan.containers), plan.entry, plan)
   const isRemapped = ({ SecurityOptions }: SystemInfo): boolean => /userns|rootless/.test(SecurityOptions?.join() ?? '')
   for (const one of plan.volumes.filter((volume) => volume.host === host)) {
     const { name, volume } = one
@@ -203,17 +212,7 @@ async function checkVolumes(
       taken && !isPlain(taken) && !isPlain(volume) && taken.Options?.['device'] === volume.Options?.['device']
     if (taken && !isSameShare && !begun?.Volumes[host.id]?.includes(name))
       faults.push(
-        `${host.name}: skep has a volume ${name} already. If Docker's has the current data, run "skep --node ${host.name} volume rm ${name}"`,
+        `${host.name}: skep has a volume ${name} already. If Docker's has the current data, run "skep ${plan.entry.IsLocal ? '' : `--node ${host.name} `}volume rm ${name}"`,
       )
   }
-}
-
-/** Finds guests on the networks. */
-function checkContainers(host: Host, { docker }: Surveys, plan: Plan): void {
-  for (const { Names, Labels, NetworkSettings } of docker.containers.get(host.id) ?? [])
-    for (const { Name = '' } of Labels?.[serviceNameLabel] ? [] : plan.objects.networks)
-      if (NetworkSettings?.Networks?.[Name])
-        plan.notes.push(
-          `the container ${Names?.[0]?.slice(1)} on ${host.name} stays in Docker, and loses the services on ${Name}`,
-        )
 }

@@ -19,11 +19,17 @@ export interface Objects {
   configs: Config[]
 }
 
-/** The objects that the services use, or that belong to the stacks. */
-export function findObjects(docker: Survey, services: readonly Service[], stacks: readonly string[]): Objects {
+/** The objects that the services use, or that belong to the stacks. Containers use the networks `attached`. */
+export function findObjects(
+  docker: Survey,
+  services: readonly Service[],
+  stacks: readonly string[],
+  attached: readonly string[] = [],
+): Objects {
   const containers = services.map(({ Spec }) => Spec.TaskTemplate?.ContainerSpec ?? {})
   const ids = new Set([
     ...services.flatMap(networkIdsOf),
+    ...docker.networks.filter(({ Name = '' }) => attached.includes(Name)).map(({ Id }) => Id),
     ...containers.flatMap(({ Secrets = [] }) => Secrets.map(({ SecretID }) => SecretID)),
     ...containers.flatMap(({ Configs = [] }) => Configs.map(({ ConfigID }) => ConfigID)),
   ])

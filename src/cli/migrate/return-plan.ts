@@ -2,6 +2,8 @@ import { protections } from '#model/data/protection.js'
 import type { Side } from '#model/hosts/migration.js'
 import { keepAnonymous, planAnonymousReturn } from './anonymous-return.js'
 import { stemOf, withCarriedMounts } from './carried-mounts.js'
+import { listOwnContainers } from './containers/containers.js'
+import { planContainerReturn, withStarted } from './containers/return-plan.js'
 import { isStopped } from './docker-services.js'
 import { onEach, type Host, type Swarms } from './hosts.js'
 import type { Entry } from './journal.js'
@@ -20,7 +22,7 @@ import {
   type Place,
   type Service,
 } from './services.js'
-import { listOwn, listShareable, surveyBoth, type Survey, type Surveys } from './survey.js'
+import { listOwn, listShareable, surveyBoth, withoutContainers, type Survey, type Surveys } from './survey.js'
 import {
   asHostVolumes,
   checkSources,
@@ -57,11 +59,17 @@ export async function planReturn(swarms: Swarms, stored: Entry, options: ReturnO
       ({ Spec }) =>
         `${Spec.Name} was deployed to skep after the interruption: remove it with "skep service rm". Its volumes are kept`,
     )
+    for (const { name } of await listOwnContainers(swarms, 'skep', entry))
+      faults.push(
+        `${name} was created in skep after the interruption: remove it with "skep rm -f". Its volumes are kept`,
+      )
     return { entry, faults, notes: [] }
   }
   const plan: ReturnPlan = { entry, faults: [...swarms.faults], notes: [] }
   if (entry.Phase !== 'in-skep' && options.data === undefined && !entry.KeepsDockersData)
-    plan.faults.push(...findRestarted(await listOwn(swarms, 'docker', entry), entry))
+    plan.faults.push(
+      ...findRestarted(await listOwn(swarms, 'docker', entry), await listOwnContainers(swarms, 'docker', entry), entry),
+    )
   if (entry.Outdated && entry.KeepsDockersData)
     plan.faults.push("volumes have changed hosts, and Docker's may be old copies already. Continue with --data skep")
   if (entry.Phase === 'leaving-skep') return plan
@@ -71,14 +79,22 @@ export async function planReturn(swarms: Swarms, stored: Entry, options: ReturnO
   const inDocker = docker.services
     .filter((service) => entry.Names.includes(unitOf(service)))
     .map((service) => ({ ...service, Spec: withCarriedMounts(service.Spec, []) }))
-  checkServices(swarms, surveys, services, plan, options)
+  const own = await planContainerReturn(swarms, entry, skep)
+  if (entry.Containers) entry.Containers = withStarted(entry, own.containers)
+  const losses = [...checkServices(swarms, surveys, services, plan), ...own.losses]
+  if (options.discardsChanges) plan.notes.push(...losses)
+  else plan.faults.push(...losses.map((loss) => `${loss}: to accept that, use --force`))
+  plan.faults.push(...own.faults)
   const all = [...services, ...inDocker.filter(({ Spec }) => !services.some((one) => one.Spec.Name === Spec.Name))]
   const places = all.flatMap((service) => findPresentPlaces(swarms, skep, service, stored))
   entry.Services = all.map(({ Spec }) => Spec.Name)
   if (!entry.KeepsDockersData)
     entry.Anonymous = await planAnonymousReturn(swarms, skep, { services, inDocker, places, stored }, options, plan)
   const volumes = [
-    ...findVolumes(swarms.members, skep, [...services, ...inDocker], places),
+    ...findVolumes(swarms.members, skep, [...services, ...inDocker], places).filter(
+      ({ volume }) => !own.volumes.some((one) => one.volume === volume),
+    ),
+    ...own.volumes,
     ...asHostVolumes(swarms.members, entry.Anonymous ?? []),
   ]
   entry.Volumes = listCopied(volumes)
@@ -104,9 +120,9 @@ export async function planReturn(swarms: Swarms, stored: Entry, options: ReturnO
       plan.faults.push(
         `no reachable skep node has the volume ${name}. To continue with Docker's older copy, use --data skep`,
       )
-  if (swarms.faults.length === 0) checkHosts(swarms, inDocker, plan)
+  if (swarms.faults.length === 0 && !swarms.isLocal) checkHosts(swarms, inDocker, plan)
   await onEach(swarms.hosts, async (host) => {
-    await checkSources(host, 'skep', skep, entry, plan)
+    await checkSources(host, 'skep', withoutContainers(skep, own.containers), entry, plan)
     if (options.data === undefined) await checkTargets(host, docker, plan)
   })
   return plan
@@ -154,17 +170,17 @@ function findPresentPlaces({ members }: Swarms, skep: Survey, service: Service, 
     })
 }
 
+/** Returns what would be lost, which the user may accept. */
 function checkServices(
   { members }: Swarms,
   { docker, skep }: Surveys,
   services: Service[],
-  plan: ReturnPlan,
-  options: ReturnOptions,
-): void {
-  const { entry, faults, notes } = plan
+  { entry, faults }: ReturnPlan,
+): string[] {
   const losses: string[] = []
   const dockers = docker.services.filter((one) => entry.Names.includes(unitOf(one)))
-  for (const name of entry.Names.filter((unit) => !dockers.some((one) => unitOf(one) === unit)))
+  const units = [...dockers.map(unitOf), ...(entry.Containers ?? []).map(({ Unit }) => Unit)]
+  for (const name of entry.Names.filter((unit) => !units.includes(unit)))
     faults.push(`Docker no longer has ${name}: deploy it there with no replicas first`)
   for (const service of services) {
     const { Name: name } = service.Spec
@@ -181,8 +197,7 @@ function checkServices(
   for (const other of skep.services.filter((service) => !services.includes(service)))
     for (const thing of listShareable(skep, other).filter((one) => own.has(one)))
       losses.push(`${other.Spec.Name} stays in skep, and no longer shares ${thing}`)
-  if (options.discardsChanges) notes.push(...losses)
-  else faults.push(...losses.map((loss) => `${loss}: to accept that, use --force`))
+  return losses
 }
 
 function checkHosts({ members, hosts }: Swarms, inDocker: readonly Service[], { entry, faults }: ReturnPlan): void {

@@ -1,17 +1,35 @@
 import { describeRecovery, journalName } from '#model/hosts/migration.js'
+import { movedSuffix } from '#model/hosts/moved-containers.js'
+import { findRecord, isRenamed, isUp, type Container } from './containers/containers.js'
+import { listShared } from './containers/sharing.js'
 import { isStopped, listStarted } from './docker-services.js'
+import type { Swarms } from './hosts.js'
 import type { Entry, Journal } from './journal.js'
 import { findObjects, type Objects } from './requests.js'
 import { findGroups, unitOf, type Group, type Service } from './services.js'
 import { isUsersNetwork, listShareable, type Survey, type Surveys } from './survey.js'
 
-/** The groups that the journal has, and then those that are at home in Docker. */
-export function listGroups(docker: Survey, journal: Journal): Group[] {
+/**
+ * The groups that the journal has, and then those that are at home in Docker. A session with the swarm sees only the
+ * containers that are tied to a service, or to one of its networks.
+ */
+export function listGroups({ isLocal }: Swarms, docker: Survey, journal: Journal): Group[] {
   const known = journal.entries.filter(({ Phase }) => Phase !== 'in-docker')
-  const others = docker.services.filter((service) => !journal.find(unitOf(service)))
+  const services = docker.services.filter((service) => !journal.find(unitOf(service)))
+  const sharedBy = (service: Service): string[] => listShareable(docker, service)
+  const networks = docker.networks.filter(isUsersNetwork).map(({ Name }) => `the network ${Name}`)
+  const ofSwarm = new Set([...services.flatMap(sharedBy), ...networks])
+  const containers = docker.standalone
+    .filter((one) => !journal.find(one.unit) && !isRenamed(one))
+    .map((one) => ({
+      ...one,
+      things: listShared(docker.standalone, one, ofSwarm, isLocal ? '' : ` on ${one.host.name}`),
+    }))
+  const tied = containers.filter(({ things }) => isLocal || things.some((thing) => ofSwarm.has(thing)))
+  const units = [...services.map(unitOf), ...tied.map(({ unit }) => unit)]
   return [
     ...known.map(({ Names }) => ({ names: Names, shared: [] })),
-    ...findGroups(others, (service) => listShareable(docker, service)),
+    ...findGroups(services, sharedBy, containers).filter(({ names }) => names.some((name) => units.includes(name))),
   ]
 }
 
@@ -20,14 +38,34 @@ export function selectGroups(groups: readonly Group[], names: readonly string[])
   return groups.filter((group) => names.length === 0 || group.names.some((name) => names.includes(name)))
 }
 
-export function findUnknownNames(groups: readonly Group[], names: readonly string[]): string[] {
+/** `containers` are Docker's, also those that are in no group. */
+export function findUnknownNames(
+  { isLocal }: Swarms,
+  groups: readonly Group[],
+  names: readonly string[],
+  containers: readonly Container[] = [],
+): string[] {
   return names
     .filter((name) => !groups.some((group) => group.names.includes(name)))
-    .map((name) => `Docker has no stack or standalone service ${JSON.stringify(name)}: "skep migrate plan" lists them`)
+    .map((name) => {
+      const one = containers.find(({ unit }) => unit === name) ?? containers.find((other) => other.name === name)
+      if (!one) {
+        const kinds = isLocal ? 'Compose project or container' : 'stack or standalone service'
+        return `Docker has no ${kinds} ${JSON.stringify(name)}: "skep migrate plan" lists them`
+      }
+      if (one.unit !== name) return `${name} is a container of the project ${one.unit}: name the project`
+      if (isRenamed(one))
+        return `${name} has moved before, ${isLocal ? 'with a stack, or its record is lost' : `by "skep migrate compose" on ${one.host.name}`}. Only if Docker has its current data, remove "${movedSuffix}" from the names of its containers there`
+      return `${name} shares nothing with a stack: run "skep --node ${one.host.name} migrate compose ${name}"`
+    })
 }
 
 /** No stack pauses unless the user has named it. */
-export function findUnnamed(groups: readonly Group[], names: readonly string[], verb: 'stack' | 'back'): string[] {
+export function findUnnamed(
+  groups: readonly Group[],
+  names: readonly string[],
+  verb: 'stack' | 'compose' | 'back',
+): string[] {
   return groups
     .filter((group) => names.length > 0 && group.names.some((name) => !names.includes(name)))
     .map(({ names: all, shared }) => {
@@ -53,22 +91,40 @@ export function findUnrecorded(services: readonly Service[]): string[] {
     )
 }
 
-/** The services that were added in Docker to a stack that has moved. They would go with Docker's swarm. */
-export function findLeftBehind({ docker, skep }: Surveys, { Names, Services }: Entry): string[] {
+/** What was added in Docker to a stack or project that has moved. It would go with Docker. */
+export function findLeftBehind({ docker, skep }: Surveys, entry: Entry): string[] {
+  const { Names, Services, Containers = [] } = entry
   const known = [...Services, ...skep.services.map(({ Spec }) => Spec.Name)]
-  return docker.services
-    .filter((service) => Names.includes(unitOf(service)) && !known.includes(service.Spec.Name))
-    .map(
-      ({ Spec }) =>
-        `${Spec.Name} was added in Docker after the move, so skep lacks it and its data: remove it there, or run "skep migrate back ${Names.join(' ')}" and move again`,
-    )
+  const services = docker.services.filter(
+    (service) => Names.includes(unitOf(service)) && !known.includes(service.Spec.Name),
+  )
+  const containers = docker.standalone.filter(
+    (one) => Names.includes(one.unit) && Containers.some(({ Host }) => Host === one.host.id) && !findRecord(entry, one),
+  )
+  return [...services.map(({ Spec }) => Spec.Name), ...containers.map(({ name }) => name)].map(
+    (name) =>
+      `${name} was added in Docker after the move, so skep lacks it and its data: remove it there, or run "skep migrate back ${Names.join(' ')}" and move again`,
+  )
+}
+
+/** The names of those among a migration's services and containers in Docker that are not stopped. */
+export function listRestarted(
+  services: readonly Service[],
+  containers: readonly Container[],
+  { Places }: Entry,
+): string[] {
+  return [
+    ...listStarted(services, Places).map(({ Spec }) => Spec.Name),
+    ...containers.filter(isUp).map(({ name }) => name),
+  ]
 }
 
 /** Whoever finds a stack down after an interruption may deploy it to Docker, which then has newer data than the phase says. */
-export function findRestarted(inDocker: readonly Service[], { Names, Places }: Entry): string[] {
-  return listStarted(inDocker, Places).map(
-    ({ Spec }) =>
-      `${Spec.Name} was started in Docker after the interruption, so either swarm may have the current data: run "skep migrate back ${Names.join(' ')}" with --data docker or --data skep`,
+export function findRestarted(services: readonly Service[], containers: readonly Container[], entry: Entry): string[] {
+  const { Names } = entry
+  return listRestarted(services, containers, entry).map(
+    (name) =>
+      `${name} was started in Docker after the interruption, so either swarm may have the current data: run "skep migrate back ${Names.join(' ')}" with --data docker or --data skep`,
   )
 }
 

@@ -117,16 +117,21 @@ export function hasEnded(service: Service, places: readonly Place[]): boolean {
   return isJob(service) || (own.length > 0 && own.every(({ State }) => State === 'complete'))
 }
 
-/** Stacks and standalone services that have to move together, with what they share. */
+/** Stacks, projects, and standalone services and containers that have to move together, with what they share. */
 export interface Group {
   names: string[]
   shared: string[]
 }
 
-/** `sharedBy` names what a service can share only within one swarm. */
-export function findGroups(services: readonly Service[], sharedBy: (service: Service) => string[]): Group[] {
-  let groups = [...new Set(services.map(unitOf))].map((name): Group => ({ names: [name], shared: [] }))
-  const uses = services.flatMap((service) => sharedBy(service).map((thing) => ({ thing, unit: unitOf(service) })))
+/** `sharedBy` names what a service can share only within one swarm, and `things` does so for a container. */
+export function findGroups(
+  services: readonly Service[],
+  sharedBy: (service: Service) => string[],
+  containers: readonly { unit: string; things: string[] }[] = [],
+): Group[] {
+  const members = [...services.map((service) => ({ unit: unitOf(service), things: sharedBy(service) })), ...containers]
+  let groups = [...new Set(members.map(({ unit }) => unit))].map((name): Group => ({ names: [name], shared: [] }))
+  const uses = members.flatMap(({ unit, things }) => things.map((thing) => ({ thing, unit })))
   for (const [thing, users] of groupBy(uses, (use) => use.thing)) {
     const joined = groups.filter(({ names }) => users.some(({ unit }) => names.includes(unit)))
     if (joined.length < 2) continue

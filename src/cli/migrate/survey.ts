@@ -5,6 +5,7 @@ import type { Config, Secret } from '#model/engine-api/secret.js'
 import type { Volume } from '#model/engine-api/volume.js'
 import type { Side } from '#model/hosts/migration.js'
 import type { MigrationState } from '#model/hosts/migration-entry.js'
+import { listContainers, type Container } from './containers/containers.js'
 import { withOwnStack } from './docker-services.js'
 import { onEach, type Swarms } from './hosts.js'
 import { readerName } from './secrets.js'
@@ -20,6 +21,8 @@ export interface Survey {
   volumes: Map<string, Volume[]>
   /** Those that run. */
   containers: Map<string, ContainerSummary[]>
+  /** Docker's containers that are no tasks, also stopped ones. Empty for skep. */
+  standalone: Container[]
 }
 
 export type Surveys = Record<Side, Survey>
@@ -31,6 +34,7 @@ export async function surveyBoth(swarms: Swarms): Promise<Surveys> {
 
 /** The list has no defaults filled in, so its specs are those that a Compose file gives. */
 export async function listServices(swarms: Swarms, side: Side, names?: readonly string[]): Promise<Service[]> {
+  if (swarms.isLocal) return []
   const services = (await swarms[side].services.list()) as Service[]
   return services
     .filter(({ Spec }) => names?.includes(Spec.Name) ?? Spec.Name !== readerName)
@@ -44,22 +48,39 @@ export async function listOwn(swarms: Swarms, side: Side, { Names }: MigrationSt
 }
 
 async function survey(swarms: Swarms, side: Side): Promise<Survey> {
-  const api = swarms[side]
+  const manager = swarms.isLocal ? undefined : swarms[side]
   const hosts = side === 'docker' ? swarms.hosts : swarms.members
-  const [services, tasks, networks, secrets, configs, volumes, containers] = await Promise.all([
+  const [services, tasks, networks, secrets, configs, volumes, containers, standalone] = await Promise.all([
     listServices(swarms, side),
-    api.tasks.list(),
-    api.networks.list({ scope: ['swarm'] }),
-    api.secrets.list(),
-    api.configs.list(),
+    manager?.tasks.list() ?? [],
+    manager?.networks.list({ scope: ['swarm'] }) ?? ([] as Network[]),
+    manager?.secrets.list() ?? [],
+    manager?.configs.list() ?? [],
     onEach(hosts, async (host) => [host.id, await host[side].volumes.list()] as const),
     onEach(hosts, async (host) => [host.id, await host[side].containers.list()] as const),
+    onEach(side === 'docker' ? swarms.hosts : [], (host) => listContainers(host, side)),
   ])
   // Docker's swarm has ids of its own for `host` and `bridge`, and does not list them.
   if (side === 'docker')
     for (const id of new Set(services.flatMap(networkIdsOf)))
-      if (!networks.some(({ Id }) => Id === id)) networks.push({ ...(await api.networks.inspect(id)), Id: id })
-  return { services, tasks, networks, secrets, configs, volumes: new Map(volumes), containers: new Map(containers) }
+      if (!networks.some(({ Id }) => Id === id))
+        networks.push({ ...(await swarms.docker.networks.inspect(id)), Id: id })
+  return {
+    services,
+    tasks,
+    networks,
+    secrets,
+    configs,
+    volumes: new Map(volumes),
+    containers: new Map(containers),
+    standalone: standalone.flat(),
+  }
+}
+
+/** The survey without the running containers of a migration, for the search for other users of its volumes. */
+export function withoutContainers(all: Survey, own: readonly Container[]): Survey {
+  const isOther = ({ Id }: ContainerSummary): boolean => !own.some(({ id }) => id === Id)
+  return { ...all, containers: new Map([...all.containers].map(([host, list]) => [host, list.filter(isOther)])) }
 }
 
 export const isUsersNetwork = ({ Name = '', Ingress }: Network): boolean =>

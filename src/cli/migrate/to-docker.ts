@@ -2,6 +2,13 @@ import { conflict, messageOf } from '#base/errors.js'
 import { holdAnonymous, nameInDocker, removeHolders, renameAnonymous } from './anonymous-handover.js'
 import { listCarriedMounts } from './carried-mounts.js'
 import {
+  removeContainersFromSkep,
+  restoreContainersInDocker,
+  stopContainersInDocker,
+  stopContainersInSkep,
+} from './containers/handover.js'
+import { startContainers } from './containers/health.js'
+import {
   listStarted,
   originalSpec,
   preventRollback,
@@ -19,7 +26,7 @@ import type { Service } from './services.js'
 import { findSites, waitForSites } from './sites.js'
 import { listOwn } from './survey.js'
 import { copyVolumes, formerNamesOf, setAside } from './volumes.js'
-import { findRunning, findStoppingInDocker, stopTimeoutMs, waitWithProgress } from './wait.js'
+import { findRunning, findStoppingInDocker, stopTimeoutMs, waitForBoth, waitWithProgress } from './wait.js'
 
 /** Takes a group from its present phase to `in-docker`. Returns false if a service is as unhealthy there as it was before. */
 export async function moveToDocker(
@@ -33,6 +40,11 @@ export async function moveToDocker(
   const title = entry.Names.join(', ')
   const hasData = entry.Phase === 'leaving-docker' || entry.Phase === 'starting-in-docker'
   const pausedAtMs = hasData ? undefined : await leaveSkep(swarms, journal, plan)
+  // Docker goes on with a stop whose command has died, and would end a container that has just been found running.
+  if (entry.Phase === 'leaving-docker')
+    await stopContainersInDocker(swarms, entry).catch((thrown: unknown) =>
+      stderr.write(`Warning: ${messageOf(thrown)}\n`),
+    )
   await journal.write(entry, 'starting-in-docker')
   stdout.write(`Starting ${title} in Docker\n`)
   await restoreReplicas(swarms, await listOwn(swarms, 'docker', entry), entry.Places)
@@ -47,9 +59,14 @@ export async function moveToDocker(
         `Note: ${Spec.Name} keeps its files at ${Path} in a named volume, until its next deployment to Docker\n`,
       )
   await startInDocker(swarms, services, entry.Places)
+  await restoreContainersInDocker(swarms, entry)
   stdout.write('Waiting until the services are healthy\n')
   const originals = services.map((service) => ({ ...service, Spec: originalSpec(service.Spec) }))
-  const health = await waitUntilHealthy(swarms, 'docker', originals, entry.Places, timeoutMs)
+  const [health, containersSinceMs] = await waitForBoth(
+    waitUntilHealthy(swarms, 'docker', originals, entry.Places, timeoutMs),
+    startContainers(swarms, 'docker', entry, timeoutMs),
+  )
+  const healthyAtMs = Math.max(health.sinceMs, containersSinceMs)
   await releaseInDocker(swarms, services)
   const trouble = health.trouble ?? (await waitForSites(swarms, entry.Sites, timeoutMs))
   await removeHolders(swarms, entry).catch((thrown: unknown) => stderr.write(`Warning: ${messageOf(thrown)}\n`))
@@ -59,17 +76,22 @@ export async function moveToDocker(
   })
   entry.Sites = []
   await journal.write(entry, 'in-docker')
-  if (trouble === undefined) stdout.write(`Returned ${title} to Docker${describePause(pausedAtMs, health.sinceMs)}\n`)
+  if (trouble === undefined) stdout.write(`Returned ${title} to Docker${describePause(pausedAtMs, healthyAtMs)}\n`)
   else stderr.write(`Docker has ${title} again, but not all services are healthy there: ${trouble}\n`)
   return trouble === undefined
 }
 
+/** `toMs` is 0 if nothing has run. */
 export function describePause(fromMs: number | undefined, toMs: number): string {
-  return fromMs === undefined ? '' : ` after a pause of ${((toMs - fromMs) / 1000).toFixed(1)} s`
+  return fromMs === undefined || toMs < fromMs ? '' : ` after a pause of ${((toMs - fromMs) / 1000).toFixed(1)} s`
 }
 
 /** `services` are those of the entry in Docker. */
 export async function ensureStoppedInDocker(swarms: Swarms, entry: Entry, services: readonly Service[]): Promise<void> {
+  await waitForBoth(stopServicesInDocker(swarms, entry, services), stopContainersInDocker(swarms, entry))
+}
+
+async function stopServicesInDocker(swarms: Swarms, entry: Entry, services: readonly Service[]): Promise<void> {
   const started = listStarted(services, entry.Places)
   for (const { Spec } of entry.Phase === 'leaving-docker' ? [] : started)
     swarms.context.stderr.write(
@@ -108,6 +130,8 @@ async function leaveSkep(swarms: Swarms, journal: Journal, { entry }: ReturnPlan
   const pausedAtMs = clock.monotonicMs()
   stdout.write(`Stopping ${entry.Names.join(', ')} in skep\n`)
   if (ids.length > 0) await swarms.skep.plans.apply({ RemovedServices: ids })
+  await stopContainersInSkep(swarms, entry)
+  await removeContainersFromSkep(swarms, entry)
   await waitWithProgress(swarms, stopTimeoutMs(services), () =>
     findRunning(swarms, 'skep', entry.Removed, entry.Services, services),
   )

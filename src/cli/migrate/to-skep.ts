@@ -1,10 +1,14 @@
 import { conflict, messageOf } from '#base/errors.js'
 import { sentAuth } from '#client/service-images.js'
 import type { Changes } from '#client/plans.js'
+import { withoutOldHash } from '#model/hosts/moved-containers.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { defined } from '../compose/defined.js'
 import { holdAnonymous, nameInDocker, removeHolders, warnOfUnused } from './anonymous-handover.js'
 import { listCarriedMounts } from './carried-mounts.js'
+import { checkContainersUnchanged, createContainersInSkep } from './containers/handover.js'
+import { startContainers } from './containers/health.js'
+import { copyContainerImages } from './containers/images.js'
 import { isStopped, originalSpec, stopInDocker } from './docker-services.js'
 import { checkPorts, waitUntilHealthy } from './health.js'
 import type { Swarms } from './hosts.js'
@@ -28,6 +32,7 @@ import { findSites, waitForSites } from './sites.js'
 import { listOwn, listServices, type Survey } from './survey.js'
 import { describePause, ensureStoppedInDocker, moveToDocker } from './to-docker.js'
 import { copyVolumes, isPlain } from './volumes.js'
+import { waitForBoth } from './wait.js'
 
 export interface MoveOptions {
   /** Without it, the health checks decide. */
@@ -74,12 +79,16 @@ export async function moveToSkep(
     } else await ensureStoppedInDocker(swarms, entry, await listOwn(swarms, 'docker', entry))
     stdout.write(`Starting ${title} in skep\n`)
     for (const request of requests) await swarms.skep.plans.apply(request)
+    await createContainersInSkep(swarms, entry)
     const started = await listServices(swarms, 'skep', entry.Services)
     entry.Digests = Object.fromEntries(started.map((service) => [service.Spec.Name, digestOf(service)]))
     stdout.write('Waiting until the services are healthy\n')
-    const { sinceMs, trouble } = await waitUntilHealthy(swarms, 'skep', started, entry.Places, options.timeoutMs)
+    const [{ sinceMs, trouble }, containersSinceMs] = await waitForBoth(
+      waitUntilHealthy(swarms, 'skep', started, entry.Places, options.timeoutMs),
+      startContainers(swarms, 'skep', entry, options.timeoutMs),
+    )
     if (trouble !== undefined) throw conflict(trouble)
-    healthyAtMs = sinceMs
+    healthyAtMs = Math.max(sinceMs, containersSinceMs)
     await checkPorts(swarms, started)
     const down = await waitForSites(swarms, entry.Sites, options.timeoutMs)
     if (down !== undefined) throw conflict(down)
@@ -103,15 +112,18 @@ async function copyAhead(swarms: Swarms, plan: Plan, skep: Survey): Promise<void
   const { stdout } = swarms.context
   // An interrupted command has done this part before it stopped anything.
   if (plan.isServing) {
-    stdout.write('Copying networks, configs, secrets and node labels\n')
-    await copyObjects(swarms, plan.objects, skep)
+    if (!swarms.isLocal) {
+      stdout.write('Copying networks, configs, secrets and node labels\n')
+      await copyObjects(swarms, plan.objects, skep)
+    }
     stdout.write('Copying images\n')
     await copyImages(swarms, plan.images)
   }
+  await copyContainerImages(swarms, plan.entry)
   stdout.write('Copying volumes\n')
   for (const { host, volume } of plan.volumes.filter((one) => !isPlain(one.volume))) {
     const { Name, Driver, Options: DriverOpts, Labels } = volume
-    await host.skep.volumes.create(defined({ Name, Driver, DriverOpts, Labels }))
+    await host.skep.volumes.create(defined({ Name, Driver, DriverOpts, Labels: withoutOldHash(Labels) }))
   }
   await copyVolumes(swarms, plan.entry, 'skep', false)
 }
@@ -129,6 +141,8 @@ async function buildRequests(swarms: Swarms, plan: Plan, skep: Survey, options: 
 
 /** Copying may take hours, in which somebody can deploy to Docker, or a task can go on with the volume of another host. */
 async function checkUnchanged(swarms: Swarms, plan: Plan, { mustBeStopped = false } = {}): Promise<void> {
+  await checkContainersUnchanged(swarms, plan.entry, mustBeStopped)
+  if (swarms.isLocal) return
   const [services, tasks] = await Promise.all([listServices(swarms, 'docker'), swarms.docker.tasks.list()])
   const present = services.filter((service) => plan.names.includes(unitOf(service)))
   const essenceOf = (spec: Service['Spec']): unknown[] => [

@@ -26,6 +26,7 @@ export async function findRunning(
   names: string[],
   services: readonly Service[],
 ): Promise<string[]> {
+  if (swarms.isLocal) return []
   const tasks = (await swarms[side].tasks.list()).filter((task) => ids.includes(task.ServiceID ?? '') && mayRun(task))
   if (tasks.length > 0) return describeRunning(side, tasks, services)
   const found = await onEach(side === 'docker' ? swarms.hosts : swarms.members, async (host) => {
@@ -39,6 +40,7 @@ export async function findRunning(
 
 /** Leaves out nodes that are down, because they never report the end of a task. */
 export async function findStoppingInDocker({ docker }: Swarms, services: readonly Service[]): Promise<string[]> {
+  if (services.length === 0) return []
   const [tasks, nodes] = await Promise.all([docker.tasks.list(), docker.nodes.list()])
   const stopping = tasks
     .filter((task) => mayRun(task) && ['shutdown', 'remove'].includes(task.DesiredState ?? ''))
@@ -60,4 +62,10 @@ function describeRunning(side: Side, tasks: readonly SwarmTask[], services: read
 export function stopTimeoutMs(services: readonly Service[]): number {
   const periods = services.map(({ Spec }) => (Spec.TaskTemplate?.ContainerSpec?.StopGracePeriod ?? 0) / 1e6)
   return stopMarginMs + Math.max(0, ...periods)
+}
+
+/** Waits for both even if one fails, so that no request arrives after what the caller does about the error. */
+export async function waitForBoth<A, B>(first: Promise<A>, second: Promise<B>): Promise<[A, B]> {
+  await Promise.allSettled([first, second])
+  return [await first, await second]
 }

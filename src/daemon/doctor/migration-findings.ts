@@ -1,11 +1,14 @@
 import { listSome } from '#base/list-some.js'
 import { capitalize } from '#base/sentence.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
-import { describeRecovery } from '#model/hosts/migration.js'
+import { describeMove, describeRecovery } from '#model/hosts/migration.js'
 import type { MigrationState } from '#model/hosts/migration-entry.js'
 import { problem, withCode } from './finding.js'
 
-/** Finds problems of migrations that no command is working on. `inDocker` are the services that Docker runs here. */
+/**
+ * Finds problems of migrations that no command is working on. `inDocker` are the services, projects and
+ * plain containers that Docker runs here.
+ */
 export function migrationFindings(
   states: readonly MigrationState[],
   inDocker: readonly string[],
@@ -22,17 +25,19 @@ export function migrationFindings(
         names,
       )
     }
-    const twice = services.filter((name) => inDocker.includes(name) && (phase === 'in-skep' || isInSkep(name)))
+    const twice = [...new Set([...services, ...state.Names])].filter(
+      (name) => inDocker.includes(name) && (phase === 'in-skep' || isInSkep(name)),
+    )
     if (twice.length === 0) return []
     const [message, remedy] =
       phase === 'in-skep'
         ? [
             `Docker runs ${listSome(twice)} again after the move to skep. What it writes to volumes does not reach skep.`,
-            `Stop it there with "skep migrate stack ${names}", and point your deployments at skep.`,
+            `Stop it there with ${describeMove(state)}, and point your deployments at skep.`,
           ]
         : [
             `skep has ${listSome(twice)} again after the return to Docker, without Docker's data.`,
-            `Remove it from skep, then run "skep migrate stack ${names}".`,
+            `Remove it from skep, then run ${describeMove(state)}.`,
           ]
     return withCode('runs-in-both-swarms', problem('migration', message, remedy), names)
   })

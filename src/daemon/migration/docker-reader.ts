@@ -11,7 +11,7 @@ import type { SystemInfo } from '#model/engine-api/system.js'
 import type { Volume } from '#model/engine-api/volume.js'
 import type { DockerContainer, DockerContents } from '#model/hosts/docker-contents.js'
 import { listDockerds, readDataRoot } from '#node/beside-docker/dockerd.js'
-import { readMigrationRecord } from '#node/migration-record.js'
+import { readHostJournal, readMigrationRecord } from '#node/migration-record.js'
 
 interface DockerReaderDeps {
   db: KeyValueStore
@@ -56,7 +56,8 @@ export class DockerReader {
   }
 
   private get usualSocket(): string {
-    return readMigrationRecord(this.deps.db)?.dockerSocket ?? join(this.root, 'var/run/docker.sock')
+    const { db } = this.deps
+    return (readMigrationRecord(db) ?? readHostJournal(db))?.dockerSocket ?? join(this.root, 'var/run/docker.sock')
   }
 
   private isDockers(socket: string): boolean {

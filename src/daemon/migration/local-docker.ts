@@ -2,15 +2,10 @@ import { kindOf } from '#base/errors.js'
 import type { Bucket } from '#base/key-value.js'
 import { Client } from '#client/client.js'
 import { ContainersClient } from '#client/containers.js'
-import { filterText } from '#client/filters.js'
 import { ImagesClient } from '#client/images.js'
 import { VolumesClient } from '#client/volumes.js'
 import type { ContainerSummary } from '#model/engine-api/container.js'
 import type { Volume } from '#model/engine-api/volume.js'
-import { serviceNameLabel } from '#model/hosts/migration.js'
-
-/** The node's own check must end even if Docker hangs. */
-const checkTimeoutMs = 3_000
 
 /** Docker's engine on this host. */
 export class LocalDocker {
@@ -39,15 +34,6 @@ export class LocalDocker {
 
   listRunningUsers(volume: string): Promise<ContainerSummary[]> {
     return this.containers.list({ filters: { volume: [volume] } })
-  }
-
-  /** The node's id tells Docker's tasks from skep's, once skep serves the same socket. */
-  async listRunningServices(nodeId: string): Promise<string[]> {
-    const containers = await this.client.http.json<ContainerSummary[]>('GET', '/containers/json', {
-      query: { filters: filterText({ label: [`com.docker.swarm.node.id=${nodeId}`] }) },
-      signal: AbortSignal.timeout(checkTimeoutMs),
-    })
-    return containers.flatMap(({ Labels }) => Labels?.[serviceNameLabel] ?? [])
   }
 
   /** See `TrackedPass`. */

@@ -5,16 +5,26 @@ import type { MigrationBackend, MigrationRequest } from '#api/migration/backend.
 import { conflict, internal, unavailable } from '#base/errors.js'
 import type { Bucket } from '#base/key-value.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
+import type { ContainerSummary } from '#model/engine-api/container.js'
+import { isRunning, nameOfContainer } from '#model/hosts/docker-contents.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import { parseReference } from '#model/images/image-reference.js'
 import { serviceNameLabel, type MigrationAnswers, type MigrationStep } from '#model/hosts/migration.js'
 import { addCarriedVolumes, dropCarriedVolumes } from '#node/carried-volumes.js'
-import { readHostJournal, readMigrationRecord, writeHostJournal, writeMigrationRecord } from '#node/migration-record.js'
+import {
+  readHostJournal,
+  readMigrationRecord,
+  resolveSocket,
+  writeHostJournal,
+  writeMigrationRecord,
+} from '#node/migration-record.js'
+import { movedSuffix, unitOfContainer } from '#model/hosts/moved-containers.js'
 import { removeTree } from '#sys/remove-tree.js'
 import type { DaemonConfig } from '../config.js'
 import { migrationFindings } from '../doctor/migration-findings.js'
 import type { HostParts } from '../host-parts.js'
 import { compareSettings } from './dockerd-settings.js'
+import type { DockerReader } from './docker-reader.js'
 import { LocalDocker } from './local-docker.js'
 import { readRemovalFacts } from './removal/removal-facts.js'
 import { probeSites } from './site-probe.js'
@@ -23,6 +33,7 @@ import { stagingFolder, VolumeHandover, type HandoverDeps } from './volume-hando
 interface NodeMigrationDeps extends HandoverDeps {
   parts: Pick<HostParts, 'volumes' | 'engine' | 'images' | 'db' | 'networks' | 'programs'>
   config: DaemonConfig
+  docker: Pick<DockerReader, 'readSome'>
   /** The path of skepd's socket. */
   ownSocket: string
   /** Always false on a worker. */
@@ -47,6 +58,8 @@ export class NodeMigration implements MigrationBackend {
 
   constructor(private readonly deps: NodeMigrationDeps) {
     this.paused = deps.parts.db.bucket('migration-pauses')
+    deps.parts.engine.context.bindSource = (name, labels, source) =>
+      resolveSocket(deps.parts.db, unitOfContainer(name, labels), source)
   }
 
   /** Cleans up in the background after a daemon that has died during a copy. */
@@ -129,15 +142,34 @@ export class NodeMigration implements MigrationBackend {
 
   async listFindings(): Promise<Finding[]> {
     const { db, engine } = this.deps.parts
-    const record = readMigrationRecord(db)
-    if (!record?.dockerNodeId || this.isBusy) return []
-    const docker = new LocalDocker(record.dockerSocket, this.paused)
-    // Docker is removed from the host in the end.
-    const inDocker = await docker.listRunningServices(record.dockerNodeId).catch(() => [])
+    const [record, journal] = [readMigrationRecord(db), readHostJournal(db)]
+    const states = [...(record?.dockerNodeId ? record.states : []), ...(journal?.states ?? [])]
+    if (states.length === 0 || this.isBusy) return []
+    const nameOf = (container: ContainerSummary): string | undefined => {
+      const [name, labels] = [nameOfContainer(container), container.Labels]
+      if (labels?.[serviceNameLabel]) return labels[serviceNameLabel]
+      const unit = unitOfContainer(name, labels)
+      // The swarm's states do not tell on which host a project was, and another host may have one of the same name.
+      return name.endsWith(movedSuffix) || journal?.states.some(({ Names }) => Names.includes(unit)) ? unit : undefined
+    }
+    const isMoved = (name = ''): boolean => states.some(({ Names, Services }) => [...Names, ...Services].includes(name))
+    const { Containers: running } = await this.deps.docker.readSome((one) => isRunning(one) && isMoved(nameOf(one)))
     const isInSkep = (name: string): boolean =>
       this.deps.hasService(name) ||
-      engine.all().some((one) => one.status === 'running' && one.record.config.Labels?.[serviceNameLabel] === name)
-    return migrationFindings(record.states, inDocker, isInSkep)
+      engine.all().some(
+        ({
+          status,
+          record: {
+            name: own,
+            config: { Labels: labels },
+          },
+        }) => status === 'running' && (labels?.[serviceNameLabel] ?? unitOfContainer(own, labels)) === name,
+      )
+    return migrationFindings(
+      states,
+      running.flatMap((one) => nameOf(one) ?? []),
+      isInSkep,
+    )
   }
 
   private get isBusy(): boolean {
@@ -160,7 +192,7 @@ export class NodeMigration implements MigrationBackend {
       await images.load(await docker.images.save([id]), { quiet: true }, noteId, signal)
     }
     if (ownId === undefined) throw internal(`Docker's archive of ${name} has no image`)
-    if (!images.store.isIdReference(name) && images.store.lookUp(name)?.id !== ownId)
+    if (name !== id && !images.store.isIdReference(name) && images.store.lookUp(name)?.id !== ownId)
       await images.store.setName(parseReference(name.replace(/:[^:/@]+@/, '@')), images.store.target(ownId))
     return ownId
   }

@@ -16,6 +16,7 @@ import { asideName, keptAsideLabel } from '#model/data/kept-volume.js'
 import type { Volume } from '#model/engine-api/volume.js'
 import type { MigrationAnswers, Side } from '#model/hosts/migration.js'
 import type { AnonymousVolume } from '#model/hosts/migration-entry.js'
+import { withoutOldHash } from '#model/hosts/moved-containers.js'
 import { syncFolder } from '#sys/atomic-file.js'
 import { removeTree } from '#sys/remove-tree.js'
 import type { HostParts } from '../host-parts.js'
@@ -149,7 +150,7 @@ export class VolumeHandover implements AsyncDisposable {
     await syncFileSystem(volumes.root)
     const kept = await this.setAside('skep', name)
     // A volume with this label would go with its first container.
-    const { 'com.docker.volume.anonymous': _, ...lasting } = labels ?? {}
+    const { 'com.docker.volume.anonymous': _, ...lasting } = withoutOldHash(labels)
     await volumes.adopt(name, from, lasting)
     return kept
   }

@@ -41,6 +41,8 @@ export interface MovedContainer {
   /** Its id in Docker. */
   Id: string
   Name: string
+  /** The name by which it moves: that of its project, or its own. */
+  Unit: string
   RestartPolicy: RestartPolicy
   IsRunning: boolean
   /** The id of its image in skep, once that is copied. */
@@ -98,6 +100,7 @@ const container = complete<MovedContainer>({
   Host: text,
   Id: text,
   Name: text,
+  Unit: text,
   RestartPolicy: anyObject,
   IsRunning: flag,
   Image: maybe(text),

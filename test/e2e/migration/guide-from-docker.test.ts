@@ -106,8 +106,8 @@ describe('moving from a Docker swarm of three hosts', function () {
     const printed = await migrate(1, ['stack', 'shop', 'cache', 'no "such"']).finally(() => rmSync(filler))
     for (const obstacle of [
       /no stack or standalone service "no \\"such\\""/,
-      /proxy, shop share the network front: run "skep migrate stack proxy shop"/,
-      /h1: the container guest uses the volume shop_state too/,
+      /guest, proxy, shop share .*the network front.*: run "skep migrate stack guest proxy shop"/,
+      /guest, proxy, shop share .*the volume shop_state/,
       /h2: .*shop_data.*no room for the copy/,
       /h3: skep has a volume shop_state already/,
     ])

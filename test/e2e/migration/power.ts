@@ -31,6 +31,12 @@ export async function cutPower(swarms: TwoSwarms, hosts: readonly number[]): Pro
 
 /** The lab needs `rebootingDaemon`. */
 export async function boot(swarms: TwoSwarms, hosts: readonly number[], first: Side): Promise<void> {
+  await powerOn(swarms, hosts, first)
+  await swarms.waitForNodes()
+}
+
+/** As `boot`, for hosts that are in no swarm. */
+export async function powerOn(swarms: TwoSwarms, hosts: readonly number[], first: Side): Promise<void> {
   await Promise.all(
     hosts.map(async (n) => {
       const host = swarms.lab.host(n)
@@ -43,5 +49,4 @@ export async function boot(swarms: TwoSwarms, hosts: readonly number[], first: S
       if (first === 'skep') await swarms.engine(n).start()
     }),
   )
-  await swarms.waitForNodes()
 }

@@ -46,6 +46,7 @@ const surveyOf = (...services: Service[]): Survey => ({
   configs: [],
   volumes: new Map(),
   containers: new Map(),
+  standalone: [],
 })
 const entry: Entry = {
   Names: ['shop'],

@@ -100,6 +100,8 @@ export async function createContainer(
   const chosen = name?.replace(/^\//, '') ?? generateName(context.rng, (one) => context.store.isNameTaken(one))
   config.Hostname ||= hostConfig.NetworkMode === 'host' || hostConfig.UTSMode === 'host' ? hostname() : id.slice(0, 12)
   const planned = planMounts(config, hostConfig, inheritedMounts(context, hostConfig), context.paths.dataRoot)
+  for (const mount of planned.filter(({ type }) => type === 'bind'))
+    mount.source = context.bindSource?.(chosen, config.Labels, mount.source) ?? mount.source
   const ownUsers = takeOwnUsers(context, hostConfig)
   const record: ContainerRecord = {
     id,

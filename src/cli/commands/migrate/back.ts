@@ -2,10 +2,13 @@ import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { refusedChanges } from '#model/stacks/change-plan.js'
 import { verb } from '../../command.js'
+import { isRenamed, listContainers } from '../../migrate/containers/containers.js'
+import { checkContainersServing } from '../../migrate/containers/health.js'
 import { checkServing } from '../../migrate/health.js'
-import { Sessions } from '../../migrate/hosts.js'
+import { onEach, Sessions } from '../../migrate/hosts.js'
 import { Journal } from '../../migrate/journal.js'
 import { planReturn, type ReturnPlan } from '../../migrate/return-plan.js'
+import { connectFor } from '../../migrate/scope.js'
 import { removeReader } from '../../migrate/secrets.js'
 import { findUnknownNames, findUnnamed, findUnrecorded } from '../../migrate/selection.js'
 import { findGroups, unitOf } from '../../migrate/services.js'
@@ -15,7 +18,7 @@ import { from, skipAnonymousVolumes, timeout, timeoutMsOf } from './flags.js'
 
 export const back = verb({
   name: 'back',
-  summary: 'Move stacks back to Docker Swarm with their current data',
+  summary: 'Move stacks and Compose projects back to Docker with their current data',
   details: 'Also undoes an interrupted migration. Replaced volumes are kept as old copies.',
   usage: 'NAME [NAME...]',
   minArgs: 1,
@@ -33,18 +36,27 @@ export const back = verb({
     if (data !== undefined && data !== 'skep' && data !== 'docker')
       throw invalid(`invalid --data ${JSON.stringify(data)}: use skep or docker`)
     using sessions = new Sessions(context, true)
-    const swarms = await sessions.connect(flags.from)
+    const swarms = await connectFor(sessions, context, flags.from, args)
     const journal = await Journal.read(swarms)
     const entries = [...new Set(args.flatMap((name) => journal.find(name) ?? []))]
     const atHome = args.filter((name) => !journal.find(name))
     const services = await listServices(swarms, 'docker')
+    const containers = (
+      await onEach(atHome.length > 0 ? swarms.hosts : [], (host) => listContainers(host, 'docker'))
+    ).flat()
     const plans: ReturnPlan[] = []
     for (const entry of entries)
       plans.push(await planReturn(swarms, entry, { data, discardsChanges, skipsAnonymousVolumes }))
     const faults = [
       ...findUnknownNames(
-        findGroups(services, () => []),
+        swarms,
+        findGroups(
+          services,
+          () => [],
+          containers.filter((one) => !isRenamed(one)).map(({ unit }) => ({ unit, things: [] })),
+        ),
         atHome,
+        containers,
       ),
       ...findUnrecorded(services.filter((service) => atHome.includes(unitOf(service)))),
       ...findUnnamed(
@@ -56,10 +68,11 @@ export const back = verb({
     ]
     if (faults.length > 0) throw refusedChanges([...new Set(faults)])
     // A protected stack is refused now, and not in the middle of its move.
-    for (const name of entries.flatMap(({ Names }) => Names)) await swarms.skep.stacks.checkRemoval(name)
+    for (const name of swarms.isLocal ? [] : entries.flatMap(({ Names }) => Names))
+      await swarms.skep.stacks.checkRemoval(name)
 
     await journal.sendPhasesToNodes()
-    await removeReader(swarms)
+    if (!swarms.isLocal) await removeReader(swarms)
     for (const name of atHome) context.stdout.write(`${name} is in Docker already\n`)
     let exitCode = 0
     for (const plan of plans) {
@@ -69,6 +82,8 @@ export const back = verb({
     }
     const earlier = services.filter((service) => atHome.includes(unitOf(service)))
     await checkServing(swarms, 'docker', earlier, timeoutMs)
+    for (const entry of journal.entries.filter(({ Names }) => Names.some((name) => atHome.includes(name))))
+      await checkContainersServing(swarms, 'docker', entry)
     return exitCode
   },
 })

@@ -1,13 +1,22 @@
 import { describeRecovery, serviceNameLabel } from '#model/hosts/migration.js'
 import { verb } from '../../command.js'
-import { listStarted } from '../../migrate/docker-services.js'
+import { listOwnContainers, type Container } from '../../migrate/containers/containers.js'
+import { withContainerVolumes } from '../../migrate/containers/plan.js'
 import { describeSettings } from '../../migrate/docker-settings.js'
 import { Sessions, type Swarms } from '../../migrate/hosts.js'
 import { Journal } from '../../migrate/journal.js'
 import { checkObjects } from '../../migrate/objects.js'
 import { planMove } from '../../migrate/plan.js'
 import { describePlan, describeRows } from '../../migrate/plan-text.js'
-import { findLeftBehind, findUnknownNames, findUnused, listGroups, selectGroups } from '../../migrate/selection.js'
+import { connectFor } from '../../migrate/scope.js'
+import {
+  findLeftBehind,
+  findUnknownNames,
+  findUnused,
+  listGroups,
+  listRestarted,
+  selectGroups,
+} from '../../migrate/selection.js'
 import { surveyBoth, type Surveys } from '../../migrate/survey.js'
 import { findVolumes, type Remarks } from '../../migrate/volumes.js'
 import { from, skipAnonymousVolumes } from './flags.js'
@@ -15,17 +24,18 @@ import { from, skipAnonymousVolumes } from './flags.js'
 export const plan = verb({
   name: 'plan',
   summary: 'Show what would be migrated, without changing anything',
-  details: 'Exits with 1 if a stack cannot be migrated.',
+  details:
+    'NAME is a stack or service, or a Compose project or container on the host of this daemon. Without a name it shows all stacks, or all projects if Docker has no swarm. Exits with 1 if one cannot be migrated.',
   usage: '[NAME...]',
   maxArgs: Infinity,
   flags: { from, 'skip-anonymous-volumes': skipAnonymousVolumes },
   async run({ context, args, flags }) {
     const { stdout } = context
     using sessions = new Sessions(context, false)
-    const swarms = await sessions.connect(flags.from)
+    const swarms = await connectFor(sessions, context, flags.from, args)
     const [journal, surveys] = await Promise.all([Journal.read(swarms), surveyBoth(swarms)])
-    const groups = selectGroups(listGroups(surveys.docker, journal), args)
-    const faults = [...swarms.faults, ...findUnknownNames(groups, args)]
+    const groups = selectGroups(listGroups(swarms, surveys.docker, journal), args)
+    const faults = [...swarms.faults, ...findUnknownNames(swarms, groups, args, surveys.docker.standalone)]
     const options = { skipsAnonymousVolumes: flags['skip-anonymous-volumes'] }
     let hasFaults = faults.length > 0
     for (const group of groups) {
@@ -36,8 +46,10 @@ export const plan = verb({
         const moved = surveys.docker.services.filter(
           ({ Spec }) => entry.Phase === 'in-skep' && entry.Services.includes(Spec.Name),
         )
-        const note = listStarted(moved, entry.Places).map(
-          ({ Spec }) => `${Spec.Name} was started in Docker again: "skep migrate stack" stops it`,
+        const containers = entry.Phase === 'in-skep' ? await listOwnContainers(swarms, 'docker', entry) : []
+        const note = listRestarted(moved, containers, entry).map(
+          (name) =>
+            `${name} was started in Docker again: "skep migrate ${swarms.isLocal ? 'compose' : 'stack'}" stops it`,
         )
         const cannot = entry.Phase === 'in-skep' ? findLeftBehind(surveys, entry) : []
         hasFaults ||= cannot.length > 0
@@ -60,18 +72,27 @@ export const plan = verb({
       }),
     )
     if (args.length === 0) {
+      const moving = surveys.docker.standalone.filter(({ unit }) => groups.some(({ names }) => names.includes(unit)))
       const unused: Remarks = { faults: [], notes: [] }
       await checkObjects(swarms, findUnused(surveys.docker, surveys.skep), [], surveys.skep, unused)
       hasFaults ||= unused.faults.length > 0
-      stdout.write(describeRest(swarms, surveys, unused))
+      stdout.write(describeRest(swarms, surveys, moving, unused))
     }
     return hasFaults ? 1 : 0
   },
 })
 
-function describeRest({ hosts }: Swarms, { docker, skep }: Surveys, { faults, notes }: Remarks): string {
+/** `moving` are the containers that the plan has shown. */
+function describeRest(
+  { hosts, isLocal }: Swarms,
+  { docker, skep }: Surveys,
+  moving: readonly Container[],
+  { faults, notes }: Remarks,
+): string {
   const { networks, secrets, configs } = findUnused(docker, skep)
-  const used = new Set(findVolumes(hosts, docker, docker.services, []).map(({ volume }) => volume))
+  const used = new Set(
+    withContainerVolumes(findVolumes(hosts, docker, docker.services, []), moving, docker).map(({ volume }) => volume),
+  )
   const unused = describeRows('Used by no service (moves with --all)', {
     networks: networks.map(({ Name }) => Name),
     secrets: secrets.map(({ Spec }) => Spec?.Name),
@@ -79,10 +100,10 @@ function describeRest({ hosts }: Swarms, { docker, skep }: Surveys, { faults, no
     note: notes,
     cannot: faults,
   })
-  const left = describeRows('Part of no service (stays in Docker)', {
+  const left = describeRows(`Part of no ${isLocal ? 'container' : 'service'} (stays in Docker)`, {
     running: hosts.flatMap(({ id, name }) =>
       (docker.containers.get(id) ?? [])
-        .filter(({ Labels }) => !Labels?.[serviceNameLabel])
+        .filter(({ Id, Labels }) => !Labels?.[serviceNameLabel] && !moving.some((one) => one.id === Id))
         .map(({ Names }) => `${Names?.[0]?.slice(1)} on ${name}`),
     ),
     volumes: hosts.flatMap(({ id, name }) =>
