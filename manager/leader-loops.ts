@@ -10,6 +10,8 @@ import { sleepLoop } from './activities/sleep/sleep-loop.js'
 import { allocatorLoop } from './allocator/allocator.js'
 import type { NetworkPluginCalls } from './allocator/plugin-networks.js'
 import type { ReleasedAddresses } from './allocator/released-addresses.js'
+import { expiryLoop } from './changes/expiry-loop.js'
+import { imageFollowLoop } from './changes/images/follow-loop.js'
 import { backupLoop } from './data/backups/backup-loop.js'
 import { forgottenCopiesLoop } from './data/copies/forgotten-copies.js'
 import { protectionRecorderLoop } from './data/copies/protection-recorder.js'
@@ -159,6 +161,8 @@ export function leaderLoops({
     ...(git ? [sourceLoop({ ...deps, git, log: deps.log.child({ part: 'sources' }) })] : []),
     stopWaitLoop(orchestration),
     stackOutcomeLoop({ ...orchestration, needsLogin: (service) => loginUses.isPending(service) }),
+    imageFollowLoop({ ...asking, images: dispatcher.images, allowImage }),
+    expiryLoop({ ...asking, images: dispatcher.images }),
     problems,
     ...(alertSender ? [alertLoop({ ...alerts, alertSender, alertHoldMs })] : []),
   ]

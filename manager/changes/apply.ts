@@ -6,7 +6,7 @@ import { checkServiceCount } from '#model/stacks/stack.js'
 import { isGitFollower } from '#model/stacks/stack-source.js'
 import { findImageChange } from '#model/images/image-change.js'
 import { ClusterWarnings } from '../orchestrator/cluster-warnings.js'
-import type { ControlDeps } from '../control/deps.js'
+import type { ChangeDeps } from '../control/deps.js'
 import { volumeRisksOf, volumeWaitsOf } from '../control/volume-warnings.js'
 import { recordFollowedCommit } from '../stacks/followed-commit.js'
 import { changeBytesMax } from '../stacks/record.js'
@@ -30,7 +30,7 @@ class Refusal extends Error {
  * unless that is still the request's plan.
  */
 export async function applyChanges(
-  deps: ControlDeps,
+  deps: ChangeDeps,
   request: ChangeRequest,
   planId?: string,
   actor: Actor = unknownActor,
@@ -64,7 +64,7 @@ function* withEffects(
   tx: WriteTx,
   changes: AppliedChange[],
   bases: Outcome['bases'],
-  deps: ControlDeps,
+  deps: ChangeDeps,
   isRollback: boolean,
 ): Steps<AppliedChange[]> {
   let forecast: Map<string, TaskChanges> | undefined

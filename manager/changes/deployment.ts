@@ -3,7 +3,7 @@ import type { ChangeRequest } from '#model/stacks/change-plan.js'
 import type { ServiceId } from '#model/ids.js'
 import type { ServiceSpec } from '#model/service.js'
 import { checkStackName, stackLabel } from '#model/stacks/stack.js'
-import type { ControlDeps } from '../control/deps.js'
+import type { ChangeDeps } from '../control/deps.js'
 import { surveyVolumes, type VolumeSurvey } from '../control/empty-volumes.js'
 import { runSteps } from '../store/steps.js'
 import { planRollback } from './rollback.js'
@@ -17,7 +17,7 @@ export interface Deployment extends VolumeSurvey {
 }
 
 /** Throws `invalid` for a malformed request. */
-export async function prepareDeployment(deps: ControlDeps, given: ChangeRequest): Promise<Deployment> {
+export async function prepareDeployment(deps: ChangeDeps, given: ChangeRequest): Promise<Deployment> {
   checkRequest(given)
   const { stack, rollbackTo } = given
   const view = deps.store.view()
@@ -47,6 +47,7 @@ function checkRequest(request: ChangeRequest): void {
   if (stack !== undefined) checkStackName(stack)
   else if (prune) throw invalid('only a stack can be pruned: name it in Stack')
   else if (rollbackTo !== undefined) throw invalid('only a stack can be rolled back to a revision: name it in Stack')
+  else if (request.lifetime) throw invalid('only a stack can have a lifetime: name it in Stack')
   if (commit !== undefined && !/^[!-~]{1,100}$/.test(commit))
     throw invalid(
       'invalid commit: give up to 100 printable characters without spaces, such as the output of "git rev-parse HEAD"',

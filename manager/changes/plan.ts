@@ -3,7 +3,7 @@ import { unknownActor, type Actor } from '#model/access/actor.js'
 import type { AppliedChange, ChangePlan, ChangeRequest, PlannedChange } from '#model/stacks/change-plan.js'
 import { withoutCredentials } from '#model/schema/equality.js'
 import { withoutTagTime } from '#model/images/pinned-image.js'
-import type { ControlDeps } from '../control/deps.js'
+import type { ChangeDeps } from '../control/deps.js'
 import { changeBytesMax } from '../stacks/record.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
 import { runSteps } from '../store/steps.js'
@@ -17,7 +17,7 @@ import { writeChanges, type Outcome } from './write-changes.js'
  * new tasks on copies of the nodes.
  */
 export async function planChanges(
-  deps: ControlDeps,
+  deps: ChangeDeps,
   request: ChangeRequest,
   actor: Actor = unknownActor,
 ): Promise<ChangePlan> {
@@ -26,7 +26,7 @@ export async function planChanges(
 
 /** The plan, with the state of the objects that it has started from. */
 export async function planDeployment(
-  deps: ControlDeps,
+  deps: ChangeDeps,
   deployment: Deployment,
   actor: Actor,
 ): Promise<{ plan: ChangePlan; bases: Outcome['bases'] }> {

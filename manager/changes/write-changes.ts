@@ -11,6 +11,7 @@ import type { Service, ServiceSpec } from '#model/service.js'
 import { limited } from '#model/settings/warnings.js'
 import { describeForeignObject, stackLabel } from '#model/stacks/stack.js'
 import { loginFor } from '#model/images/registry-login.js'
+import { isImageFollower } from '#model/images/followed-image.js'
 import type { ControlDeps } from '../control/deps.js'
 import {
   isSameFile,
@@ -26,9 +27,11 @@ import { recordPresentVolumes } from '../control/present-volumes.js'
 import { checkBuilds } from '../specs/access/builds.js'
 import { checkFileAccess, checkNotOccupied } from '../specs/access/objects.js'
 import { checkMayDeploy, checkOwns, joinRefusals, Refusal, resolveOwn } from '../specs/access/refusal.js'
+import { withFollowedDigest } from '../specs/followed-images.js'
 import { createService, removeService, restoreService, rollBackService, updateService } from '../specs/services.js'
 import type { Origin, Written } from '../specs/write-spec.js'
 import { recordChanges } from '../stacks/record.js'
+import { findObstacle, listSteeringNotes } from '../stacks/steering.js'
 import { withFileIds } from '../store/resolve.js'
 import type { Steps } from '../store/steps.js'
 import type { WriteTx } from '../store/store.js'
@@ -56,7 +59,7 @@ export function* writeChanges(
   { ids, images }: Pick<ControlDeps, 'ids' | 'images'>,
   origin: Origin,
 ): Steps<Outcome> {
-  const { stack, rollbackTo, commit } = deployment.request
+  const { stack, rollbackTo, commit, lifetime } = deployment.request
   checkMayDeploy(tx, origin.actor, stack)
   const rollback =
     stack !== undefined && rollbackTo !== undefined ? yield* planRollback(tx, stack, rollbackTo, images) : undefined
@@ -67,8 +70,9 @@ export function* writeChanges(
   const written = request.services.filter(({ name }) => !request.rolledBackServices?.includes(name))
   const alongside = new Map(written.map((spec) => [spec.name, spec]))
   // A revision may have both names of a renamed service, so a rollback does not show that they share on purpose.
-  const file =
-    stack === undefined || rollback ? undefined : { stack, services: new Set(request.services.map(({ name }) => name)) }
+  // A new digest comes without the other services of the file.
+  const isFile = stack !== undefined && !rollback && !isImageFollower(origin.actor)
+  const file = isFile ? { stack, services: new Set(request.services.map(({ name }) => name)) } : undefined
   const writer = new ChangeWriter(
     tx,
     { ...deployment, request },
@@ -76,10 +80,16 @@ export function* writeChanges(
     { ...origin, alongside, file },
     rollback?.untouched,
   )
+  const obstacle = stack === undefined || rollback ? undefined : findObstacle(tx, stack, origin.actor)
   const outcome = yield* writer.write()
+  if (obstacle !== undefined) outcome.errors.unshift(obstacle)
   if (outcome.errors.length > 0) return { ...outcome, ...remarks }
-  const revision = yield* recordChanges(tx, origin, stack === undefined ? undefined : { stack, commit, rollbackTo })
-  return { ...outcome, ...remarks, ...(revision !== undefined && { revision }) }
+  const revision = yield* recordChanges(tx, origin, {
+    deployment: stack === undefined ? undefined : { stack, commit, rollbackTo, lifetime },
+    rolledBackServices: request.rolledBackServices,
+  })
+  const notes = [...(rollback?.notes ?? []), ...listSteeringNotes(tx, request)]
+  return { ...outcome, ...remarks, ...(notes.length > 0 && { notes }), ...(revision !== undefined && { revision }) }
 }
 
 class ChangeWriter {
@@ -205,7 +215,7 @@ class ChangeWriter {
       return this.recordService('update', rollBackService(tx, old, origin), old)
     const spec = withFileIds(tx, given)
     const id = old?.id ?? deployment.newServiceIds.get(spec.name) ?? (this.ids.objectId() as ServiceId)
-    const next = old ? this.withKeptParts(spec, old.spec) : spec
+    const next = old ? this.withKeptParts(withFollowedDigest(spec, old.spec, origin.actor), old.spec) : spec
     recordPresentVolumes(
       tx,
       deployment.presentVolumes.filter(({ serviceId }) => serviceId === id),

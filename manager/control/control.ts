@@ -19,10 +19,12 @@ import { VolumeControl } from './volumes.js'
 import { watchCluster } from './watch.js'
 import { planRebalance, requestRebalance } from '../activities/balance/requests.js'
 import { createOneOff, renewOneOff } from '../activities/one-offs/requests.js'
-import { setScheduleHold } from '../activities/rules/schedule-hold.js'
+import { holdsSchedules, setScheduleHold } from '../activities/rules/schedule-hold.js'
 import { planDrain } from '../data/moves/plan.js'
 import { changeSource, getSource, removeSource, syncSource } from '../sources/requests.js'
 import { describeRevision, describeStack, listStacks } from '../stacks/history.js'
+import { setHold } from '../stacks/holds.js'
+import { restartLifetime } from '../stacks/lifetime.js'
 import { resolve } from '../store/resolve.js'
 import { runSteps, type Steps } from '../store/steps.js'
 import { IssuerControl } from '../users/issuer-control.js'
@@ -90,7 +92,9 @@ export function createControl(deps: ControlDeps): Control {
     getRevision: (stack, number) =>
       read(describeRevision(store.view(), stack, number, { nowMs: clock.nowMs(), isHeld })),
     listGrants: async (actor) => listGrants(store.view(), actor),
-    changeGrants: (change, actor) => store.update((tx) => changeGrants(tx, change, actor)),
+    changeGrants: (change, actor) => store.update((tx) => changeGrants(tx, change, actor, clock.nowMs())),
+    holdStack: (stack, reason, actor = unknownActor) =>
+      store.update((tx) => setHold(tx, stack, reason, { actor, nowMs: clock.nowMs() })),
 
     listUsers: async () => store.view().list('user'),
     createUser: (user, actor) => users.create(user, actor),
@@ -151,7 +155,11 @@ export function createControl(deps: ControlDeps): Control {
     promoteVolume: (request) => promoteVolume(deps, request),
     rebalance: () => deps.store.update((tx) => requestRebalance(tx, deps.clock.nowMs())),
     planRebalance: () => planRebalance(deps),
-    resumeSchedules: () => deps.store.update((tx) => setScheduleHold(tx, false, deps.clock.nowMs())),
+    resumeSchedules: () =>
+      store.update((tx) => {
+        if (holdsSchedules(tx)) for (const { id } of tx.list('stackGrants')) restartLifetime(tx, id, clock.nowMs())
+        setScheduleHold(tx, false, clock.nowMs())
+      }),
     recordBackup: (backup) => deps.store.update((tx) => recordBackup(tx, backup)),
     recordRestoredVolumes: (restored) => deps.store.update((tx) => recordRestoredVolumes(tx, deps, restored)),
     planDrain: async (ref) => planDrain(deps.store.view(), nodes.get(ref).id),

@@ -21,6 +21,9 @@ export interface Secrets {
   mintUnlockKey(): Uint8Array
 }
 
+/** What plans and deployments need, which a loop of the leader has too. */
+export type ChangeDeps = Pick<ControlDeps, 'store' | 'clock' | 'ids' | 'askNode' | 'images'>
+
 export interface ControlDeps {
   store: Store
   clock: Clock

@@ -7,7 +7,7 @@ import { nodeName, type Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { limited } from '#model/settings/warnings.js'
 import { isPlaced } from '#model/task.js'
-import type { ControlDeps } from './deps.js'
+import type { ChangeDeps } from './deps.js'
 import { findPresentVolumes, nodesMax, slotsMax, type PresentVolume, type VolumesByNode } from './present-volumes.js'
 import { hasVanished } from '../data/rules/vanished-volumes.js'
 import { VolumeHomes } from '../data/rules/volume-homes.js'
@@ -38,7 +38,7 @@ export interface VolumeSurvey {
 }
 
 /** Asks the nodes about the services' volumes. Call it before the services are written, whose tasks then create them. */
-export async function surveyVolumes(deps: ControlDeps, services: readonly WantedService[]): Promise<VolumeSurvey> {
+export async function surveyVolumes(deps: ChangeDeps, services: readonly WantedService[]): Promise<VolumeSurvey> {
   // The admission, which comes later, says what is wrong.
   const wanted = services.filter(({ spec }) => localVolumeMounts(spec.task).length > 0 && isWellFormed(spec))
   if (wanted.length === 0) return { presentVolumes: [], startingEmpty: [], emptyVolumes: new Map() }

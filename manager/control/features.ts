@@ -1,8 +1,11 @@
+import { isLimit } from '#model/access/grant.js'
 import { protectionFeature, protectionSince } from '#model/access/protection.js'
 import type { Control, NewContent } from '#model/control.js'
 import { dropOldSince } from '#model/services/file-version.js'
 import type { ServiceSpec } from '#model/service.js'
 import { sourcesFeature, sourcesSince } from '#model/stacks/stack-source.js'
+import { holdFeature, holdsSince } from '#model/stacks/stack-hold.js'
+import { lifetimeFeature, lifetimesSince } from '#model/stacks/stack-lifetime.js'
 import { featuresOf } from '../specs/features.js'
 import { checkManagersHave } from '../store/releases.js'
 import type { Store } from '../store/store.js'
@@ -22,7 +25,16 @@ export function withFeatureChecks(control: Control, store: Store): Control {
     ...control,
     async changeGrants(change, actor) {
       if (change.isProtected) checkManagersHave(store.view(), protectionSince, protectionFeature)
+      for (const { kind } of change.added.filter(isLimit)) checkManagersHave(store.view(), lifetimesSince, `--${kind}`)
       return control.changeGrants(change, actor)
+    },
+    async holdStack(...request) {
+      checkManagersHave(store.view(), holdsSince, holdFeature)
+      return control.holdStack(...request)
+    },
+    async apply(changes, ...rest) {
+      if (changes.lifetime?.durationMs) checkManagersHave(store.view(), lifetimesSince, lifetimeFeature)
+      return control.apply(changes, ...rest)
     },
     async updateSecret(id, version, spec, content, ...rest) {
       checkContent(content)

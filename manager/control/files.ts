@@ -40,6 +40,7 @@ import type { Origin } from '../specs/write-spec.js'
 import { changeBytesMax, recordChanges, updateAndRecord } from '../stacks/record.js'
 import { recordOrigin } from '../stacks/rules/file-objects.js'
 import { checkKeyUnprotected } from '../stacks/rules/protection.js'
+import { checkFileStep } from '../stacks/steering.js'
 import { madeFrom, resolve } from '../store/resolve.js'
 import { finishSteps } from '../store/steps.js'
 import type { ReadTx, Tables, WriteTx } from '../store/store.js'
@@ -134,6 +135,7 @@ async function commitNewFile<K extends FileTable>(
   return deps.store.update((tx) => {
     const spec = withDeployersStack(tx, actor, given)
     checkFileAccess(tx, actor, table, spec)
+    if (isFromFile) checkFileStep(tx, spec, actor)
     tx.actor = actor
     return createFile(tx, table, id, spec, isFromFile)
   })

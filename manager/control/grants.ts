@@ -1,9 +1,12 @@
 import { invalid, notFound, StatusError } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
-import { grantFlags, parseGrant, type GrantChange, type StackGrants } from '#model/access/grant.js'
+import { grantFlags, isLimit, parseGrant, type GrantChange, type StackGrants } from '#model/access/grant.js'
 import { protectionFeature, protectionSince } from '#model/access/protection.js'
 import { isStackName, stackLabel } from '#model/stacks/stack.js'
+import { lifetimesSince } from '#model/stacks/stack-lifetime.js'
 import { isRecordFor } from '../specs/access/owners.js'
+import { relaxLifetimes, restartLifetime } from '../stacks/lifetime.js'
+import { updateStackRow } from '../stacks/rules/stack-row.js'
 import { useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { rightsOf } from '../users/rules/rights.js'
@@ -19,7 +22,7 @@ export function listGrants(tx: ReadTx, actor: Actor | undefined): StackGrants[] 
 }
 
 /** Services keep what is taken back, but deployers can no longer change or enter them. */
-export function changeGrants(tx: WriteTx, change: GrantChange, actor: Actor | undefined): void {
+export function changeGrants(tx: WriteTx, change: GrantChange, actor: Actor | undefined, nowMs: number): void {
   const { stack, added, removed } = change
   if (rightsOf(tx, actor).role !== 'admin') throw new StatusError('forbidden', 'only admins may change grants')
   if (stack.length > patternLengthMax || !isStackName(stack.replaceAll('*', 'x')))
@@ -31,16 +34,21 @@ export function changeGrants(tx: WriteTx, change: GrantChange, actor: Actor | un
   for (const flag of new Set(removed.map((grant) => grantFlags([parseGrant(grant)]))))
     if (!byFlag.delete(flag))
       throw notFound(`${stack} has no grant ${flag}: write both as "skep stack grants" lists them`)
-  for (const grant of added.map(parseGrant)) byFlag.set(grantFlags([grant]), grant)
+  for (const grant of added.map(parseGrant)) {
+    if (isLimit(grant)) {
+      useRelease(tx, lifetimesSince, `--${grant.kind}`)
+      for (const [flag, { kind }] of byFlag) if (kind === grant.kind) byFlag.delete(flag)
+    }
+    byFlag.set(grantFlags([grant]), grant)
+  }
   const grants = [...byFlag.values()]
   const others = tx.list('stackGrants').flatMap((record) => (record.id === stack ? [] : record.grants))
   if (others.length + grants.length > grantsMax)
     throw invalid(`a swarm can have ${grantsMax} grants: revoke some, or use patterns`)
   const isProtected = decideProtection(tx, change, old?.isProtected ?? false)
-  if (grants.length === 0 && !isProtected) return old && tx.remove('stackGrants', stack)
-  const record = { id: stack, grants, ...(isProtected && { isProtected }) }
-  if (old) tx.update('stackGrants', { ...record, meta: old.meta })
-  else tx.create('stackGrants', record)
+  updateStackRow(tx, stack, { grants, isProtected })
+  if (old?.isProtected && !isProtected) restartLifetime(tx, stack, nowMs)
+  relaxLifetimes(tx)
 }
 
 /** An unknown name is refused, so that a typing mistake does not pass for a protection. */

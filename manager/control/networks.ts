@@ -11,6 +11,7 @@ import { checkNetworkAccess, withDeployersStack } from '../specs/access/objects.
 import { resolveOwn } from '../specs/access/refusal.js'
 import { updateAndRecord } from '../stacks/record.js'
 import { originOf } from '../stacks/rules/file-objects.js'
+import { checkFileStep } from '../stacks/steering.js'
 import { resolveNetwork } from '../store/resolve.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import type { ControlDeps } from './deps.js'
@@ -41,7 +42,11 @@ export class NetworkControl {
 
   create(spec: NetworkSpec, actor: Actor = unknownActor, isFromFile?: boolean): Promise<Network> {
     const id = this.deps.ids.objectId()
-    return this.deps.store.update((tx) => createNetwork(tx, id, withDeployersStack(tx, actor, spec), actor, isFromFile))
+    return this.deps.store.update((tx) => {
+      const network = createNetwork(tx, id, withDeployersStack(tx, actor, spec), actor, isFromFile)
+      if (isFromFile) checkFileStep(tx, network.spec, actor)
+      return network
+    })
   }
 
   remove(ref: string, actor: Actor = unknownActor): Promise<void> {

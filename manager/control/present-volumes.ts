@@ -6,7 +6,7 @@ import { nodeName, type Node } from '#model/node.js'
 import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { Service } from '#model/service.js'
-import type { ControlDeps } from './deps.js'
+import type { ChangeDeps } from './deps.js'
 import { VolumeHomes } from '../data/rules/volume-homes.js'
 import { isWellFormed } from '../specs/admit.js'
 import type { ReadTx, WriteTx, Store } from '../store/store.js'
@@ -30,7 +30,7 @@ export type PresentVolume = Omit<VolumeLocation, 'meta'>
  * `found` also has the answers to the `others`.
  */
 export async function findPresentVolumes(
-  deps: ControlDeps,
+  deps: ChangeDeps,
   services: readonly NewService[],
   others: readonly VolumeSearch[],
 ): Promise<{ present: PresentVolume[]; found: VolumesByNode }> {

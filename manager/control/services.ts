@@ -16,7 +16,9 @@ import { resolveOwn } from '../specs/access/refusal.js'
 import { checkServiceAccess } from '../specs/access/services.js'
 import { fileOfDeployed } from '../specs/replaced-services.js'
 import { createService, removeService, rollBackService, updateService } from '../specs/services.js'
-import type { Written } from '../specs/write-spec.js'
+import type { Origin, Written } from '../specs/write-spec.js'
+import { describeNewHold } from '../stacks/holds.js'
+import { stackOf } from '../stacks/members.js'
 import { updateAndRecord } from '../stacks/record.js'
 import { madeFrom, resolve } from '../store/resolve.js'
 import { runSteps, type Steps } from '../store/steps.js'
@@ -41,11 +43,13 @@ export class ServiceControl {
     const { ids } = this.deps
     const id = ids.objectId() as ServiceId
     const survey = await surveyVolumes(this.deps, [{ id, spec }])
-    const written = await updateAndRecord(this.deps, actor, (tx, origin) => {
-      const created = createService(tx, id, spec, { ...origin, file: fileOfDeployed(spec, deployed) })
+    const file = fileOfDeployed(spec, deployed)
+    const decide = (tx: WriteTx, origin: Origin): Written => {
+      const created = createService(tx, id, spec, { ...origin, file })
       recordPresentVolumes(tx, survey.presentVolumes)
       return withClusterWarnings(tx, created)
-    })
+    }
+    const written = await updateAndRecord(this.deps, actor, decide, { isFromFile: file !== undefined })
     return answerOf(written, survey)
   }
 
@@ -57,10 +61,13 @@ export class ServiceControl {
     actor: Actor = unknownActor,
     deployed: string[] = [],
   ): Promise<WrittenService> {
-    const { id, previousSpec = spec } = this.get(ref)
+    const { id, spec: present, previousSpec = spec } = this.get(ref)
     const survey = await surveyVolumes(this.deps, [{ id, spec: rollback ? previousSpec : spec }])
+    const file = fileOfDeployed(spec, deployed)
+    const intent = rollback ? { rolledBackServices: [present.name] } : { isFromFile: file !== undefined }
+    const before = this.deps.store.view()
     for (let tries = 1; ; tries++) {
-      const written = await updateAndRecord(this.deps, actor, (tx, origin) => {
+      const decide = (tx: WriteTx, origin: Origin): Written | undefined => {
         const stored = resolveOwn(tx, actor, 'service', ref)
         const seen = hasSeenSpec(stored, version)
         // A write that is under way has no version yet, so wait for its result.
@@ -68,10 +75,13 @@ export class ServiceControl {
         const service = seen && version < stored.meta.version ? stored : madeFrom(stored, version)
         const changed = rollback
           ? rollBackService(tx, service, origin)
-          : updateService(tx, service, spec, { ...origin, file: fileOfDeployed(spec, deployed) })
+          : updateService(tx, service, spec, { ...origin, file })
         return withClusterWarnings(tx, changed)
-      })
-      if (written) return answerOf(written, survey)
+      }
+      const written = await updateAndRecord(this.deps, actor, decide, intent)
+      if (!written) continue
+      const ofHold = rollback ? describeNewHold(before, this.deps.store.view(), stackOf(written.service)) : []
+      return answerOf({ ...written, warnings: [...written.warnings, ...ofHold] }, survey)
     }
   }
 

@@ -16,6 +16,7 @@ import { checkCopyLabels } from './copies.js'
 import { dockerSocketWarnings } from './docker-socket.js'
 import { withoutExternalVolumeLabels } from './external-volumes.js'
 import { checkFeatures } from './features.js'
+import { followWarnings } from './followed-images.js'
 import { hostnameWarnings } from './hostnames.js'
 import { routeFormChecks, routeSecretChecks, routeWarnings } from './http-routes.js'
 import { networkChecks, withNetworkIds } from './networks.js'
@@ -148,6 +149,7 @@ function lastingWarnings(tx: ReadTx, spec: ServiceSpec, alongside?: CheckContext
     ...sharedVolumeWarnings(tx, spec),
     ...routeWarnings(tx, spec),
     ...dockerSocketWarnings(tx, spec),
+    ...followWarnings(tx, spec),
   ]
 }
 

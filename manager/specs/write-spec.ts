@@ -11,6 +11,7 @@ import { admit, type Admitted } from './admit.js'
 import { withCanary } from './canaries.js'
 import type { CheckContext } from './check.js'
 import { useServiceFeatures } from './features.js'
+import { failedDigestsAfter } from './followed-images.js'
 import { findReplacedServices, releaseSuccessors, type StackFile } from './replaced-services.js'
 import { firstRollout, isWithoutRollout, nextRollout } from './rollouts.js'
 import { withScheduleIfValid } from './schedule.js'
@@ -93,10 +94,15 @@ export function writeSpec(tx: WriteTx, change: SpecChange, { actor, nowMs, along
   const confinement = owner ? owner.confinement : confinementOf(tx, actor, admitted.spec, present)
   const records = { ...(names.length > 0 && { replaces: { names } }), ...(confinement && { confinement }) }
   if ('service' in change) {
-    const { replaces: _, confinement: _old, ...service } = changed(tx, change, admitted, nowMs)
+    const { replaces: _, confinement: _old, failedDigests: _known, ...service } = changed(tx, change, admitted, nowMs)
+    const digests = failedDigestsAfter(change.service, admitted.spec, actor, isRollback)
+    const failed = digests.length > 0 && { failedDigests: { digests } }
     const failure = change.cause === 'failed-update' ? change.message : undefined
     const rollouts = isWithoutRollout(change.cause, service) ? {} : nextRollout(tx, change.service, service, failure)
-    tx.update('service', withScheduleIfValid(tx, { ...service, ...records, ...rollouts }, change.service, nowMs))
+    tx.update(
+      'service',
+      withScheduleIfValid(tx, { ...service, ...records, ...rollouts, ...failed }, change.service, nowMs),
+    )
   } else {
     const service = { ...created(id, admitted.spec, nowMs), ...records }
     const next = change.cause === 'restore' ? readyToStart(tx, service) : service

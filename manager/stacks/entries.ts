@@ -13,6 +13,13 @@ export interface ServiceChange {
   after: Service | undefined
 }
 
+/** Also true of a restart, which changes nothing in a stack's history. */
+export function changesOnlyReplicas({ before, after }: ServiceChange): boolean {
+  return (
+    before !== undefined && after !== undefined && isSameRevision({ ...before.spec, mode: after.spec.mode }, after.spec)
+  )
+}
+
 interface NewEntries {
   stack: string
   revision: number

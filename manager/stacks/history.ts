@@ -1,12 +1,15 @@
 import { notFound } from '#base/errors.js'
+import { isImageFollower } from '#model/images/followed-image.js'
 import type { ServiceSpec } from '#model/service.js'
 import { ownVolumesOf, shortName } from '#model/stacks/stack.js'
 import type { RevisionChange, RevisionDetails, StackDetails } from '#model/stacks/stack-history.js'
 import type { StoredRevision } from '#model/stacks/stack-record.js'
+import { expiryOf } from './lifetime.js'
 import { memberKinds, membersOf, stackOf, type MemberKind } from './members.js'
 import { judgeAtAGlance, withVerdict } from './outcome.js'
 import { foundRevision, obstacleToHistory } from './record.js'
 import { lastGoodRevision } from './retention.js'
+import { holdOf } from './rules/hold.js'
 import { sourceOf, summarizeSource } from './rules/source.js'
 import { entriesOf, objectsAt } from './rules/stack-entries.js'
 import { routeDifferences } from '../specs/spec-differences.js'
@@ -48,7 +51,8 @@ export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<S
   const volumes = new Set(membersOf(tx, name, 'service').flatMap(({ spec }) => ownVolumesOf(spec)))
   const rollbackTo = lastGoodRevision(revisions)?.number
   const whyNoHistory = last ? undefined : explainNoHistory(tx, name)
-  const source = sourceOf(tx, name)
+  const [source, hold, expiry] = [sourceOf(tx, name), holdOf(tx, name), expiryOf(tx, name)]
+  const { commit } = revisions.findLast(decidesCommit) ?? source?.applied ?? {}
   return {
     name,
     services: namesOf('service'),
@@ -57,6 +61,9 @@ export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<S
     configs: namesOf('config'),
     volumes: [...volumes].sort(),
     ...(source && { source: summarizeSource(tx, source) }),
+    ...(commit !== undefined && { commit }),
+    ...(hold && { hold }),
+    ...(expiry && { expiry }),
     revisions: revisions.map(({ isScaling: _, ...revision }) => {
       const summary = summarize(name, changes.get(revision.number))
       const { rollbackTo: target } = revision
@@ -99,6 +106,11 @@ export function storedRevisions(tx: ReadTx, name: string): StoredRevision[] {
   const services = membersOf(tx, name, 'service')
   if (services.length === 0 && !sourceOf(tx, name)) throw notFound(`stack ${name} not found`)
   return services.length > 0 && obstacleToHistory(tx, name) === undefined ? [foundRevision(services)] : []
+}
+
+/** New digests and changes of single objects leave the commit as it is. */
+function decidesCommit({ cause, outcome, actor }: StoredRevision): boolean {
+  return cause !== 'requests' && outcome !== 'rolled_back' && !isImageFollower(actor)
 }
 
 function explainNoHistory(tx: ReadTx, stack: string): string {

@@ -5,13 +5,15 @@ import { deepEqual } from '#model/schema/equality.js'
 import type { Service } from '#model/service.js'
 import { deployedServicesMax, isStackName } from '#model/stacks/stack.js'
 import type { Stack, StoredRevision } from '#model/stacks/stack-record.js'
-import { writeEntries, type ServiceChange } from './entries.js'
+import type { Lifetime } from '#model/stacks/stack-lifetime.js'
+import { changesOnlyReplicas, writeEntries, type ServiceChange } from './entries.js'
 import { unfollowIfRemoved } from './followed-commit.js'
 import { isSameRevision, memberKinds, membersOf, stackOf } from './members.js'
 import { isWatched, judgeAtAGlance, withVerdict } from './outcome.js'
 import { isRemoved } from './removal.js'
 import { dropOldRevisions, removeStack } from './retention.js'
 import { entriesOf } from './rules/stack-entries.js'
+import { steerStack } from './steering.js'
 import type { Origin } from '../specs/write-spec.js'
 import { finishSteps, type Steps } from '../store/steps.js'
 import type { ReadTx, Store, WriteTx } from '../store/store.js'
@@ -34,10 +36,20 @@ export interface StackDeployment {
   stack: string
   commit: string | undefined
   rollbackTo: number | undefined
+  lifetime: Lifetime | undefined
+}
+
+/** What a request means, beyond what its writes show. */
+export interface Intent {
+  deployment?: StackDeployment | undefined
+  /** Names of the services that get their previous spec. */
+  rolledBackServices?: readonly string[] | undefined
+  /** It is one of the requests with which Docker's client deploys a stack. */
+  isFromFile?: boolean
 }
 
 /** What a transaction has done to a stack. */
-interface Touched {
+export interface Touched {
   services: ServiceChange[]
   /** Whether a secret or config has got new content. */
   hasNewContent: boolean
@@ -50,23 +62,26 @@ export function updateAndRecord<T>(
   { store, clock }: { store: Store; clock: Clock },
   actor: Actor,
   decide: (tx: WriteTx, origin: Origin) => T,
+  intent: Intent = {},
 ): Promise<T> {
   return store.update((tx) => {
     const origin = { actor, nowMs: clock.nowMs() }
     const result = decide(tx, origin)
-    finishSteps(recordChanges(tx, origin))
+    finishSteps(recordChanges(tx, origin, intent))
     return result
   }, changeBytesMax)
 }
 
 /**
  * The last step of a user's transaction: gives each stack that it has changed a revision, and ends the history of those
- * that are removed. Returns the revision that the deployment has made.
+ * that are removed. Returns the revision that the deployment has made. Throws as `steerStack` does.
  */
-export function* recordChanges(tx: WriteTx, origin: Origin, deployment?: StackDeployment): Steps<number | undefined> {
+export function* recordChanges(tx: WriteTx, origin: Origin, intent: Intent = {}): Steps<number | undefined> {
+  const { deployment } = intent
   tx.actor = origin.actor
   let deployed: number | undefined
-  for (const [name, touched] of findTouched(tx)) {
+  for (const [name, touched] of findTouched(tx, deployment?.stack)) {
+    steerStack(tx, name, touched, origin, intent)
     unfollowIfRemoved(tx, name, origin.actor)
     if (isRemoved(tx, name)) {
       if (tx.get('stack', name)) removeStack(tx, name)
@@ -97,12 +112,14 @@ export function foundRevision(services: readonly Service[]): StoredRevision {
   return { number: 1, timeMs, actor: unknownActor, cause: 'found', outcome: 'running', message: '' }
 }
 
-function findTouched(tx: WriteTx): Map<string, Touched> {
+/** A deployment touches its stack even if it writes nothing. */
+function findTouched(tx: WriteTx, deployed: string | undefined): Map<string, Touched> {
   const found = new Map<string, Touched>()
   const touch = (stack: string): Touched => {
     if (!found.has(stack)) found.set(stack, { services: [], hasNewContent: false, hasOtherObjects: false })
     return must(found.get(stack), 'it was just added')
   }
+  if (deployed !== undefined) touch(deployed)
   for (const kind of memberKinds) {
     for (const name of tx.writtenNames(kind)) {
       // The store finds names regardless of case.
@@ -185,12 +202,6 @@ function* recordStack(
   else tx.create('stack', record)
   dropOldRevisions(tx, must(tx.get('stack', name), 'the stack was just written'))
   return number
-}
-
-function changesOnlyReplicas({ before, after }: ServiceChange): boolean {
-  return (
-    before !== undefined && after !== undefined && isSameRevision({ ...before.spec, mode: after.spec.mode }, after.spec)
-  )
 }
 
 /** Whether a request continues the newest revision: it comes soon, from the same client, and for other objects. */

@@ -30,6 +30,8 @@ export interface Changes {
   Builds?: string[]
   /** The git commit that the stack is deployed from, for its history. */
   Commit?: string
+  /** As `--lifetime` takes it: `7d`, `7d,volumes` or `none`. A daemon before 0.4.0 ignores it. */
+  Lifetime?: string
   /** In place of objects: see `StacksClient.prepareRollback`. */
   RollbackTo?: number
   /** The nodes on which new services begin, and their tasks that have completed in another swarm. Only for admins. */

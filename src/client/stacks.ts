@@ -5,6 +5,7 @@ import { protectionSince } from '#model/access/protection.js'
 import type { KeptObjectJson } from '#model/stacks/stack.js'
 import type { SourceChangeJson, SourceJson } from '#model/stacks/source-requests.js'
 import { sourcesSince } from '#model/stacks/stack-source.js'
+import { holdsSince } from '#model/stacks/stack-hold.js'
 import type { Client } from './client.js'
 import type { CallOptions } from './http.js'
 import type { Changes } from './plans.js'
@@ -12,6 +13,11 @@ import type { Changes } from './plans.js'
 /** Not in Docker's API: stacks with their history. Each call throws `unsupported` if the daemon or the leader keeps none. */
 export class StacksClient {
   constructor(private readonly client: Client) {}
+
+  /** Each with only its newest revision. */
+  list(): Promise<StackJson[]> {
+    return this.client.json<StackJson[]>('GET', '/skep/v1/stacks').catch(explainMissing('keeps no history of stacks'))
+  }
 
   inspect(name: string): Promise<StackJson> {
     return this.get(name, '')
@@ -55,6 +61,16 @@ export class StacksClient {
   async setProtected(name: string, isProtected: boolean): Promise<void> {
     const path = `/skep/v1/stacks/${encodeURIComponent(name)}/protection`
     await this.client.json(isProtected ? 'PUT' : 'DELETE', path).catch(explainUnprotected)
+  }
+
+  /** Without a reason, it ends the hold. */
+  async setHold(name: string, reason: string | undefined): Promise<void> {
+    const path = `/skep/v1/stacks/${encodeURIComponent(name)}/hold`
+    const request =
+      reason === undefined
+        ? this.client.json('DELETE', path)
+        : this.client.json('PUT', path, { body: { Reason: reason } })
+    await request.catch(explainMissing('cannot hold stacks', holdsSince))
   }
 
   listGrants(): Promise<StackGrantJson[]> {

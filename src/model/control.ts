@@ -96,6 +96,8 @@ export interface Control {
   getRevision(stack: string, number: number): Promise<RevisionDetails>
   listGrants(actor?: Actor): Promise<StackGrants[]>
   changeGrants(change: GrantChange, actor?: Actor): Promise<void>
+  /** Without a reason, it ends the hold. */
+  holdStack(stack: string, reason: string | undefined, actor?: Actor): Promise<void>
 
   getAlerts(): Promise<AlertOverview>
   addAlertChannel(spec: AlertChannelSpec): Promise<void>

@@ -356,6 +356,8 @@ export interface Service {
   excused?: { members: string[] }
   /** The addresses that the slots of a cluster keep from task to task. Absent without any. */
   slotAddresses?: { kept: SlotAddresses[] }
+  /** The digests that following its image does not deploy again, the oldest first. Absent without any. */
+  failedDigests?: { digests: string[] }
 }
 
 export interface SlotAddresses {

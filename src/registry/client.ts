@@ -15,6 +15,8 @@ import type { TrustStore } from './trust-store.js'
 const attemptsMax = 4
 const retryInitialMs = 250
 const retryMaximumMs = 5_000
+/** The longest that a user's request waits for a registry that asks for a pause. */
+const askedWaitMaxMs = 60_000
 
 export interface ClientDeps {
   transport: Pick<Transport, 'send'>
@@ -186,5 +188,5 @@ export function mayPass(thrown: unknown): boolean {
 
 /** How long the registry asks to wait, in milliseconds. */
 export function askedToWait(thrown: unknown): number {
-  return thrown instanceof RegistryError ? (thrown.retryAfterMs ?? 0) : 0
+  return thrown instanceof RegistryError ? Math.min(askedWaitMaxMs, thrown.retryAfterMs ?? 0) : 0
 }

@@ -4,7 +4,7 @@ import { readBody, type Answer } from './transport.js'
 
 const refusalBytesMax = 64 * 1024
 const textLengthMax = 1_000
-const retryAfterMaxMs = 60_000
+const retryAfterMaxMs = 24 * 3_600_000
 
 /** Converts a failed answer to an error, and reads its body. */
 export async function refusalOf(answer: Answer, clockNowMs: number): Promise<RegistryError> {

@@ -22,6 +22,7 @@ const ownedKinds: readonly Grant['kind'][] = ['secret', 'config', 'volume', 'net
 /** Why it is dangerous to give the grant to a stack or pattern, as the rest of a sentence that begins with its flag. */
 export function describeRisk(tx: ReadTx, stack: string, grant: Grant, options: RiskOptions = {}): string | undefined {
   if (amountsToRoot(grant)) return rootRisk
+  if (grant.kind === 'lifetime') return describeNewExpiries(tx, stack, grant)
   const [field, name = '*'] = grant.value.split('=')
   if (grant.kind === 'allow' && field === 'skep.backup.secret')
     return describeRisk(tx, stack, { kind: 'secret', value: name }, options)
@@ -37,6 +38,18 @@ export function describeRisk(tx: ReadTx, stack: string, grant: Grant, options: R
   if (grant.kind === 'build') return `takes images from ${whom}, which can then be overwritten and no longer deployed`
   if (grant.kind === 'route' || grant.kind === 'alias') return `takes a name from ${whom}, and can draw its traffic`
   return `gives access to ${grant.kind === 'image' ? 'an' : 'a'} ${grant.kind} of ${whom}`
+}
+
+/** A pattern such as `pr*` may match more than the previews that it is meant for. */
+function describeNewExpiries(tx: ReadTx, pattern: string, { value }: Grant): string | undefined {
+  const livesOn = (stack: string): boolean => {
+    const row = tx.get('stackGrants', stack)
+    return !row?.lifetime && !row?.isProtected && !row?.grants.some(({ kind }) => kind === 'lifetime')
+  }
+  const owners = new Set(tx.list('service').flatMap((service) => ownerOf(tx, service) ?? []))
+  const stacks = [...owners].filter((stack) => matches(pattern, stack) && livesOn(stack)).sort()
+  if (value === 'none' || stacks.length === 0) return undefined
+  return `also makes ${listSome(stacks)} expire, from the next deployment on`
 }
 
 class RiskJudge {

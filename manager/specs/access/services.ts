@@ -18,7 +18,12 @@ import type { ReadTx } from '../../store/store.js'
  * Throws `forbidden` unless the actor may run the spec. Unchanged fields need their grants too: whoever changes the
  * image of a privileged service is root.
  */
-export function checkServiceAccess(tx: ReadTx, actor: Actor, spec: ServiceSpec, present: Service | undefined): void {
+export function checkServiceAccess(
+  tx: ReadTx,
+  actor: Actor,
+  spec: ServiceSpec,
+  present: Pick<Service, 'spec'> | undefined,
+): void {
   const context = contextOfWrite(tx, actor, 'service', spec, present)
   if (!context) return
   const ofName = present || hasStackPrefix(spec.name, context) ? [] : [`its name must begin with ${context.stack}_`]

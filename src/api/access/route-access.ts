@@ -69,6 +69,8 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'GET /containers/:id/logs': { role: 'viewer', check: 'containerLogs' },
   'GET /containers/:id/stats': { role: 'viewer', check: 'container' },
   'GET /skep/v1/services/:id/refusals': { role: 'deployer', check: 'service' },
+  'PUT /skep/v1/stacks/:name/hold': { role: 'deployer', check: 'stack' },
+  'DELETE /skep/v1/stacks/:name/hold': { role: 'deployer', check: 'stack' },
   'GET /skep/v1/stacks/:name/removal': { role: 'deployer', check: 'stack' },
   'GET /skep/v1/tasks/:id/refusals': { role: 'deployer', check: 'task' },
 

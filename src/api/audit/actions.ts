@@ -63,6 +63,8 @@ export const actionNames: Readonly<Record<string, string>> = {
   'POST /skep/v1/plan': 'stack plan',
   'GET /skep/v1/stacks/:name/removal': 'stack rm',
   'GET /skep/v1/nodes/:id/members': 'node update',
+  'PUT /skep/v1/stacks/:name/hold': 'stack hold',
+  'DELETE /skep/v1/stacks/:name/hold': 'stack resume',
   'PUT /skep/v1/stacks/:name/protection': 'stack protect',
   'DELETE /skep/v1/stacks/:name/protection': 'stack unprotect',
   'POST /skep/v1/apply': 'stack deploy',

@@ -16,6 +16,7 @@ import {
 } from '#model/schema/json-check.js'
 import { configSpec, secretSpec } from '#model/secret.js'
 import { checkServiceCount, stackLabel } from '#model/stacks/stack.js'
+import { parseLifetime } from '#model/stacks/stack-lifetime.js'
 import { coversStack } from '#model/access/user.js'
 import { isSameImageName } from '#model/images/pinned-image.js'
 import { plannedNameOf } from '#model/images/planned-build.js'
@@ -70,6 +71,7 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
     'External',
     'Commit',
     'RollbackTo',
+    'Lifetime',
     'FirstTasks',
     'Builds',
   ])(value, path)
@@ -80,6 +82,7 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
   const stack = read('Stack', text, undefined)
   const commit = read('Commit', text, '')
   const rollbackTo = read('RollbackTo', count, undefined)
+  const lifetime = read('Lifetime', text, undefined)
   const images = list('Builds', text)
   const firstTasks = list('FirstTasks', firstTask)
   return {
@@ -98,6 +101,7 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
     external: list('External', text),
     ...(commit !== '' && { commit }),
     ...(rollbackTo !== undefined && { rollbackTo }),
+    ...(lifetime !== undefined && { lifetime: parseLifetime(lifetime) }),
     ...(firstTasks.length > 0 && { firstTasks }),
     ...(images.length > 0 && { builds: { images } }),
   }

@@ -4,6 +4,7 @@ import { filterHistory, filterStacks } from '../access/filters/services.js'
 import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
 import { grantRoutes } from './grant-handlers.js'
+import { holdRoutes } from './hold-handlers.js'
 import { protectionRoutes } from './protection-handlers.js'
 import { sourceRoutes } from './source-handlers.js'
 import { volumeRemovalRoute } from './volume-removal.js'
@@ -34,6 +35,7 @@ export function stackRoutes({ swarm, access, clock }: Pick<ApiDeps, 'swarm' | 'a
     ...sourceRoutes({ swarm }),
     volumeRemovalRoute({ swarm, access, clock }),
     ...grantRoutes({ swarm, access }),
+    ...holdRoutes({ swarm }),
     ...protectionRoutes({ swarm, access }),
   ]
 }

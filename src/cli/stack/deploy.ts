@@ -15,6 +15,8 @@ export interface DeployOptions extends Omit<ImageOptions, 'needsApproval' | 'ifP
   prune: boolean
   /** For the history, if the file is not in a work tree of git. */
   commit?: string
+  /** As `--lifetime` takes it. */
+  lifetime?: string | undefined
 }
 
 /**
@@ -46,9 +48,9 @@ export async function deployStack(
   await approveBuilds(context, builds)
   const commit = options.commit ?? (await gitCommit)
   const request = { ...changes, ...(commit !== undefined && { Commit: commit }) }
-  const applied = await applyChanges(context, request, shown, options).catch(
-    options.decide ? undefined : unlessUnavailable,
-  )
+  // Requests for single objects cannot carry a lifetime.
+  const needsApply = options.decide !== undefined || options.lifetime !== undefined
+  const applied = await applyChanges(context, request, shown, options).catch(needsApply ? undefined : unlessUnavailable)
   if (applied) printChanges(context, applied, await findUnpinned(context, prepared))
   else {
     const plan = shown ?? (await review())
@@ -84,6 +86,7 @@ function changesOf({ stack, secrets, configs, networks, targets }: PreparedStack
     Networks: networks.own,
     Services: targets.map(({ spec }) => spec),
     ...(options.prune && { Prune: true }),
+    ...(options.lifetime !== undefined && { Lifetime: options.lifetime }),
     ...((options.prune || external.length > 0) && { External: external }),
     ...(options.withRegistryAuth && {
       RegistryAuth: Object.fromEntries(targets.flatMap(({ spec, auth }) => (auth ? [[spec.Name ?? '', auth]] : []))),

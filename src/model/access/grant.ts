@@ -3,7 +3,7 @@ import { joinWords } from '#base/words.js'
 import { familiarRepository, parseReference } from '../images/image-reference.js'
 import type { Meta } from '../object.js'
 import type { StackHold } from '../stacks/stack-hold.js'
-import type { StackLifetime } from '../stacks/stack-lifetime.js'
+import { formatLifetime, readLifetime, type StackLifetime } from '../stacks/stack-lifetime.js'
 import { matchesStack as matches } from './user.js'
 
 /** Each is a flag of `skep stack grant`. */
@@ -19,6 +19,8 @@ export const grantKinds = [
   'image',
   'build',
   'allow',
+  'lifetime',
+  'max-stacks',
 ] as const
 export type GrantKind = (typeof grantKinds)[number]
 
@@ -139,6 +141,11 @@ export function parseGrant({ kind, value }: Grant): Grant {
   }
 }
 
+/** These grants restrict stacks. A name or pattern has at most one of each kind. */
+export function isLimit({ kind }: Grant): boolean {
+  return kind === 'lifetime' || kind === 'max-stacks'
+}
+
 /** Whether a grant allows what a spec needs. Both are in the stored form. */
 export function covers({ kind, value: granted }: Grant, { kind: neededKind, value: needed }: Grant): boolean {
   if (kind !== neededKind) return false
@@ -227,6 +234,11 @@ const parsers: Record<GrantKind, (value: string) => string> = {
     const field = allowableFields.find((one) => one.toLowerCase() === name.toLowerCase())
     if (!field) throw invalid(`use FIELD or FIELD=VALUE with one of ${allowableFields.join(', ')}`)
     return field + (field === 'CapabilityAdd' ? rest.toUpperCase().replace(/^=CAP_/, '=') : rest)
+  },
+  lifetime: (value) => formatLifetime(readLifetime(value)),
+  'max-stacks'(value) {
+    if (!/^[1-9]\d{0,5}$/.test(value)) throw invalid('give the number of stacks that the pattern may have, from 1')
+    return value
   },
 }
 

@@ -174,6 +174,30 @@ export const problemCodes = {
     meaning: 'The newest revision of a stack has failed, or was rolled back automatically.',
     remedy: 'Fix the service that failed, and deploy again.',
   },
+  'image-unreadable': {
+    section: 'services',
+    check: 'images',
+    meaning: 'The registry does not give the digest of a tag that a service follows.',
+    remedy: 'If the login has expired, deploy with --with-registry-auth and a login that lasts.',
+  },
+  'image-available': {
+    section: 'services',
+    check: 'images',
+    meaning: 'A service that only reports new images has one.',
+    remedy: 'Deploy it with "skep service update --image".',
+  },
+  'image-waiting': {
+    section: 'services',
+    check: 'images',
+    meaning: 'A new image behind a followed tag is held, has failed before, or is refused.',
+    remedy: 'Fix the cause, or push another image. The update is tried again.',
+  },
+  'expiry-unfinished': {
+    section: 'services',
+    check: 'deployment',
+    meaning: 'An expired stack, or a volume that goes with it, is not removed yet.',
+    remedy: 'Fix the cause. The removal is tried again.',
+  },
   'members-together': {
     section: 'services',
     check: 'cluster',

@@ -1,5 +1,6 @@
-import { complete, count, flag, fraction, listOf, oneOf, orNull, text } from '../schema/json-check.js'
+import { complete, count, flag, fraction, listOf, maybe, oneOf, orNull, text } from '../schema/json-check.js'
 import { stackBackupsSince } from '../data/volume-backup.js'
+import type { ImageQuery, TagReading } from '../images/followed-image.js'
 import type { KeepImageRequest } from '../images/pinned-image.js'
 import type { LoginCheck } from '../images/registry-login.js'
 import type { VolumeRemoval } from '../stacks/stack.js'
@@ -59,6 +60,27 @@ export const questions = {
     kind: 'check-login',
     since: '0.4.0',
     body: json(complete<LoginCheck>({ stack: text, image: text, registryAuth: text })),
+    answer: nothing,
+  }),
+  /** The digest that the registry has behind a tag. */
+  tagDigest: question({
+    kind: 'tag-digest',
+    since: '0.4.0',
+    timeoutMs: 30_000,
+    body: json(complete<ImageQuery>({ image: text, registryAuth: maybe(text) })),
+    answer: json(complete<TagReading>({ digest: text, error: text, retryAfterMs: maybe(fraction) }), 4096),
+  }),
+  /** Has the node get an image, and fails unless its policies let the image run. `limit` is that of vulnerabilities. */
+  admitImage: question({
+    kind: 'admit-image',
+    since: '0.4.0',
+    body: json(
+      complete<ImageQuery & { limit?: string | undefined }>({
+        image: text,
+        registryAuth: maybe(text),
+        limit: maybe(text),
+      }),
+    ),
     answer: nothing,
   }),
   /** Has the node get the image of a task that may come to it, as with its volume. The answer comes when it is there. */

@@ -4,11 +4,13 @@ import { atLargestScale, autoscaleLabel, autoscaleOf, parseAutoscale } from '../
 import { canaryLabel, parseCanary, type CanarySettings } from '../services/canary.js'
 import { clusterLabel, clusterOf, parseCluster } from '../services/service-cluster.js'
 import { httpLabel, httpRoutesOf, parseHttpRoutes } from '../http/http-route.js'
+import { deploysNewImages, followedTagOf, followLabel, parseFollow } from '../images/followed-image.js'
+import { explainZone, zoneOf } from '../jobs/cron.js'
 import { proxyProtocolLabelPrefix, proxyProtocolPorts } from '../networks/network-table.js'
 import type { ServiceSpec } from '../service.js'
 import { lostRoutes } from './lost-routes.js'
 import { declareSetting, parseWord } from './setting.js'
-import { respellPairs, respellRoutes } from './spelling.js'
+import { respellPairs, respellRoutes, respellSchedules } from './spelling.js'
 
 /** The settings in a service's own labels. `config` prints their Compose keys in this order. */
 export const serviceSettings = {
@@ -113,6 +115,30 @@ export const serviceSettings = {
       return startsFirst ? 'makes each member stop before its replacement starts: leave out start-first' : undefined
     },
     lost: (old, next) => (old && !next ? ['its place in a cluster, so several members may be stopped at once'] : []),
+  }),
+
+  follow: declareSetting({
+    label: followLabel,
+    on: 'service',
+    since: '0.4.0',
+    help: '`deploy` or `report` [new images behind its tag](images.md#following-a-tag), optionally on a schedule',
+    parse: parseFollow,
+    respell: respellSchedules,
+    flag: {
+      name: 'follow-image',
+      help: 'Deploy or report new images behind the tag, every 5m or on a schedule ("deploy", "report", "deploy 0 4 * * *", "off")',
+    },
+    composeKey: 'x-follow',
+    isRemovedBy: (text) => text === 'off',
+    isNotInherited: true,
+    warn({ mode, schedule }, spec) {
+      if (followedTagOf(spec) === undefined)
+        return 'has no effect, because the image does not come from a tag in a registry: push it, or leave the label out'
+      if (mode === 'deploy' && !deploysNewImages(spec))
+        return 'only reports new images, because the service is in no stack: deploy it in a stack, or use report'
+      return explainZone(zoneOf(schedule))
+    },
+    lost: (old, next) => (old && !next ? ['the following of its image'] : []),
   }),
 
   volumePolicy: declareSetting({

@@ -2,6 +2,7 @@ import { conflict, invalid, type StatusError } from '#base/errors.js'
 import type { NetworkSpec } from '../network.js'
 import type { ConfigSpec, SecretSpec } from '../secret.js'
 import type { ServiceSpec } from '../service.js'
+import type { Lifetime } from './stack-lifetime.js'
 
 /**
  * Objects to create, or to update if there are some of that name. Networks that exist stay as they are. Services may
@@ -32,6 +33,8 @@ export interface ChangeRequest {
    * worked.
    */
   rollbackTo?: number
+  /** Without it, the stack keeps the lifetime that it has, or gets that of its grants. */
+  lifetime?: Lifetime
   firstTasks?: FirstTask[]
   /** The images that the client is about to build, so that one refusal names their grants too. */
   builds?: { images: string[] }
@@ -50,7 +53,7 @@ export interface FirstTask {
 export interface StackRemarks {
   /** The revision that a rollback brings back. */
   rollbackTo?: number
-  /** Sentences about what a rollback leaves as it is. */
+  /** Sentences about what a rollback leaves as it is, about a new hold, and about the stack's lifetime. */
   notes?: string[]
 }
 

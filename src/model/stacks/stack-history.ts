@@ -1,5 +1,7 @@
 import { describeActor, type Actor } from '../access/actor.js'
 import type { PlannedChange } from './change-plan.js'
+import { encodeHold, type StackHold, type StackHoldJson } from './stack-hold.js'
+import { encodeExpiry, type Expiry, type ExpiryJson } from './stack-lifetime.js'
 import { encodeSourceSummary, type SourceSummary, type SourceSummaryJson } from './stack-source.js'
 
 /**
@@ -63,6 +65,10 @@ export interface StackDetails {
   volumes: string[]
   /** The git repository that it follows. */
   source?: SourceSummary
+  /** Of the last deployment that was not rolled back. */
+  commit?: string
+  hold?: StackHold
+  expiry?: Expiry
   /** Oldest first. */
   revisions: Revision[]
   /** Where a rollback leads that names no revision. Absent if no earlier one has worked. */
@@ -103,6 +109,10 @@ export interface StackJson {
   Configs: string[]
   Volumes: string[]
   Source?: SourceSummaryJson
+  /** The git commit that it runs, if that is known. */
+  Commit?: string
+  Hold?: StackHoldJson
+  Expiry?: ExpiryJson
   Revisions: RevisionJson[]
   RollbackTo?: number
   WhyNoHistory?: string
@@ -117,6 +127,9 @@ export function encodeStack(stack: StackDetails): StackJson {
     Configs: stack.configs,
     Volumes: stack.volumes,
     ...(stack.source && { Source: encodeSourceSummary(stack.source) }),
+    ...(stack.commit !== undefined && { Commit: stack.commit }),
+    ...(stack.hold && { Hold: encodeHold(stack.hold) }),
+    ...(stack.expiry && { Expiry: encodeExpiry(stack.expiry) }),
     Revisions: stack.revisions.map(encodeRevision),
     ...(stack.rollbackTo !== undefined && { RollbackTo: stack.rollbackTo }),
     ...(stack.whyNoHistory !== undefined && { WhyNoHistory: stack.whyNoHistory }),

@@ -53,6 +53,9 @@ export interface VolumeRemoval {
   error: string
 }
 
+/** The error of a `VolumeRemoval` that no further attempt changes. */
+export const volumeIsNeeded = 'a service mounts it, or would after a rollback'
+
 /** On a request for one secret, config or network: it is a step of a stack's deployment. */
 export const stackFileHeader = 'x-skep-stack-file'
 

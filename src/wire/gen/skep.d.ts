@@ -611,6 +611,9 @@ export namespace skep {
             /** Service slotAddresses. */
             slotAddresses?: (skep.v1.KeptAddresses.$Properties|null);
 
+            /** Service failedDigests. */
+            failedDigests?: (skep.v1.FailedDigests.$Properties|null);
+
             /**
              * Creates a new Service instance using the specified properties.
              * @param [properties] Properties to set
@@ -718,6 +721,9 @@ export namespace skep {
                 /** Service slotAddresses */
                 slotAddresses?: (skep.v1.KeptAddresses.$Properties|null);
 
+                /** Service failedDigests */
+                failedDigests?: (skep.v1.FailedDigests.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -801,6 +807,71 @@ export namespace skep {
 
             /** Shape of a StopWait. */
             type $Shape = skep.v1.StopWait.$Properties;
+        }
+
+        /**
+         * Properties of a FailedDigests.
+         * @deprecated Use skep.v1.FailedDigests.$Properties instead.
+         */
+        interface IFailedDigests extends skep.v1.FailedDigests.$Properties {
+        }
+
+        /** Represents a FailedDigests. */
+        class FailedDigests {
+
+            /**
+             * Constructs a new FailedDigests.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.FailedDigests.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** FailedDigests digests. */
+            digests: string[];
+
+            /**
+             * Creates a new FailedDigests instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns FailedDigests instance
+             */
+            static create(properties: skep.v1.FailedDigests.$Shape): skep.v1.FailedDigests & skep.v1.FailedDigests.$Shape;
+            static create(properties?: skep.v1.FailedDigests.$Properties): skep.v1.FailedDigests;
+
+            /**
+             * Encodes the specified FailedDigests message. Does not implicitly {@link skep.v1.FailedDigests.verify|verify} messages.
+             * @param message FailedDigests message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.FailedDigests.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FailedDigests message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.FailedDigests & skep.v1.FailedDigests.$Shape} FailedDigests
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.FailedDigests & skep.v1.FailedDigests.$Shape;
+        }
+
+        namespace FailedDigests {
+
+            /** Properties of a FailedDigests. */
+            interface $Properties {
+
+                /** FailedDigests digests */
+                digests?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a FailedDigests. */
+            type $Shape = skep.v1.FailedDigests.$Properties;
         }
 
         /**
@@ -22539,6 +22610,9 @@ export namespace skep {
             /** ChangeRequest builds. */
             builds?: (skep.v1.Builds.$Properties|null);
 
+            /** ChangeRequest lifetime. */
+            lifetime?: (skep.v1.Lifetime.$Properties|null);
+
             /**
              * Creates a new ChangeRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -22610,12 +22684,163 @@ export namespace skep {
                 /** ChangeRequest builds */
                 builds?: (skep.v1.Builds.$Properties|null);
 
+                /** ChangeRequest lifetime */
+                lifetime?: (skep.v1.Lifetime.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a ChangeRequest. */
             type $Shape = skep.v1.ChangeRequest.$Properties;
+        }
+
+        /**
+         * Properties of a Lifetime.
+         * @deprecated Use skep.v1.Lifetime.$Properties instead.
+         */
+        interface ILifetime extends skep.v1.Lifetime.$Properties {
+        }
+
+        /** Represents a Lifetime. */
+        class Lifetime {
+
+            /**
+             * Constructs a new Lifetime.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Lifetime.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Lifetime durationMs. */
+            durationMs: number;
+
+            /** Lifetime removesVolumes. */
+            removesVolumes: boolean;
+
+            /**
+             * Creates a new Lifetime instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Lifetime instance
+             */
+            static create(properties: skep.v1.Lifetime.$Shape): skep.v1.Lifetime & skep.v1.Lifetime.$Shape;
+            static create(properties?: skep.v1.Lifetime.$Properties): skep.v1.Lifetime;
+
+            /**
+             * Encodes the specified Lifetime message. Does not implicitly {@link skep.v1.Lifetime.verify|verify} messages.
+             * @param message Lifetime message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Lifetime.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Lifetime message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Lifetime & skep.v1.Lifetime.$Shape} Lifetime
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Lifetime & skep.v1.Lifetime.$Shape;
+        }
+
+        namespace Lifetime {
+
+            /** Properties of a Lifetime. */
+            interface $Properties {
+
+                /** Lifetime durationMs */
+                durationMs?: (number|null);
+
+                /** Lifetime removesVolumes */
+                removesVolumes?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Lifetime. */
+            type $Shape = skep.v1.Lifetime.$Properties;
+        }
+
+        /**
+         * Properties of an Expiry.
+         * @deprecated Use skep.v1.Expiry.$Properties instead.
+         */
+        interface IExpiry extends skep.v1.Expiry.$Properties {
+        }
+
+        /** Represents an Expiry. */
+        class Expiry {
+
+            /**
+             * Constructs a new Expiry.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Expiry.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Expiry durationMs. */
+            durationMs: number;
+
+            /** Expiry removesVolumes. */
+            removesVolumes: boolean;
+
+            /** Expiry atMs. */
+            atMs?: (number|null);
+
+            /**
+             * Creates a new Expiry instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Expiry instance
+             */
+            static create(properties: skep.v1.Expiry.$Shape): skep.v1.Expiry & skep.v1.Expiry.$Shape;
+            static create(properties?: skep.v1.Expiry.$Properties): skep.v1.Expiry;
+
+            /**
+             * Encodes the specified Expiry message. Does not implicitly {@link skep.v1.Expiry.verify|verify} messages.
+             * @param message Expiry message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Expiry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an Expiry message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Expiry & skep.v1.Expiry.$Shape} Expiry
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Expiry & skep.v1.Expiry.$Shape;
+        }
+
+        namespace Expiry {
+
+            /** Properties of an Expiry. */
+            interface $Properties {
+
+                /** Expiry durationMs */
+                durationMs?: (number|null);
+
+                /** Expiry removesVolumes */
+                removesVolumes?: (boolean|null);
+
+                /** Expiry atMs */
+                atMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an Expiry. */
+            type $Shape = skep.v1.Expiry.$Properties;
         }
 
         /**
@@ -23308,6 +23533,15 @@ export namespace skep {
             /** StackDetails source. */
             source?: (skep.v1.SourceSummary.$Properties|null);
 
+            /** StackDetails hold. */
+            hold?: (skep.v1.StackHold.$Properties|null);
+
+            /** StackDetails expiry. */
+            expiry?: (skep.v1.Expiry.$Properties|null);
+
+            /** StackDetails commit. */
+            commit?: (string|null);
+
             /**
              * Creates a new StackDetails instance using the specified properties.
              * @param [properties] Properties to set
@@ -23369,6 +23603,15 @@ export namespace skep {
 
                 /** StackDetails source */
                 source?: (skep.v1.SourceSummary.$Properties|null);
+
+                /** StackDetails hold */
+                hold?: (skep.v1.StackHold.$Properties|null);
+
+                /** StackDetails expiry */
+                expiry?: (skep.v1.Expiry.$Properties|null);
+
+                /** StackDetails commit */
+                commit?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -27855,6 +28098,77 @@ export namespace skep {
 
             /** Shape of a GrantChange. */
             type $Shape = skep.v1.GrantChange.$Properties;
+        }
+
+        /**
+         * Properties of a HoldRequest.
+         * @deprecated Use skep.v1.HoldRequest.$Properties instead.
+         */
+        interface IHoldRequest extends skep.v1.HoldRequest.$Properties {
+        }
+
+        /** Represents a HoldRequest. */
+        class HoldRequest {
+
+            /**
+             * Constructs a new HoldRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.HoldRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** HoldRequest stack. */
+            stack: string;
+
+            /** HoldRequest reason. */
+            reason?: (string|null);
+
+            /**
+             * Creates a new HoldRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns HoldRequest instance
+             */
+            static create(properties: skep.v1.HoldRequest.$Shape): skep.v1.HoldRequest & skep.v1.HoldRequest.$Shape;
+            static create(properties?: skep.v1.HoldRequest.$Properties): skep.v1.HoldRequest;
+
+            /**
+             * Encodes the specified HoldRequest message. Does not implicitly {@link skep.v1.HoldRequest.verify|verify} messages.
+             * @param message HoldRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.HoldRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a HoldRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.HoldRequest & skep.v1.HoldRequest.$Shape} HoldRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.HoldRequest & skep.v1.HoldRequest.$Shape;
+        }
+
+        namespace HoldRequest {
+
+            /** Properties of a HoldRequest. */
+            interface $Properties {
+
+                /** HoldRequest stack */
+                stack?: (string|null);
+
+                /** HoldRequest reason */
+                reason?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a HoldRequest. */
+            type $Shape = skep.v1.HoldRequest.$Properties;
         }
 
         /**

@@ -819,6 +819,7 @@ export const skep = $root.skep = (() => {
             Service.prototype.stopWait = null;
             Service.prototype.excused = null;
             Service.prototype.slotAddresses = null;
+            Service.prototype.failedDigests = null;
 
             let $oneOfFields;
 
@@ -901,6 +902,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.ExcusedMembers.encode(message.excused, writer.uint32(570).fork(), _depth + 1).ldelim();
                 if (message.slotAddresses != null)
                     $root.skep.v1.KeptAddresses.encode(message.slotAddresses, writer.uint32(666).fork(), _depth + 1).ldelim();
+                if (message.failedDigests != null)
+                    $root.skep.v1.FailedDigests.encode(message.failedDigests, writer.uint32(722).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1093,6 +1096,12 @@ export const skep = $root.skep = (() => {
                             message.slotAddresses = $root.skep.v1.KeptAddresses.decode(reader, reader.size(), $undefined, _depth + 1, message.slotAddresses);
                             continue;
                         }
+                    case 90: {
+                            if (wireType !== 2)
+                                break;
+                            message.failedDigests = $root.skep.v1.FailedDigests.decode(reader, reader.size(), $undefined, _depth + 1, message.failedDigests);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -1222,6 +1231,93 @@ export const skep = $root.skep = (() => {
             };
 
             return StopWait;
+        })();
+
+        v1.FailedDigests = (function() {
+
+            const FailedDigests = function (properties) {
+                this.digests = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            FailedDigests.prototype.digests = $util.emptyArray;
+
+            FailedDigests.create = function(properties) {
+                return new FailedDigests(properties);
+            };
+
+            FailedDigests.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.digests != null && message.digests.length)
+                    for (let i = 0; i < message.digests.length; ++i)
+                        writer.uint32(10).string(message.digests[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            FailedDigests.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.FailedDigests();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.digests && message.digests.length))
+                                message.digests = [];
+                            message.digests.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return FailedDigests;
         })();
 
         v1.ExcusedMembers = (function() {
@@ -34478,6 +34574,7 @@ export const skep = $root.skep = (() => {
             ChangeRequest.prototype.rollbackTo = null;
             ChangeRequest.prototype.firstTasks = $util.emptyArray;
             ChangeRequest.prototype.builds = null;
+            ChangeRequest.prototype.lifetime = null;
 
             let $oneOfFields;
 
@@ -34550,6 +34647,8 @@ export const skep = $root.skep = (() => {
                         $root.skep.v1.FirstTask.encode(message.firstTasks[i], writer.uint32(98).fork(), _depth + 1).ldelim();
                 if (message.builds != null)
                     $root.skep.v1.Builds.encode(message.builds, writer.uint32(162).fork(), _depth + 1).ldelim();
+                if (message.lifetime != null)
+                    $root.skep.v1.Lifetime.encode(message.lifetime, writer.uint32(242).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -34681,6 +34780,12 @@ export const skep = $root.skep = (() => {
                             message.builds = $root.skep.v1.Builds.decode(reader, reader.size(), $undefined, _depth + 1, message.builds);
                             continue;
                         }
+                    case 30: {
+                            if (wireType !== 2)
+                                break;
+                            message.lifetime = $root.skep.v1.Lifetime.decode(reader, reader.size(), $undefined, _depth + 1, message.lifetime);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -34699,6 +34804,220 @@ export const skep = $root.skep = (() => {
             };
 
             return ChangeRequest;
+        })();
+
+        v1.Lifetime = (function() {
+
+            const Lifetime = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Lifetime.prototype.durationMs = 0;
+            Lifetime.prototype.removesVolumes = false;
+
+            Lifetime.create = function(properties) {
+                return new Lifetime(properties);
+            };
+
+            Lifetime.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.durationMs != null && !$Object.is(message.durationMs, 0))
+                    writer.uint32(9).double(message.durationMs);
+                if (message.removesVolumes != null && message.removesVolumes !== false)
+                    writer.uint32(16).bool(message.removesVolumes);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Lifetime.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Lifetime();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.durationMs = value;
+                            else
+                                delete message.durationMs;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.removesVolumes = value;
+                            else
+                                delete message.removesVolumes;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Lifetime;
+        })();
+
+        v1.Expiry = (function() {
+
+            const Expiry = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Expiry.prototype.durationMs = 0;
+            Expiry.prototype.removesVolumes = false;
+            Expiry.prototype.atMs = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Expiry.prototype, "_atMs", {
+                get: $util.oneOfGetter($oneOfFields = ["atMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            Expiry.create = function(properties) {
+                return new Expiry(properties);
+            };
+
+            Expiry.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.durationMs != null && !$Object.is(message.durationMs, 0))
+                    writer.uint32(9).double(message.durationMs);
+                if (message.removesVolumes != null && message.removesVolumes !== false)
+                    writer.uint32(16).bool(message.removesVolumes);
+                if (message.atMs != null)
+                    writer.uint32(25).double(message.atMs);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Expiry.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Expiry();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.durationMs = value;
+                            else
+                                delete message.durationMs;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.removesVolumes = value;
+                            else
+                                delete message.removesVolumes;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 1)
+                                break;
+                            message.atMs = reader.double();
+                            message._atMs = "atMs";
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Expiry;
         })();
 
         v1.Builds = (function() {
@@ -35745,6 +36064,9 @@ export const skep = $root.skep = (() => {
             StackDetails.prototype.rollbackTo = null;
             StackDetails.prototype.whyNoHistory = null;
             StackDetails.prototype.source = null;
+            StackDetails.prototype.hold = null;
+            StackDetails.prototype.expiry = null;
+            StackDetails.prototype.commit = null;
 
             let $oneOfFields;
 
@@ -35757,6 +36079,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(StackDetails.prototype, "_whyNoHistory", {
                 get: $util.oneOfGetter($oneOfFields = ["whyNoHistory"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(StackDetails.prototype, "_commit", {
+                get: $util.oneOfGetter($oneOfFields = ["commit"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -35797,6 +36125,12 @@ export const skep = $root.skep = (() => {
                     writer.uint32(74).string(message.whyNoHistory);
                 if (message.source != null)
                     $root.skep.v1.SourceSummary.encode(message.source, writer.uint32(82).fork(), _depth + 1).ldelim();
+                if (message.hold != null)
+                    $root.skep.v1.StackHold.encode(message.hold, writer.uint32(242).fork(), _depth + 1).ldelim();
+                if (message.expiry != null)
+                    $root.skep.v1.Expiry.encode(message.expiry, writer.uint32(250).fork(), _depth + 1).ldelim();
+                if (message.commit != null)
+                    writer.uint32(258).string(message.commit);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -35905,6 +36239,25 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.source = $root.skep.v1.SourceSummary.decode(reader, reader.size(), $undefined, _depth + 1, message.source);
+                            continue;
+                        }
+                    case 30: {
+                            if (wireType !== 2)
+                                break;
+                            message.hold = $root.skep.v1.StackHold.decode(reader, reader.size(), $undefined, _depth + 1, message.hold);
+                            continue;
+                        }
+                    case 31: {
+                            if (wireType !== 2)
+                                break;
+                            message.expiry = $root.skep.v1.Expiry.decode(reader, reader.size(), $undefined, _depth + 1, message.expiry);
+                            continue;
+                        }
+                    case 32: {
+                            if (wireType !== 2)
+                                break;
+                            message.commit = reader.stringVerify();
+                            message._commit = "commit";
                             continue;
                         }
                     }
@@ -42750,6 +43103,110 @@ export const skep = $root.skep = (() => {
             };
 
             return GrantChange;
+        })();
+
+        v1.HoldRequest = (function() {
+
+            const HoldRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            HoldRequest.prototype.stack = "";
+            HoldRequest.prototype.reason = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(HoldRequest.prototype, "_reason", {
+                get: $util.oneOfGetter($oneOfFields = ["reason"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            HoldRequest.create = function(properties) {
+                return new HoldRequest(properties);
+            };
+
+            HoldRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.stack != null && message.stack !== "")
+                    writer.uint32(10).string(message.stack);
+                if (message.reason != null)
+                    writer.uint32(18).string(message.reason);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            HoldRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.HoldRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.stack = value;
+                            else
+                                delete message.stack;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.reason = reader.stringVerify();
+                            message._reason = "reason";
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return HoldRequest;
         })();
 
         v1.GrantList = (function() {

@@ -52,6 +52,7 @@ export function controlClient(client: Client<ControlMethods>): Control {
     getStack: (ref) => client.getStack({ ref }),
     getRevision: (stack, number) => client.getRevision({ stack, number }),
     listGrants: async (actor) => (await client.listGrants({}, { actor })).records,
+    holdStack: (stack, reason, actor) => done(client.holdStack({ stack, reason }, { actor })),
     changeGrants: (change, actor) => done(client.changeGrants(change, { actor })),
 
     listUsers: () => all(client.listUsers({})),

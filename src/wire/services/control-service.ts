@@ -172,6 +172,7 @@ export const controlService = service('Control', {
     readOnly,
   ),
   listGrants: unary(emptyCodec, codec<{ records: StackGrants[] }>(skep.v1.GrantList), managers, readOnly),
+  holdStack: unary(codec<{ stack: string; reason?: string | undefined }>(skep.v1.HoldRequest), emptyCodec, managers),
   changeGrants: unary(codec<GrantChange>(skep.v1.GrantChange), emptyCodec, managers),
 
   volumeWarnings: unary(
@@ -316,6 +317,7 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     getStack: ({ ref }) => control.getStack(ref),
     getRevision: ({ stack, number }) => control.getRevision(stack, number),
     listGrants: async (_request, { actor }) => ({ records: await control.listGrants(actor) }),
+    holdStack: ({ stack, reason }, { actor }) => done(control.holdStack(stack, reason, actor)),
     changeGrants: (change, { actor }) => done(control.changeGrants(change, actor)),
     volumeWarnings: async (about, { actor }) => ({ warnings: await control.volumeWarnings(about, actor) }),
 

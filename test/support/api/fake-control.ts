@@ -293,6 +293,7 @@ export class FakeControl implements Control {
   removeSource(stack: string): Promise<never> {
     return this.getSource(stack)
   }
+  async holdStack(): Promise<void> {}
   async getStack(name: string): Promise<never> {
     throw notFound(`stack ${name} not found`)
   }

@@ -37,6 +37,8 @@ const released: Record<keyof typeof questions, [kind: string, body: string, answ
   ],
   keepImage: ['keep-image', `{"id":"${id}","name":"web:1","service":"web"}`, ''],
   checkLogin: ['check-login', '{"stack":"shop","image":"web:1","registryAuth":"e30="}', ''],
+  tagDigest: ['tag-digest', '{"image":"web:1","registryAuth":"e30="}', '{"digest":"","error":"e","retryAfterMs":5}'],
+  admitImage: ['admit-image', '{"image":"web:1","registryAuth":"e30=","limit":"high"}', ''],
   moveImage: [
     'volume-move-image',
     `{"image":"db:1","fixedImage":{"builds":[{"platform":"linux/amd64","id":"${id}"}],"taggedAtMs":5},"pullPolicy":""}`,

@@ -230,19 +230,26 @@ export function platformsOf({ manifests }: Index): Platform[] {
   )
 }
 
-/** Throws like `fetchManifest`. It asks with HEAD, which registries usually do not count as a pull. */
+/**
+ * The manifest's digest. Throws like `fetchManifest`. It asks with HEAD (OCI distribution specification, "Checking if content
+ * exists in the registry"), which Docker Hub does not count as a pull: https://docs.docker.com/docker-hub/usage/pulls/
+ */
 export async function checkManifest(
   client: RegistryClient,
   repository: string,
   tagOrDigest: string,
   signal: AbortSignal,
-): Promise<void> {
+  noRetry = false,
+): Promise<Digest> {
   const url = client.url(`${repository}/manifests/${tagOrDigest}`)
   try {
-    dropBody(await client.ask(url, { method: 'HEAD', headers: { Accept: accepted.join(', ') }, signal }))
+    const answer = await client.ask(url, { method: 'HEAD', headers: { Accept: accepted.join(', ') }, noRetry, signal })
+    dropBody(answer)
+    const digest = isDigest(tagOrDigest) ? tagOrDigest : answer.headers['docker-content-digest']
+    if (isDigest(digest)) return digest
   } catch (thrown) {
     if (!(thrown instanceof RegistryError) || thrown.passing) throw thrown
-    // Only the answer to a GET has the reason.
-    await fetchManifest(client, repository, tagOrDigest, signal)
   }
+  // Only the answer to a GET has the reason for a refusal, and older registries name no digest.
+  return (await fetchManifest(client, repository, tagOrDigest, signal)).descriptor.digest
 }

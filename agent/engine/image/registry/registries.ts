@@ -238,6 +238,14 @@ export class Registries implements Disposable {
     await this.allowedPulls.put(key, true)
   }
 
+  /** The digest behind a tag. Throws like `pull`, and leaves it to the caller when to ask a busy registry again. */
+  digestOf(reference: Reference, credentials: Credentials, signal: AbortSignal): Promise<Digest> {
+    const { path, tag = '' } = withDefaultTag(reference)
+    return this.withReadClient(reference, credentials, signal, (client) =>
+      checkManifest(client, path, tag, signal, true),
+    )
+  }
+
   /** Describes what the registry has for a name. Throws like `pull`. */
   async inspect(reference: Reference, credentials: Credentials, signal: AbortSignal): Promise<DistributionInspect> {
     const { path, tag, digest } = withDefaultTag(reference)

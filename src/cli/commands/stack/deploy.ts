@@ -1,6 +1,8 @@
 import { relative } from 'node:path'
-import { invalid } from '#base/errors.js'
+import { invalid, StatusError } from '#base/errors.js'
 import { flag } from '#base/flags.js'
+import { isAtLeast } from '#model/release.js'
+import { lifetimesSince, parseLifetime } from '#model/stacks/stack-lifetime.js'
 import { checkStackName } from '#model/stacks/stack.js'
 import { readTextStream } from '#sys/read-text.js'
 import { ignoredSettingKeys, wrongSettingValues } from '#compose/setting-keys.js'
@@ -34,6 +36,9 @@ export const deploy = verb({
     'compose-file': composeFile,
     'env-file': envFile,
     ...applyFlags,
+    lifetime: flag.string(
+      'Remove the stack this long after its last deployment (7d, "7d,volumes" to delete its volumes too, or "none"); later deployments keep it',
+    ),
     prune: flag.bool('Prune services that are no longer referenced'),
     'resolve-image': flag.string(
       'Query the registry to resolve image digest and supported platforms ("always", "changed", "never")',
@@ -45,6 +50,7 @@ export const deploy = verb({
     if (given !== undefined) checkStackName(given)
     const resolveImage = resolutions.find((one) => one === flags['resolve-image'])
     if (!resolveImage) throw invalid(`Invalid option ${flags['resolve-image']} for flag --resolve-image`)
+    if (flags.lifetime !== undefined) await checkLifetime(context, flags.lifetime)
     const project = await load(context, flags, true, given)
     const stack = given ?? (project.environment.get('COMPOSE_PROJECT_NAME') || project.name)
     if (stack === undefined)
@@ -55,6 +61,7 @@ export const deploy = verb({
     warnOfIgnoredAddresses(context, project)
     const deployed = await deployStack(context, stack, project, {
       prune: flags.prune,
+      lifetime: flags.lifetime,
       resolveImage,
       withRegistryAuth: flags['with-registry-auth'],
       ...(flags.build && { build: { quiet: flags.quiet } }),
@@ -86,6 +93,13 @@ export const config = verb({
     context.stdout.write(text)
   },
 })
+
+/** An older daemon would deploy the stack, and keep it for ever. */
+async function checkLifetime({ api }: Context, text: string): Promise<void> {
+  parseLifetime(text)
+  if (!isAtLeast((await api.system.version()).Version ?? '', lifetimesSince))
+    throw new StatusError('unsupported', `--lifetime needs skep ${lifetimesSince} on all managers: upgrade them first`)
+}
 
 async function load(
   context: Context,

@@ -30,6 +30,10 @@ const kindFlags = {
   image: flag.list('Image to use that is not in a registry, or is built by another stack'),
   build: flag.list('Image to build, which other stacks then cannot use'),
   allow: flag.list('Restricted field, such as CapabilityAdd=NET_ADMIN (FIELD[=VALUE])'),
+  lifetime: flag.list(
+    'Remove each stack this long after its last deployment, also if an admin made that (7d, "7d,volumes" to delete its volumes too, or "none")',
+  ),
+  'max-stacks': flag.list('Number of stacks that may match the pattern'),
 } satisfies Record<GrantKind, unknown>
 
 function grantsIn(flags: Record<GrantKind, readonly string[]>): GrantJson[] {
@@ -40,7 +44,7 @@ export const grant = verb({
   name: 'grant',
   summary: 'Allow a stack to use host paths, ports, routes or shared objects',
   details:
-    'Grants apply to users with the role deployer. In STACK and in names, * is a wildcard. The stack need not exist. Warns of a grant that can make a deployer root, or takes something from another stack.',
+    'Grants apply to users with the role deployer, and to followed commits and images. In STACK and in names, * is a wildcard. The stack need not exist. Warns of a grant that can make a deployer root, or takes something from another stack.',
   usage: 'STACK',
   minArgs: 1,
   flags: kindFlags,

@@ -18,6 +18,7 @@ import { config, deploy } from './deploy.js'
 import { approve, deployCheckout, follow, source, sync, unfollow } from './follow.js'
 import { grant, grants, revoke } from './grants.js'
 import { history } from './history.js'
+import { hold, resume } from './hold.js'
 import { ls } from './ls.js'
 import { protect, unprotect } from './protect.js'
 import { rollback } from './rollback.js'
@@ -115,10 +116,12 @@ export const stack = noun('stack', 'Manage Swarm stacks', [
   grant,
   grants,
   history,
+  hold,
   logs,
   ls,
   protect,
   ps,
+  resume,
   revoke,
   rm,
   rollback,

@@ -164,6 +164,7 @@ services:
     x-autoscale: min=1,max=2,requests=10
     x-canary: 1
     x-cluster: true
+    x-follow: report
     x-http: [a.test=80]
     x-rebalance: auto
     x-traffic-check: {http: 8008/primary, primary: true}

@@ -48,6 +48,7 @@ describe('the history of a stack', () => {
       secrets: ['shop_key', 'shop_new'],
       configs: [],
       volumes: [],
+      commit: 'abc123',
       rollbackTo: 1,
     })
     const { index } = shop.store.view()

@@ -72,7 +72,7 @@ export async function refusalOf(work: Promise<unknown>): Promise<string> {
 
 /** `ci` deploys `app` and `pr-*`. The names of the other stack, `app_eu`, begin like those of `app`. */
 export async function startTeam() {
-  const { control, store } = controlFixture(createTestStore({ codec: wireChangeCodec }), {
+  const { control, store, clock, ids } = controlFixture(createTestStore({ codec: wireChangeCodec }), {
     images: { isComplete: true, holdersOf: () => ['node'] },
   })
   await store.update((tx) => {
@@ -97,5 +97,5 @@ export async function startTeam() {
     const { id, meta } = await control.getService(spec.name)
     return control.updateService(id, meta.version, spec, isRollback, actor)
   }
-  return { control, store, grant, revoke, update }
+  return { control, store, clock, ids, grant, revoke, update }
 }

@@ -5,10 +5,13 @@ import { TokenCache } from '#registry/authorizer.js'
 import { RegistryClient } from '#registry/client.js'
 import type { Credentials } from '#registry/credentials.js'
 import { Endpoints } from '#registry/endpoints.js'
-import { connectionError } from '#registry/errors.js'
+import { connectionError, explainRead } from '#registry/errors.js'
 import type { Answer, Call } from '#registry/transport.js'
 import { uploadData } from '#registry/upload.js'
 import { seededRng } from '#base/rng.js'
+import { checkManifest } from '#engine/image/registry/manifests.js'
+import type { Reference } from '#model/images/image-reference.js'
+import { readTag } from '#node/followed-images.js'
 import { ManualClock } from '../../../../../support/clocks/manual-clock.js'
 
 type Reply = { status: number; headers?: Record<string, string>; body?: string }
@@ -59,6 +62,28 @@ describe('the registry client', () => {
     assert.equal((await client.ask(client.url('a'), { signal })).status, 200)
     assert.deepEqual(sent, ['GET https://reg.test/v2/a', 'GET https://reg.test/v2/a with credentials'])
     assert.deepEqual(certificates, [['reg.test', 'reg.test:443']])
+  })
+
+  it("reads a tag's digest by one HEAD, and passes on how long a busy registry wants to wait", async () => {
+    const digest = `sha256:${'1'.repeat(64)}`
+    const { client, sent } = clientOf('reg.test', {
+      'https://reg.test/v2/a/manifests/new': () => ({ status: 200, headers: { 'docker-content-digest': digest } }),
+      'https://reg.test/v2/a/manifests/old': () => ({ status: 200, body: '{}' }),
+      'https://reg.test/v2/a/manifests/busy': () => ({ status: 429, headers: { 'retry-after': '7200' } }),
+    })
+    const digestOf = (reference: Reference) =>
+      checkManifest(client, 'a', reference.tag ?? '', signal, true).catch((thrown: unknown) => {
+        throw explainRead(thrown, reference)
+      })
+    const read = (tag: string) =>
+      readTag({ registries: { digestOf }, clock: client.clock }, { image: `reg.test/a:${tag}` })
+    assert.deepEqual(await read('new'), { digest, error: '' })
+    assert.equal((await read('busy')).retryAfterMs, 7_200_000)
+    assert.match((await read('old')).digest, /^sha256:44136fa3/)
+    assert.deepEqual(
+      sent.map((line) => line.replace(/https.*\//, '')),
+      ['HEAD new', 'HEAD busy', 'HEAD old', 'GET old'],
+    )
   })
 
   it('follows redirects from https to http only if the digest is known', async () => {

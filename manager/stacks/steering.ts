@@ -1,0 +1,74 @@
+/* What a user's request means for the holds, limits and lifetimes of the stacks that it touches. */
+import { StatusError } from '#base/errors.js'
+import type { Actor } from '#model/access/actor.js'
+import { isImageFollower } from '#model/images/followed-image.js'
+import type { Annotations } from '#model/object.js'
+import type { ChangeRequest } from '#model/stacks/change-plan.js'
+import { describeLifetime } from '#model/stacks/stack-lifetime.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import { changesOnlyReplicas, type ServiceChange } from './entries.js'
+import { describeNewHold, holdAfterRollback } from './holds.js'
+import { expiryOf, explainStackLimit, renewLifetime } from './lifetime.js'
+import { membersOf, stackOf } from './members.js'
+import type { Intent, Touched } from './record.js'
+import { explainHold } from './rules/hold.js'
+import { updateStackRow } from './rules/stack-row.js'
+import type { Origin } from '../specs/write-spec.js'
+import type { ReadTx, WriteTx } from '../store/store.js'
+
+/** Why the actor cannot deploy the stack at present, whatever the deployment holds. */
+export function findObstacle(tx: ReadTx, stack: string, actor: Actor): string | undefined {
+  return explainHold(tx, stack, actor) ?? explainStackLimit(tx, stack)
+}
+
+/** Docker's client creates a file's networks, secrets and configs first, and a later refusal would leave them behind. */
+export function checkFileStep(tx: ReadTx, { labels }: Annotations, actor: Actor): void {
+  const stack = labels[stackLabel]
+  if (stack !== undefined) refuseFor(findObstacle(tx, stack, actor))
+}
+
+/** A step of the transaction that has touched the stack. Throws `forbidden` for a hold, or for a limit of the grants. */
+export function steerStack(
+  tx: WriteTx,
+  stack: string,
+  touched: Touched,
+  { actor, nowMs }: Origin,
+  intent: Intent,
+): void {
+  const deployment = intent.deployment?.stack === stack ? intent.deployment : undefined
+  const rolledBack = touched.services.filter(({ name }) => intent.rolledBackServices?.includes(name))
+  const isWhole = deployment !== undefined || intent.isFromFile === true
+  // Restarts and scaling are how people keep a held stack running.
+  const deploys = (change: ServiceChange): boolean => !rolledBack.includes(change) && !changesOnlyReplicas(change)
+  const isDeployment = isWhole || touched.hasNewContent || touched.services.some(deploys)
+  if (deployment?.rollbackTo === undefined && (isDeployment || touched.hasOtherObjects))
+    refuseFor(explainHold(tx, stack, actor))
+  if (touched.services.some(({ before }) => !before)) refuseFor(explainStackLimit(tx.base, stack))
+
+  const isRemoving = touched.services.some(({ after }) => !after)
+  if (membersOf(tx, stack, 'service').length === 0) {
+    if (isRemoving && tx.get('stackGrants', stack)) updateStackRow(tx, stack, { hold: undefined, lifetime: undefined })
+    return
+  }
+  const [first] = rolledBack
+  if (deployment?.rollbackTo !== undefined)
+    holdAfterRollback(tx, stack, `to revision ${deployment.rollbackTo}`, actor, nowMs)
+  else if (first) holdAfterRollback(tx, stack, `of ${first.name}`, actor, nowMs)
+  // New digests of a base image must not keep a forgotten preview alive.
+  if ((isWhole || ((isDeployment || first) && !isRemoving)) && !isImageFollower(actor))
+    renewLifetime(tx, stack, actor, nowMs, deployment?.lifetime)
+}
+
+/** What the user should know of the hold and the lifetime that a request has given to its stacks. */
+export function listSteeringNotes(tx: WriteTx, { stack, rolledBackServices = [] }: ChangeRequest): string[] {
+  const stacks = new Set([stack, ...rolledBackServices.map((name) => stackOf(tx.byName('service', name)))])
+  const notes = [...stacks].flatMap((one) => describeNewHold(tx.base, tx, one))
+  const expiry = stack === undefined ? undefined : expiryOf(tx, stack)
+  if (!expiry) return notes
+  const condition = expiry.atMs === undefined ? ', but not while it is held or protected' : ''
+  return [...notes, `stack ${stack} expires ${describeLifetime(expiry)}${condition}`]
+}
+
+function refuseFor(obstacle: string | undefined): void {
+  if (obstacle !== undefined) throw new StatusError('forbidden', obstacle)
+}

@@ -1,0 +1,289 @@
+import { strict as assert } from 'node:assert'
+import { StatusError } from '#base/errors.js'
+import { seededRng } from '#base/rng.js'
+import { imageFollowLoop } from '#manager/changes/images/follow-loop.js'
+import { parseFollow, type ImageQuery, type TagReading } from '#model/images/followed-image.js'
+import type { AskNode } from '#model/questions/question.js'
+import type { ServiceSpec } from '#model/service.js'
+import { settingWarnings } from '#model/settings/warnings.js'
+import { gitFollower } from '#model/stacks/stack-source.js'
+import { testNode } from '#test/support/cluster/manager-loops.js'
+import { specOf } from '../specs/access/team.js'
+import { member, request, startShop } from './fixture.js'
+
+const minuteMs = 60_000
+const admin = { kind: 'socket' } as const
+const digest = (version: string): string => `sha256:${version.repeat(64)}`
+const { update } = specOf({ service: { UpdateConfig: { FailureAction: 'rollback', Parallelism: 1 } } })
+
+function following(name: string, version = '1', setting = 'deploy @every 1m', over: Partial<ServiceSpec> = {}) {
+  return member(name, `web:latest@${digest(version)}`, { labels: { 'skep.follow': setting }, ...over })
+}
+
+/** The stack `shop`, with a registry whose tags all lead to one digest. Tasks of the versions a to f fail. */
+async function startFollowing() {
+  const shop = await startShop()
+  const { manager, store } = shop
+  manager.leaveOut('followed images')
+  manager.agent.behave = ({ spec, jobIteration }) =>
+    /@sha256:[a-f]/.test(spec.container?.image ?? '') ? 'fail' : jobIteration === undefined ? 'run' : 'complete'
+  await store.update((tx) => {
+    const node = testNode('m1')
+    const managerStatus = { raftId: 1, address: 'm1:2377', leader: true, reachability: 'reachable' } as const
+    tx.create('node', { ...node, spec: { ...node.spec, role: 'manager', availability: 'drain' }, managerStatus })
+  })
+  const registry = {
+    version: '1',
+    failure: undefined as Omit<TagReading, 'digest'> | undefined,
+    refusal: '',
+    asked: [] as string[],
+    onPull: async (): Promise<unknown> => undefined,
+  }
+  const askNode: AskNode = async (nodeId, kind, body) => {
+    const { image, registryAuth = '' } = JSON.parse(Buffer.from(body).toString()) as ImageQuery
+    if (kind === 'tag-digest') {
+      registry.asked.push(`${nodeId} ${image} ${registryAuth}`.trim())
+      return Buffer.from(JSON.stringify({ digest: digest(registry.version), error: '', ...registry.failure }))
+    }
+    await registry.onPull()
+    if (registry.refusal !== '') throw new StatusError('forbidden', registry.refusal)
+    return new Uint8Array()
+  }
+  const lead = () => {
+    const started = imageFollowLoop({
+      ...manager.deps,
+      askNode,
+      images: { isComplete: true, holdersOf: () => [] },
+      allowImage: () => ({ [Symbol.dispose]: () => undefined }),
+    })
+    started.start()
+    return started
+  }
+  let loop = lead()
+  const pass = (minutes: number): Promise<void> => manager.pass(minutes * minuteMs, 10_000)
+  return {
+    ...shop,
+    registry,
+    pass,
+    async push(version: string, minutes = 2) {
+      registry.version = version
+      await pass(minutes)
+    },
+    versions: (name = 'web') =>
+      shop
+        .running(name)
+        .map((image) => image?.at(-1))
+        .join(),
+    faults: () =>
+      loop
+        .listFaults()
+        .flatMap(({ code, message, remedy = '', isPassing }) => (isPassing ? [] : `${code} ${message} ${remedy}`))
+        .join('\n'),
+    async changeLeader() {
+      await loop[Symbol.asyncDispose]()
+      await manager.stop()
+      manager.start()
+      loop = lead()
+    },
+    async [Symbol.asyncDispose]() {
+      await loop[Symbol.asyncDispose]()
+      await shop[Symbol.asyncDispose]()
+    },
+  }
+}
+
+describe('a followed image', function () {
+  this.timeout(120_000)
+
+  it('has a mode and a schedule, and a warning where it cannot work', () => {
+    assert.deepEqual(parseFollow('report 0 4,16 * * *'), { mode: 'report', schedule: '0 4,16 * * *' })
+    for (const [text, error] of Object.entries({
+      true: /write deploy or report/,
+      'deploy @every 5s': /at least 1m/,
+      'deploy 4': /invalid schedule/,
+    }))
+      assert.throws(() => parseFollow(text), error)
+    const labels = { 'skep.follow': 'deploy' }
+    assert.match(settingWarnings(member('web', `web@${digest('1')}`, { labels })).join(), /does not come from a tag/)
+    assert.match(settingWarnings({ ...following('web'), labels }).join(), /only reports new images/)
+  })
+
+  it('costs one question for each tag and login, and no write, until one revision brings a new digest', async () => {
+    await using shop = await startFollowing()
+    const { deploy, registry, store, pass, push, versions, control, service } = shop
+    const withLogin = member(
+      'own',
+      `web:latest@${digest('1')}`,
+      { labels: { 'skep.follow': 'report @every 1m' } },
+      { registryAuth: 'e30=' },
+    )
+    const job = member('job', 'web:latest', { mode: { kind: 'replicatedJob', maxConcurrent: 1, totalCompletions: 1 } })
+    const plain = member('plain', `web:latest@${digest('1')}`)
+    await deploy({ services: [following('web'), following('worker'), withLogin, plain, job], commit: 'abc' })
+    await pass(1)
+    const { index } = store.view()
+    registry.asked.length = 0
+    await pass(3)
+    assert.deepEqual(registry.asked.sort(), [...Array(3).fill('m1 web:latest'), ...Array(3).fill('m1 web:latest e30=')])
+    assert.equal(store.view().index, index)
+    await push('2')
+    assert.deepEqual(['web', 'worker', 'own', 'plain'].map(versions), ['2', '2', '1', '1'])
+    assert.equal(service('job').jobStatus?.jobIteration, 0)
+    const { revisions, commit } = await control.getStack('shop')
+    assert.deepEqual(
+      [revisions.length, revisions[1]?.actor, commit],
+      [2, { kind: 'follower', name: 'image', stack: 'shop' }, 'abc'],
+    )
+    assert.match(
+      shop.faults(),
+      /^image-available shop_own has a new image web:latest \(2{12}\).* --image web:latest shop_own"\.$/,
+    )
+  })
+
+  it('is deployed only at the time of its schedule, also by a new leader', async () => {
+    await using shop = await startFollowing()
+    const { deploy, registry, versions, manager } = shop
+    const hour = new Date(manager.clock.nowMs() + 3 * 60 * minuteMs).getUTCHours()
+    await deploy({ services: [following('web', '1', `deploy 0 ${hour} * * *`)] })
+    registry.version = '2'
+    await shop.changeLeader()
+    await manager.pass(110 * minuteMs, 10 * minuteMs)
+    assert.deepEqual([versions(), shop.faults(), registry.asked.length], ['1', '', 2])
+    await manager.pass(80 * minuteMs, 5 * minuteMs)
+    assert.equal(versions(), '2')
+  })
+
+  it('is not tried again after a failure, not even by a commit, unless a person deploys it', async () => {
+    await using shop = await startFollowing()
+    const { deploy, push, versions, outcomes, control, service } = shop
+    const rollingBack = (version: string) => following('web', version, undefined, update && { update })
+    await deploy({ services: [rollingBack('1')] })
+    await push('a', 3)
+    await shop.changeLeader()
+    const committed = { ...rollingBack('a'), mode: { kind: 'replicated', replicas: 2 } } as const
+    assert.deepEqual(
+      (await control.apply(request({ services: [committed] }), undefined, gitFollower('shop'))).errors,
+      [],
+    )
+    await push('a')
+    assert.deepEqual(
+      [versions(), outcomes()],
+      ['1,1', ['1 deploy completed', '2 deploy rolled_back', '3 deploy completed']],
+    )
+    assert.match(shop.faults(), /image-waiting .* It has failed before/)
+    await deploy({ services: [following('web')] })
+    // Without an automatic rollback, the update stays paused until the next digest.
+    for (const version of ['b', '2', 'b', '1']) await push(version)
+    assert.deepEqual([versions(), outcomes()?.length, shop.faults()], ['1', 7, ''])
+    await control.apply(request({ services: [following('web', 'a')] }), undefined, admin)
+    assert.deepEqual(service('web').failedDigests, { digests: [digest('b')] })
+  })
+
+  it('waits for a hold, also one that comes during the pull, while tasks are still replaced', async () => {
+    await using shop = await startFollowing()
+    const { deploy, push, pass, versions, control, registry, manager, service } = shop
+    await deploy({ services: [following('web')] })
+    registry.onPull = () => control.holdStack('shop', 'the sale', admin)
+    await push('2')
+    registry.onPull = async () => undefined
+    assert.match(shop.faults(), /image-waiting .* Stack shop is held .*the sale/)
+    const [task] = manager.running(service('web').id)
+    const node = await control.getNode(task?.nodeId ?? '')
+    await control.updateNode(node.id, node.meta.version, { ...node.spec, availability: 'drain' }, admin)
+    await pass(1)
+    assert.deepEqual([versions(), manager.running(service('web').id)[0]?.nodeId === node.id], ['1', false])
+    await control.holdStack('shop', undefined, admin)
+    await pass(1)
+    assert.deepEqual([versions(), shop.faults()], ['2', ''])
+  })
+
+  it('undoes no change that is made during the pull', async () => {
+    await using shop = await startFollowing()
+    const { deploy, push, versions, registry } = shop
+    await deploy({ services: [following('web')] })
+    registry.onPull = async () => {
+      registry.onPull = async () => undefined
+      await shop.update(following('web', '1', undefined, { mode: { kind: 'replicated', replicas: 2 } }))
+    }
+    await push('2', 3)
+    assert.equal(versions(), '2,2')
+  })
+
+  it("changes nothing while a policy refuses the image, or the stack's grants do not cover the service", async () => {
+    await using shop = await startFollowing()
+    const { deploy, push, pass, versions, control, registry, outcomes } = shop
+    const ports = [{ name: '', protocol: 'tcp', targetPort: 80, publishedPort: 8080, publishMode: 'host' }] as const
+    const { changes } = await deploy({
+      services: [following('web', '1', undefined, { endpoint: { mode: 'vip', ports: [...ports] } })],
+    })
+    assert.match(
+      changes[0]?.warnings.join() ?? '',
+      /new images of shop_web will wait.*skep stack grant shop --port 8080/s,
+    )
+    await push('2')
+    assert.match(shop.faults(), /image-waiting .* needs the grant --port 8080\. An admin can grant that with/)
+    registry.refusal = 'it has no signature'
+    await control.changeGrants({ stack: 'shop', added: [{ kind: 'port', value: '8080' }], removed: [] }, admin)
+    await pass(0.5)
+    assert.match(shop.faults(), /image-waiting .* It has no signature/)
+    assert.equal(outcomes()?.length, 1)
+    registry.refusal = ''
+    await pass(2)
+    assert.deepEqual([versions(), shop.faults()], ['2', ''])
+  })
+
+  it('is a problem while its registry cannot be read, which is left alone for as long as it asks', async () => {
+    await using shop = await startFollowing()
+    const { deploy, pass, registry } = shop
+    const other = member('db', `db:16@${digest('1')}`, { labels: { 'skep.follow': 'deploy @every 1m' } })
+    await deploy({ services: [following('web'), other] })
+    registry.failure = { error: 'toomanyrequests: slow down', retryAfterMs: 20 * minuteMs }
+    await pass(1)
+    assert.match(shop.faults(), /image-unreadable .* of shop_web\. toomanyrequests: slow down/)
+    registry.failure = undefined
+    registry.asked.length = 0
+    await shop.manager.pass(18 * minuteMs, minuteMs)
+    assert.deepEqual(registry.asked, [])
+    await pass(3)
+    assert.equal(shop.faults(), '')
+  })
+
+  for (let seed = 1; seed <= Number(process.env['FOLLOW_SEEDS'] ?? 2); seed++)
+    it(`ends at the newest digest that worked and was not held, and deploys none twice (seed ${seed})`, async () => {
+      await using shop = await startFollowing()
+      const { deploy, push, pass, versions, control, store } = shop
+      const rng = seededRng(seed)
+      await deploy({ services: [following('web', '1', undefined, update && { update })] })
+      const [good, bad] = ['23456789'.split(''), 'abcdef'.split('')]
+      const deployed = new Map<number, string>()
+      let [wanted, earlier, isHeld] = ['1', '', false]
+      const tried = new Set(['1'])
+      for (let step = 0; step < 10; step++) {
+        const choice = rng.below(6)
+        if (choice < 3) await push((choice < 2 ? good : bad).shift() ?? shop.registry.version, rng.below(4) / 4)
+        else if (choice === 3) {
+          isHeld = !isHeld
+          await control.holdStack('shop', isHeld ? 'test' : undefined, admin)
+        } else if (choice === 4 && earlier !== '') {
+          const { id, meta, spec } = shop.service('web')
+          await control.updateService(id, meta.version, spec, true, admin)
+          ;[wanted, earlier, isHeld] = [earlier, '', true]
+        }
+        if (rng.below(2) === 0) await shop.changeLeader()
+        await pass(2.5)
+        const { version } = shop.registry
+        if (!isHeld && !tried.has(version)) {
+          tried.add(version)
+          ;[wanted, earlier] = /\d/.test(version) ? [version, wanted] : [wanted, '']
+        }
+        assert.equal(versions(), wanted, `after step ${step}`)
+        for (const { number, actor } of store.view().get('stack', 'shop')?.revisions ?? [])
+          if (actor.kind === 'follower')
+            deployed.set(number, (await control.getRevision('shop', number)).images['shop_web'] ?? '')
+      }
+      assert.deepEqual(
+        [...deployed.values()].map((image) => image.at(-1)),
+        [...tried].slice(1),
+      )
+    })
+})
