@@ -1,5 +1,6 @@
 /** The words for a stack's revisions that the command line and the dashboard share. */
 import type { RevisionDetailsJson, RevisionJson } from './stack-history.js'
+import type { SourceSummaryJson } from './stack-source.js'
 
 /** Short enough for a column: the name in a client's certificate, or how the client came. */
 export function authorOf({ Actor: actor }: RevisionJson): string {
@@ -7,8 +8,13 @@ export function authorOf({ Actor: actor }: RevisionJson): string {
 }
 
 /** `3f2a9c1`, or `3f2a9c1-dirty`. */
-export function shortCommit({ Commit: commit = '' }: RevisionJson): string {
+export function shortCommit({ Commit: commit = '' }: Pick<RevisionJson, 'Commit'>): string {
   return commit.replace(/^([0-9a-f]{7})[0-9a-f]{33,57}\b/, '$1')
+}
+
+/** `https://example.com/shop.git#main:deploy`, as Docker writes the branch and directory of a build's context. */
+export function describeSource({ URL: url, Branch: branch, Directory: directory }: SourceSummaryJson): string {
+  return `${url}${branch || directory ? `#${branch}` : ''}${directory && `:${directory}`}`
 }
 
 export function describeOutcome({ Outcome: outcome, HasWorked: hasWorked }: RevisionJson): string {

@@ -1,5 +1,6 @@
 import { flag } from '#base/flags.js'
 import { groupBy } from '#base/group.js'
+import { humanDuration } from '#base/human-duration.js'
 import type { SwarmChanges } from '#model/engine-api/swarm-changes.js'
 import {
   hasProblem,
@@ -9,26 +10,46 @@ import {
   type Health,
   type WatchedSwarm,
 } from '#model/monitoring/health.js'
+import { describeSource, shortCommit } from '#model/stacks/revision-text.js'
+import type { StackJson } from '#model/stacks/stack-history.js'
+import type { ExpiryJson } from '#model/stacks/stack-lifetime.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
-import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
+import { listFormatHelp, printListing, type Columns } from '../../formatter.js'
 import { naturalOrder } from '../../table.js'
 import { escapeControls } from '../../terminal-text.js'
+import { ago } from '../../units.js'
 
 interface Row {
   name: string
   services: number
   health: Health | undefined
+  /** Absent if the daemon keeps no history. */
+  details: StackJson | undefined
 }
 
-const listing: Listing<Row> = {
-  columns: {
+function columnsAt(nowMs: number): Columns<Row> {
+  const text = (header: string, value: (details: StackJson) => string | undefined): Columns<Row>[string] => ({
+    header,
+    value: ({ details }) => (details && value(details)) ?? '',
+  })
+  return {
     Name: { header: 'NAME', value: ({ name }) => name },
     Services: { header: 'SERVICES', value: ({ services }) => String(services) },
     Status: { header: 'STATUS', value: ({ health }) => health?.label ?? '' },
-  },
-  table: ['Name', 'Services', 'Status'],
+    Updated: text('UPDATED', ({ Revisions: [newest] }) => newest && ago(newest.CreatedAt, nowMs)),
+    Source: text('SOURCE', ({ Source: source }) => source && describeSource(source)),
+    Commit: text('COMMIT', shortCommit),
+    Expires: text('EXPIRES', ({ Expiry: expiry }) => expiry && describeExpiry(expiry, nowMs)),
+    Hold: text('HOLD', ({ Hold: hold }) => hold?.Reason),
+  }
+}
+
+function describeExpiry({ At: at, RemovesVolumes: removesVolumes }: ExpiryJson, nowMs: number): string {
+  if (at === undefined) return 'suspended'
+  const leftMs = Date.parse(at) - nowMs
+  return `${leftMs < 1_000 ? 'now' : `in ${humanDuration(leftMs).toLowerCase()}`}${removesVolumes ? ', with volumes' : ''}`
 }
 
 const changing: Health = { tone: 'busy', label: 'changing' }
@@ -38,10 +59,13 @@ export const ls = verb({
   aliases: ['list'],
   summary: 'List stacks',
   details:
-    'The status counts the problems and warnings that "skep doctor" describes. A stack is "healthy" only if its services have health checks, and otherwise "running". Outside a terminal, the table has no status unless --format names it, and stacks with problems are listed on standard error.',
+    'The status counts the problems and warnings that "skep doctor" describes. A stack is "healthy" only if its services have health checks, and otherwise "running". The columns Source, Commit, Expires and Hold appear if a stack has a value for them. Outside a terminal, the table has only Docker\'s two columns unless --format names others, and stacks with problems or a hold are listed on standard error.',
   flags: { format: flag.string(listFormatHelp) },
   async run({ context, flags }) {
-    const services = await context.api.services.list({ filters: { label: [stackLabel] } })
+    const [services, stacks] = await Promise.all([
+      context.api.services.list({ filters: { label: [stackLabel] } }),
+      readStacks(context),
+    ])
     const showsStatus = services.length > 0 && /^(table)?$|json|Status/.test(flags.format ?? '')
     const swarm = showsStatus ? await readSwarm(context) : undefined
     const healthById = swarm && judgeServices(swarm)
@@ -49,18 +73,37 @@ export const ls = verb({
       const healths = own.flatMap(({ ID = '' }) => healthById?.get(ID) ?? [])
       // A follower may not have the newest services yet.
       const health = swarm && (healths.length < own.length ? changing : stackHealth(name, healths, swarm.findings))
-      return { name, services: own.length, health }
+      return { name, services: own.length, health, details: stacks.get(name) }
     })
+    for (const [name, details] of stacks)
+      if (details.Source && !rows.some((row) => row.name === name))
+        rows.push({ name, services: 0, health: { tone: 'idle', label: details.Source.State }, details })
     rows.sort((a, b) => naturalOrder(a.name, b.name))
-    if (context.stdout.isTTY || !/^(table)?$/.test(flags.format ?? ''))
-      return printListing(context, rows, listing, flags)
+    const columns = columnsAt(context.clock.nowMs())
+    if (context.stdout.isTTY || !/^(table)?$/.test(flags.format ?? '')) {
+      const isUsed = (name: string): boolean => rows.some((row) => columns[name]?.value(row) !== '')
+      const table = ['Name', 'Services', 'Status', ...['Updated', 'Source', 'Commit', 'Expires', 'Hold'].filter(isUsed)]
+      return printListing(context, rows, { columns, table }, flags)
+    }
     // Scripts read Docker's two columns, and take the rest of a line for the second.
-    printListing(context, rows, { ...listing, table: ['Name', 'Services'] }, flags)
-    for (const { name, health } of rows)
-      if (health && hasProblem(health))
-        context.stderr.write(`Stack ${escapeControls(name)}: ${health.label}. See "skep doctor".\n`)
+    printListing(context, rows, { columns, table: ['Name', 'Services'] }, flags)
+    for (const { name, health, details } of rows) {
+      const stack = `Stack ${escapeControls(name)}`
+      if (health && hasProblem(health)) context.stderr.write(`${stack}: ${health.label}. See "skep doctor".\n`)
+      if (details?.Hold) context.stderr.write(`${stack} is held: ${escapeControls(details.Hold.Reason)}\n`)
+    }
   },
 })
+
+/** By name. The list does not need them, and another engine or an authorization plugin may refuse them. */
+async function readStacks({ api, signal }: Context): Promise<Map<string, StackJson>> {
+  try {
+    return new Map((await api.stacks.list()).map((stack) => [stack.Name, stack]))
+  } catch {
+    signal.throwIfAborted()
+    return new Map()
+  }
+}
 
 /** The state that the dashboard gets. The list does not need it, and another engine or an authorization plugin may refuse it. */
 async function readSwarm({ api, signal }: Context): Promise<WatchedSwarm | undefined> {

@@ -13,6 +13,7 @@ import { ProblemRow } from '../overview/problems.js'
 import type { Page, PageProps } from '../page.js'
 import { paths } from '../paths.js'
 import { ServiceTable, summarizeServices } from '../services/service-table.js'
+import { DeploymentFacts } from './deployment.js'
 import { History, Revision } from './history.js'
 import { RollbackDialog } from './rollback.js'
 
@@ -55,6 +56,7 @@ function Stack({ reference: name, query }: PageProps): VNode {
           ))}
         </ul>
       )}
+      {stack && <DeploymentFacts stack={stack} />}
       <Section title="Services">
         {own.length > 0 ? <ServiceTable services={own} /> : <Empty title="No service is in this stack" />}
       </Section>

@@ -7,6 +7,7 @@ interface RevisionRef {
 }
 
 export const stackOperations = {
+  'stack.list': defineCall('read', ({ api }, _: undefined) => api.stacks.list()),
   'stack.inspect': defineCall('read', ({ api }, stack: string) => api.stacks.inspect(stack)),
   'stack.refusals': defineCall('read', ({ api }, { kind, id }: { kind: 'service' | 'task'; id: string }) =>
     api.stacks.listRefusals(kind, id),
