@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { connect } from '#library/connect.js'
 import { startManagerDaemon } from '#test/support/api/manager-daemon.js'
+import { follow } from '#test/support/cluster/followed-source.js'
 import { runLine } from './support/run-line.js'
 
 describe('skep stack ls', () => {
@@ -59,19 +60,7 @@ describe('skep stack ls', () => {
     )
     const Services = [{ Name: 'shop_web', TaskTemplate: { ContainerSpec: { Image: 'web:1' } } }]
     await connect({ host }).stacks.deploy({ Name: 'shop', Services }, { commit: 'f'.repeat(40) })
-    const repository = {
-      url: 'https://example.com/a.git',
-      username: '',
-      password: '',
-      caCertificate: '',
-      hostKeys: [],
-      privateKey: '',
-      publicKey: '',
-    }
-    const settings = { repository, branch: 'main', directory: 'app', files: [], variables: {} }
-    await manager.store.update((tx) =>
-      tx.create('stackSource', { id: 'wiki', settings, request: 0, answered: 0, error: '', failedDigests: [] }),
-    )
+    await follow(manager.store, 'wiki')
     assert.match((await runLine('stack hold shop', { host })).stderr, /needs a reason/)
     assert.equal((await runLine('stack hold --reason sale shop', { host })).stdout, 'shop\n')
     const [header] = (await runLine('stack ls', { host, terminal: true })).stdout.replace(/ +/g, ' ').split('\n')

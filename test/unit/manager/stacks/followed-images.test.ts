@@ -8,6 +8,7 @@ import type { ServiceSpec } from '#model/service.js'
 import { settingWarnings } from '#model/settings/warnings.js'
 import { gitFollower } from '#model/stacks/stack-source.js'
 import { testNode } from '#test/support/cluster/manager-loops.js'
+import { follow } from '#test/support/cluster/followed-source.js'
 import { specOf } from '../specs/access/team.js'
 import { member, request, startShop } from './fixture.js'
 
@@ -160,9 +161,10 @@ describe('a followed image', function () {
     await deploy({ services: [rollingBack('1')] })
     await push('a', 3)
     await shop.changeLeader()
+    await follow(shop.store, 'shop', 'abc')
     const committed = { ...rollingBack('a'), mode: { kind: 'replicated', replicas: 2 } } as const
     assert.deepEqual(
-      (await control.apply(request({ services: [committed] }), undefined, gitFollower('shop'))).errors,
+      (await control.apply(request({ services: [committed], commit: 'abc' }), undefined, gitFollower('shop'))).errors,
       [],
     )
     await push('a')

@@ -4,6 +4,7 @@ import type { ServiceSpec } from '#model/service.js'
 import type { ChangeRequest } from '#model/stacks/change-plan.js'
 import { gitFollower } from '#model/stacks/stack-source.js'
 import { networkSpec } from '#test/support/cluster/objects.js'
+import { follow } from '#test/support/cluster/followed-source.js'
 import { refused } from '../control/fixture.js'
 import { admin, changes, ci, fileOf, labelsOf, specOf, startTeam } from '../specs/access/team.js'
 
@@ -74,6 +75,13 @@ describe('a held stack', () => {
       await refused('forbidden', 'An admin can end the hold', control.holdStack('app', reason, ci))
     await control.removeService('app_web', admin)
     assert.equal(store.view().get('stackGrants', 'app'), undefined)
+  })
+
+  it('is what a rollback by hand makes of a stack that follows a repository', async () => {
+    const { store, apply, hold } = await startApp()
+    await follow(store, 'app')
+    await apply({ rollbackTo: 1 })
+    assert.equal((await hold())?.reason, 'rollback to revision 1')
   })
 
   it('is what a rollback by hand makes of a stack that deploys new images, and of no other', async () => {

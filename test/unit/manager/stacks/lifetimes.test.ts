@@ -11,6 +11,7 @@ import { formatLifetime, parseLifetime } from '#model/stacks/stack-lifetime.js'
 import { volumeIsNeeded, type VolumeRemoval } from '#model/stacks/stack.js'
 import { testNode } from '#test/support/cluster/manager-loops.js'
 import { cluster, networkSpec } from '#test/support/cluster/objects.js'
+import { follow } from '#test/support/cluster/followed-source.js'
 import { refused } from '../control/fixture.js'
 import { admin, changes, ci, fileOf, specOf, startTeam, volume } from '../specs/access/team.js'
 
@@ -129,6 +130,18 @@ describe('the lifetime of a stack', () => {
     await setState('n3', 'ready')
     await pass(1_000)
     assert.deepEqual([nodes.asked, faults(), store.view().get('stackGrants', 'pr-1')], [['n3 pr-1'], [], undefined])
+  })
+
+  it('ends the following of a repository, and leaves a network that another stack uses', async () => {
+    await using swarm = await startPreviews()
+    const { deploy, pass, control, store } = swarm
+    await deploy('pr-1', '1h', ci, { networks: [networkSpec('pr-1_default')] })
+    await control.createService(specOf({ task: { Networks: [{ Target: 'pr-1_default' }] } }), admin)
+    await follow(store, 'pr-1')
+    await pass(2 * hourMs)
+    const view = store.view()
+    assert.deepEqual([view.byName('service', 'pr-1_web'), view.get('stackSource', 'pr-1')], [undefined, undefined])
+    assert.equal(view.byName('network', 'pr-1_default')?.pendingDelete, false)
   })
 
   it('spares the volumes of a later stack with the same name', async () => {
