@@ -231,7 +231,9 @@ describe('settings of containers on the real kernel', function () {
         }
       }
       const script = ['sh', '-c', 'touch /b/below/x 2>/dev/null && echo written || echo refused']
-      assert.equal(await run(script, { HostConfig: { Binds: [`${source}:/b:ro`] } }), 'refused\n')
+      const both = ['sh', '-c', 'for file in /b/x /b/below/x; do touch $file 2>/dev/null || echo refused; done']
+      for (const Runtime of ['crun', 'runc'])
+        assert.equal(await run(both, { HostConfig: { Runtime, Binds: [`${source}:/b:ro`] } }), 'refused\nrefused\n')
       const Mounts = [
         {
           Type: 'bind' as const,
