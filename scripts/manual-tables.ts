@@ -50,7 +50,7 @@ function programsTable(): string {
     const versions = program.packages.debian
       .flatMap((one) => findVersionName(one) ?? [])
       .map((one) => hostVersions[one].min)
-    return [describePackages(program), versions.join(' or '), needs[program.need], program.purpose]
+    return [describePackages(program), versions.join(' or ') || 'any', needs[program.need], program.purpose]
   })
   const libraries = Object.entries<HostVersion>(hostVersions)
     .filter(([, { symbols }]) => symbols)
