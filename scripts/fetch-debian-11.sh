@@ -16,17 +16,20 @@ cat >run <<END
 top=\${0%/*}
 exec "\$top/$libraries/ld-2.31.so" --library-path "\$top/$libraries:\$top/root/usr/${libraries#root/}" "\$@"
 END
-chmod +x run
-for program in bin/crun sbin/runc bin/conmon sbin/nft bin/rsync; do
-  name=${program#*/}
-  mkdir "$name"
-  cat >"$name/$name" <<END
+mkdir crun runc conmon nft rsync
+for program in bin/crun sbin/runc bin/conmon sbin/nft; do
+  cat >"${program#*/}/${program#*/}" <<END
 #!/bin/sh
-top=\${0%/*}/..
-exec "\$top/run" "\$top/root/usr/$program" "\$@"
+exec "\${0%/*}/../run" "\${0%/*}/../root/usr/$program" "\$@"
 END
-  chmod +x "$name/$name"
 done
+# Tests find rsync's processes by name, which they keep only with the machine's own linker.
+cat >rsync/rsync <<END
+#!/bin/bash
+usr=\${0%/*}/../root/usr
+LD_LIBRARY_PATH=\$usr/${libraries#root/} exec -a rsync "\$usr/bin/rsync" "\$@"
+END
+chmod +x run {crun,runc,conmon,nft,rsync}/*
 cd "$OLDPWD"
 rm -rf "$1"
 mv "$draft" "$1"

@@ -23,7 +23,7 @@ const fits = (job: Job, max: Seconds): boolean => expectedSeconds(job) <= max.wa
 
 function isShort(job: Job): boolean {
   if (!('suite' in job)) return everydayChecks.includes(job.name)
-  if (job.files.some((file) => basename(file) === mainPathFile)) return true
+  if (job.suite.name === 'e2e' && job.files.some((file) => basename(file) === mainPathFile)) return true
   const max = shortMax[job.suite.name]
   return max !== undefined && fits(job, max)
 }

@@ -72,14 +72,14 @@ const suites: Suite[] = [
     needsRoot: true,
     env: { TEST_HAPROXY: name, PATH: [join(haproxyDirectory(name), 'bin'), process.env['PATH']].join(delimiter) },
   })),
-  // The other programs have their lowest accepted versions in Debian 12, which test/kernel/old-programs.test.ts checks.
+  // Debian 12 has the lowest accepted versions, except for rsync. Beside the crun of Debian 11, skepd uses runc.
   {
-    name: 'lowest-rsync',
-    paths: ['test/kernel/tree-copy.test.ts', 'test/e2e/volumes/standby-copy.test.ts'],
+    name: 'lowest-versions',
+    paths: ['test/kernel/tree-copy.test.ts', 'test/e2e/engine/main-path.test.ts', 'test/e2e/volumes/main-path.test.ts'],
     timeoutMs: 600_000,
     usualSeconds: 20,
     needsRoot: true,
-    env: { PATH: pathWithDebian11('rsync') },
+    env: { PATH: pathWithDebian11('rsync', 'crun') },
   },
   { name: 'e2e', paths: ['test/e2e'], timeoutMs: 600_000, usualSeconds: 120, needsRoot: true, env: withCurrentDocker },
   { name: 'host', paths: ['test/host'], timeoutMs: 60_000, usualSeconds: 1800, needsRoot: true, isOneJob: true },
