@@ -7,6 +7,7 @@ import { errorText } from '#cli/errors.js'
 import { oneAtATime } from '#cli/hosts/one-at-a-time.js'
 import { ServiceCheck } from '#cli/hosts/service-check.js'
 import type { Node, NodeSpec } from '#model/engine-api/swarm.js'
+import type { DockerContents } from '#model/hosts/docker-contents.js'
 import { formatRebootMark, rebootLabel } from '#model/hosts/reboot.js'
 import { ManualClock, settle } from '../../support/clocks/manual-clock.js'
 
@@ -21,6 +22,8 @@ interface Scene {
   bootedAtMs?: number
   /** Until when another member of a cluster on h1 is away. */
   awayUntilMs?: number
+  /** What Docker has on each host, by the time since the commands began. */
+  docker?: (elapsedMs: number) => DockerContents
 }
 
 /** Returns the output of the commands, with a line for each host that returns. */
@@ -30,6 +33,7 @@ async function reboot({
   meanwhile,
   bootedAtMs = -1_000,
   awayUntilMs = 0,
+  docker = () => ({ State: 'stopped', Containers: [], Volumes: [] }),
 }: Scene): Promise<string> {
   const [clock, stdout] = [new ManualClock(), new PassThrough()]
   const nodes = ['h1', 'h2'].map((ID): Node & { Spec: NodeSpec } => ({
@@ -51,7 +55,10 @@ async function reboot({
     },
     services: { list: async () => [{ ...service, ServiceStatus: { ...status } }] },
     tasks: { list: async () => [{ ServiceID: 's', Status: { State: 'running' } }] },
-    system: { info: async () => ({ SystemTime: new Date(60_000).toISOString(), Swarm: { LocalNodeState: 'active' } }) },
+    system: {
+      info: async () => ({ SystemTime: new Date(60_000).toISOString(), Swarm: { LocalNodeState: 'active' } }),
+      readDocker: async () => docker(clock.monotonicMs() - startMs),
+    },
     alerts: { list: async () => ({ Silences: [] }), silence: async () => meanwhile?.(find('h1').Spec) },
     rebalance: { plan: async () => ({ Moves: [], Skipped: [] }), progress: async () => ({ Running: false }) },
     volumes: { moves: { list: async () => [] } },
@@ -91,6 +98,40 @@ describe('the reboot of a host', () => {
       await reboot({ condition: 'none' }),
       /web stops with the host.*stays stopped[^]*h1: rebooting\nh1 is back\nh1: ready\n$/,
     )
+  })
+
+  it('names what Docker still runs, and waits until that is back', async () => {
+    const task = {
+      Labels: { 'com.docker.swarm.service.name': 'shop_db' },
+      Mounts: [{ Type: 'volume' as const, RW: true }],
+    }
+    const docker = (elapsedMs: number): DockerContents => ({
+      State: 'running',
+      Containers: [
+        {
+          Id: 'a',
+          Names: ['/proxy'],
+          RestartPolicy: 'always',
+          State: elapsedMs > 2_000 && elapsedMs < 15_000 ? 'exited' : 'running',
+        },
+        { Id: 'b', Names: ['/once'], RestartPolicy: 'no', State: elapsedMs > 2_000 ? 'exited' : 'running' },
+        {
+          Id: 'c',
+          Names: ['/shop_db.1.x'],
+          RestartPolicy: 'no',
+          State: elapsedMs > 2_000 ? 'exited' : 'running',
+          ...task,
+        },
+      ],
+      Volumes: [],
+      Swarm: { IsManager: true, Managers: 3, ReachableManagers: 2 },
+    })
+    const output = await reboot({ condition: 'none', docker })
+    assert.match(
+      output,
+      /stop with the host: once, proxy, shop_db\n.*not start these again: once\n.*with empty volumes: shop_db\n.*Docker's swarm has no quorum/,
+    )
+    assert.match(output, /h1 is back\nh1: waiting: Docker's container proxy does not run\nh1: ready\n$/)
   })
 
   it('does not advise a second reboot if a task is missing after the last host', async () => {

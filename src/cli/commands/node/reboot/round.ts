@@ -1,12 +1,14 @@
 import { delay, withTimeout, type Timer } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import type { Node } from '#model/engine-api/swarm.js'
+import type { DockerContents } from '#model/hosts/docker-contents.js'
 import { rebootGraceMs } from '#model/hosts/reboot.js'
 import type { Context } from '../../../context.js'
 import { errorText } from '../../../errors.js'
 import { nameOf, type NodeHost } from '../../../hosts/node-hosts.js'
 import { ensureUnlocked, keepsQuorumWithout, report, waitForHost, type Round } from '../../../hosts/one-at-a-time.js'
 import { describeHostWait, type ServiceCheck } from '../../../hosts/service-check.js'
+import { describeDocker, listDockerObstacles, readDocker } from './docker.js'
 import { listUnfinishedWork, moveReplicas, moveVolumes, reportRemainingTasks } from './evacuate.js'
 import { beginTurn, cancelTurn, changeNode, hasTurn, markOf, readBootTimeMs, setSilences } from './marks.js'
 
@@ -50,6 +52,8 @@ export class RebootRound implements Round<HostToReboot> {
   private readonly ordered = new Set<string>()
   /** The targets of silences, by the node for which they were set. */
   private readonly silenced = new Map<string, string[]>()
+  /** What Docker ran on each node's host before its reboot. */
+  private readonly inDocker = new Map<string, DockerContents>()
 
   constructor(
     private readonly context: Context,
@@ -79,7 +83,9 @@ export class RebootRound implements Round<HostToReboot> {
       } catch (thrown) {
         if (await isDue().catch(() => true)) throw unavailable(`${obstacle}; ${errorText(thrown)}`, thrown)
       }
-      return (await isDue()) ? [obstacle] : []
+      if (await isDue()) return [obstacle]
+      const before = this.inDocker.get(target.id)
+      return before ? listDockerObstacles(before, await target.host.api.system.readDocker()) : []
     })
   }
 
@@ -132,6 +138,9 @@ export class RebootRound implements Round<HostToReboot> {
       ...(await this.services.listRebootWaits(api, id)).map(describeHostWait),
     ])
     await reportRemainingTasks(context, target)
+    const docker = await readDocker(target)
+    if (docker?.State === 'running') this.inDocker.set(id, docker)
+    for (const sentence of docker ? describeDocker(docker) : []) report(context, name, sentence)
     if (!keepsQuorum) report(context, name, 'the swarm has no quorum until it is back. Other hosts keep their tasks')
     if (hasTurn(await api.nodes.inspect(id))) await setSilences(api, targets, rebootGraceMs)
   }
