@@ -7,6 +7,7 @@ import { admitForStart } from './admission.js'
 import { neededContainers } from './dependencies.js'
 import { launch } from './launch.js'
 import { announceStart, waitForStart } from './pending-start.js'
+import { removeContainer } from './remove.js'
 
 /**
  * Starts a stopped container. Throws `notModified` if it runs, `conflict` if its state does not allow it, `forbidden`
@@ -20,7 +21,11 @@ export async function startContainer(context: EngineContext, container: Containe
   using _pending = announceStart(container)
   await container.exclusive(async () => {
     assertStartable(container)
-    const admitted = await admitForStart(context, container)
+    const admitted = await admitForStart(context, container).catch(async (thrown: unknown) => {
+      // After any failed start, `docker run --rm` waits until the container is gone.
+      if (container.record.hostConfig.AutoRemove) await removeContainer(context, container, { volumes: true })
+      throw thrown
+    })
     container.record.state.stoppedByHand = false
     container.restartDelayMs = 0
     container.record.restartCount = 0
