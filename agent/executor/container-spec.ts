@@ -21,6 +21,8 @@ import type { Driver } from '#model/object.js'
 import { isOneOff } from '#model/jobs/one-off.js'
 import { gpuResource, type GenericResource, type ResourceRequirements } from '#model/services/resources.js'
 import { awaitedLabel, mayBeAwaited } from '#model/services/sleep.js'
+import { serviceSettings } from '#model/settings/service-settings.js'
+import { valueOf } from '#model/settings/setting.js'
 import { taskName, type Task } from '#model/task.js'
 import type { TaskTemplateValues } from '#model/services/task-template.js'
 import type { MountedSource } from './cluster-volumes.js'
@@ -101,7 +103,10 @@ export function containerRequest(
 }
 
 function taskLabels(task: Task, node: TemplateNode): Record<string, string> {
+  const { sharesVolumes } = serviceSettings
   return {
+    // The engine knows no services, and would keep the container off the data of a project or of Docker.
+    ...(valueOf(sharesVolumes, task.serviceAnnotations.labels) === true && { [sharesVolumes.label]: 'true' }),
     [TaskLabel.nodeId]: node.id,
     [TaskLabel.serviceId]: task.serviceId,
     // Tools that find a service's containers by its name must not send traffic to a one-off.

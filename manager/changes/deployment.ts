@@ -38,7 +38,7 @@ export async function prepareDeployment(deps: ChangeDeps, given: ChangeRequest):
   return {
     request,
     newServiceIds: new Map(created.map(({ id, spec }) => [spec.name, id])),
-    ...(await surveyVolumes(deps, [...created, ...updated])),
+    ...(await surveyVolumes(deps, [...created, ...updated], Boolean(request.firstTasks?.length))),
   }
 }
 

@@ -256,8 +256,8 @@ class ChangeWriter {
 
   private recordService(action: AppliedChange['action'], { service, warnings }: Written, old?: Service): void {
     const { name } = service.spec
-    const empty = action === 'remove' ? undefined : this.deployment.emptyVolumes.get(name)
-    const said = [...warnings, ...(empty?.warnings ?? []), ...(empty?.notices ?? [])]
+    const ofData = action === 'remove' ? undefined : this.deployment.remarks.get(name)
+    const said = [...warnings, ...(ofData?.warnings ?? []), ...(ofData?.notices ?? [])]
     this.record({ kind: 'service', name, id: service.id, action, warnings: said }, old?.spec)
   }
 

@@ -8,6 +8,7 @@ import type { Service } from '#model/service.js'
 import { limited } from '#model/settings/warnings.js'
 import { isPlaced } from '#model/task.js'
 import type { ChangeDeps } from './deps.js'
+import { findOutsideWriters } from './outside-writers.js'
 import { findPresentVolumes, nodesMax, slotsMax, type PresentVolume, type VolumesByNode } from './present-volumes.js'
 import { hasVanished } from '../data/rules/vanished-volumes.js'
 import { VolumeHomes } from '../data/rules/volume-homes.js'
@@ -33,15 +34,35 @@ export interface VolumeSurvey {
   presentVolumes: readonly PresentVolume[]
   /** The names of the services with a volume that will start empty. */
   startingEmpty: readonly string[]
-  /** What to say of volumes that will start empty, by the name of the service. */
-  emptyVolumes: ReadonlyMap<string, Pick<WrittenService, 'warnings' | 'notices'>>
+  /** What to say of volumes that will start empty, and of other writers, by the name of the service. */
+  remarks: ReadonlyMap<string, Pick<WrittenService, 'warnings' | 'notices'>>
 }
 
-/** Asks the nodes about the services' volumes. Call it before the services are written, whose tasks then create them. */
-export async function surveyVolumes(deps: ChangeDeps, services: readonly WantedService[]): Promise<VolumeSurvey> {
+/**
+ * Asks the nodes about the services' data. Call it before the services are written, whose tasks then create their volumes.
+ * With `replacesWriters`, the client stops the data's present writers by itself.
+ */
+export async function surveyVolumes(
+  deps: ChangeDeps,
+  services: readonly WantedService[],
+  replacesWriters = false,
+): Promise<VolumeSurvey> {
+  const [survey, ofWriters] = await Promise.all([
+    findEmptyVolumes(deps, services),
+    findOutsideWriters(deps, replacesWriters ? [] : services),
+  ])
+  const remarks = new Map(survey.remarks)
+  for (const [name, found] of ofWriters) {
+    const { warnings = [], notices = [] } = remarks.get(name) ?? {}
+    remarks.set(name, { warnings: [...warnings, ...found], notices })
+  }
+  return { ...survey, remarks }
+}
+
+async function findEmptyVolumes(deps: ChangeDeps, services: readonly WantedService[]): Promise<VolumeSurvey> {
   // The admission, which comes later, says what is wrong.
   const wanted = services.filter(({ spec }) => localVolumeMounts(spec.task).length > 0 && isWellFormed(spec))
-  if (wanted.length === 0) return { presentVolumes: [], startingEmpty: [], emptyVolumes: new Map() }
+  if (wanted.length === 0) return { presentVolumes: [], startingEmpty: [], remarks: new Map() }
   const view = deps.store.view()
   const uses = wanted.flatMap(({ id, spec }) => findUses(view, { id, spec: withScaledReplicas(spec) }))
   // Data on a node that the task cannot go to is worth a mention.
@@ -55,7 +76,7 @@ export async function surveyVolumes(deps: ChangeDeps, services: readonly WantedS
   const unsettled = uses.filter(
     ({ service, volume }) => !present.some((one) => one.serviceId === service.id && one.volume === volume),
   )
-  const emptyVolumes = new Map(
+  const remarks = new Map(
     wanted.map(({ id, spec }) => {
       const own = unsettled.filter(({ service }) => service.id === id)
       const describe = (some: Use[]): string[] =>
@@ -68,7 +89,7 @@ export async function surveyVolumes(deps: ChangeDeps, services: readonly WantedS
     }),
   )
   const startingEmpty = unsettled.flatMap((use) => (describeUse(view, use, found) ? use.service.spec.name : []))
-  return { presentVolumes: present, startingEmpty, emptyVolumes }
+  return { presentVolumes: present, startingEmpty, remarks }
 }
 
 /** Leaves out the volumes that the service's tasks have already. */

@@ -128,8 +128,8 @@ function resolveToRun(tx: WriteTx, actor: Actor, ref: string): Service {
   return service
 }
 
-function answerOf({ service, warnings: ofSpec }: Written, { emptyVolumes }: VolumeSurvey): WrittenService {
-  const { warnings: ofVolumes = [], notices = [] } = emptyVolumes.get(service.spec.name) ?? {}
+function answerOf({ service, warnings: ofSpec }: Written, { remarks }: VolumeSurvey): WrittenService {
+  const { warnings: ofVolumes = [], notices = [] } = remarks.get(service.spec.name) ?? {}
   const warnings = [...ofSpec, ...ofVolumes]
   return { ...service, ...(warnings.length > 0 && { warnings }), ...(notices.length > 0 && { notices }) }
 }

@@ -17,6 +17,7 @@ import type { ServiceImagesBackend } from './services/image-backend.js'
 import type { SwarmBackend } from './swarm/backend.js'
 import type { SwarmBackupsBackend } from './swarm/backups.js'
 import type { SystemBackend } from './system/backend.js'
+import type { TakeoversBackend } from './takeovers/handlers.js'
 import type { UsersBackend } from './users/backend.js'
 import type { VolumeArchivesBackend } from './volumes/archives.js'
 import type { VolumesBackend } from './volumes/backend.js'
@@ -42,6 +43,7 @@ export interface Backends {
   standbys: StandbysBackend
   copies: CopiesBackend
   migration: MigrationBackend
+  takeovers: TakeoversBackend
   plugins: PluginsBackend
   swarm: SwarmBackend
   swarmBackups: SwarmBackupsBackend

@@ -29,6 +29,7 @@ import { swarmBackupRoutes } from './swarm/backups.js'
 import { swarmRoutes } from './swarm/handlers.js'
 import { rebalanceRoutes } from './swarm/rebalance.js'
 import { systemRoutes } from './system/handlers.js'
+import { takeoverRoutes } from './takeovers/handlers.js'
 import { taskRoutes } from './tasks/handlers.js'
 import { LoggedTasks } from './tasks/logged-tasks.js'
 import { traceRoutes } from './trace/handlers.js'
@@ -70,6 +71,7 @@ export function apiRoutes(deps: ApiDeps): Route[] {
     ...stackRoutes(deps),
     ...migrationRoutes(deps),
     dockerRoute(deps.docker),
+    ...takeoverRoutes(deps),
     ...traceRoutes(deps),
     ...httpRoutes(deps),
     ...statsRoutes(deps),

@@ -17,6 +17,7 @@ import { SwarmBackupsClient } from './swarm-backups.js'
 import { NodesClient, SwarmClient, TasksClient } from './swarm.js'
 import { SystemClient } from './system.js'
 import { IssuersClient } from './issuers.js'
+import { TakeoversClient } from './takeovers.js'
 import { UsersClient } from './users.js'
 import { VolumesClient } from './volumes.js'
 
@@ -38,6 +39,7 @@ export class EngineApi {
   readonly nodes: NodesClient
   readonly services: ServicesClient
   readonly stacks: StacksClient
+  readonly takeovers: TakeoversClient
   readonly tasks: TasksClient
   readonly secrets: SecretsClient
   readonly configs: ConfigsClient
@@ -63,6 +65,7 @@ export class EngineApi {
     this.nodes = new NodesClient(client)
     this.services = new ServicesClient(client)
     this.stacks = new StacksClient(client)
+    this.takeovers = new TakeoversClient(client)
     this.tasks = new TasksClient(client)
     this.secrets = new SecretsClient(client)
     this.configs = new ConfigsClient(client)

@@ -60,6 +60,8 @@ import { DaemonMetrics } from './metrics/daemon-metrics.js'
 import { parseMetricsAddress, serveMetrics } from './metrics/server.js'
 import { DockerReader } from './migration/docker-reader.js'
 import { NodeMigration } from './migration/node-migration.js'
+import { Takeovers } from './projects/takeovers.js'
+import { WriterGuard } from './projects/writer-guard.js'
 import { reload } from './reload.js'
 import { linkDockerSocket } from './rootless/docker-socket.js'
 import type { RootlessSession } from './rootless/session.js'
@@ -136,7 +138,7 @@ export async function startDaemon(
     })
     // A failed timer of one container must not stop the daemon for the others.
     const boundary = new ErrorBoundary((err) => log.error('a timer of the container engine failed', { err }))
-    const opened: { metrics?: DaemonMetrics; server?: ApiServer } = {}
+    const opened: { metrics?: DaemonMetrics; server?: ApiServer; takeovers?: Takeovers } = {}
     const id = await engineId(config['data-root'], () => ids.hexId())
     const parts = await openHostParts(scope, {
       engineId: id,
@@ -154,6 +156,15 @@ export async function startDaemon(
       log,
     })
     const docker = new DockerReader({ db: parts.db, ownHosts: config.host, clock })
+    const writerGuard = new WriterGuard({
+      engine: parts.engine,
+      volumes: parts.volumes,
+      files: parts.engine.context.files,
+      docker,
+      findHold: (containerId) => opened.takeovers?.findHold(containerId),
+      log,
+    })
+    parts.engine.context.dataGuard = writerGuard
     const moments = new VolumeMoments({
       volumes: parts.volumes,
       engine: parts.engine,
@@ -258,6 +269,7 @@ export async function startDaemon(
     agent.answers.set(questions.filledVolumes, () => listFilledVolumes(parts))
     agent.answers.set(questions.volumeDriver, (name) => findVolumeDriver(parts.volumes, name))
     agent.answers.set(questions.volumeKinds, (names) => names.map((name) => volumeKindOf(parts.volumes, name)))
+    agent.answers.set(questions.otherWriters, (services) => writerGuard.warnOfServices(services))
     agent.answers.set(questions.namedImage, (name) => findNamedImage(parts.images.store, name))
     const keptImages = new KeptImages({
       db: parts.db,
@@ -361,6 +373,21 @@ export async function startDaemon(
     })
     scope.use(buildkit)
     parts.engine.context.isNeeded = isOfLiveTask
+    const networks = networksBackend(parts.networks, parts.engine, view)
+    const swarmApi = swarmBackend(swarm, (volumes) => keptImages.listNeeds(volumes), clock)
+    const takeovers = new Takeovers({
+      records: parts.db.bucket('takeovers'),
+      engine: parts.engine,
+      volumes: parts.volumes,
+      networks,
+      ensureGateway: () => parts.networks.networks.gateway(),
+      swarm: swarmApi,
+      signal: stopping.signal,
+      clock,
+      log,
+    })
+    opened.takeovers = takeovers
+    takeovers.recover()
     const backends: Backends = {
       access,
       audit,
@@ -370,7 +397,8 @@ export async function startDaemon(
       images: imagesBackend(parts.images, parts.registries, parts.scans, parts.signatures, keptImages),
       build: buildBackend(parts.builder, parts.registries, buildkit, parts.images, builds, clock, ids, managerImages),
       managerImages,
-      networks: networksBackend(parts.networks, parts.engine, view),
+      networks,
+      takeovers,
       http: httpBackend(swarm, agent.proxy, clock),
       volumes: parts.volumes,
       standbys,
@@ -379,7 +407,7 @@ export async function startDaemon(
       backups: backupsBackend(backups, schedules, { swarm, volumes: parts.volumes, clock }),
       volumeArchives: parts.volumeArchives,
       plugins: pluginsBackend(parts.managedPlugins),
-      swarm: swarmBackend(swarm, (volumes) => keptImages.listNeeds(volumes), clock),
+      swarm: swarmApi,
       swarmBackups,
       users,
       serviceImages: new ImagePinner(imageSearch),

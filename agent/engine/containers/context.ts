@@ -6,6 +6,7 @@ import type { IdMapping } from '#model/containers/id-mapping.js'
 import type { SubordinateIds } from '#model/containers/subordinate-ids.js'
 import type { Background } from './background.js'
 import type { CdiRegistry } from './cdi/registry.js'
+import type { Container } from './container.js'
 import type { ContainerRecord } from './container-record.js'
 import type { ContainerStore } from './container-store.js'
 import type { UserFiles } from './files/user-files.js'
@@ -106,6 +107,14 @@ export interface EngineObserver {
   onHealthCheck: (healthy: boolean) => void
 }
 
+/** Knows of writers that the engine does not, such as Docker's containers on the same host. */
+export interface DataGuard {
+  /** Throws `conflict` if the container would damage the data of another. */
+  checkStart(container: Container): Promise<void>
+  /** Call it before the container's empty volumes are filled from its image. */
+  warnOfCreation(container: Container): Promise<string[]>
+}
+
 /** The shared state of the engine's operations. */
 export interface EngineContext {
   clock: Clock
@@ -156,6 +165,7 @@ export interface EngineContext {
    * boot.
    */
   isHostStopping: boolean
+  dataGuard?: DataGuard
   /** Whether a prune has to leave a stopped container. */
   isNeeded?: (record: ContainerRecord) => boolean
   /** Aborted when the engine starts to close. After that it starts nothing by itself, because the next engine will. */

@@ -31,7 +31,7 @@ import { MountFlag } from '../kernel/mount.js'
 import { Plugins } from '../plugin-protocol/plugins.js'
 
 /** Docker's label for volumes that were created without a name. */
-const anonymousLabel = 'com.docker.volume.anonymous'
+export const anonymousLabel = 'com.docker.volume.anonymous'
 
 const firstMeasurementMaxMs = 60_000
 

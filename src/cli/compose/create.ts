@@ -5,6 +5,7 @@ import { refuseScheduledJobs } from '#compose/jobs.js'
 import { onlyServices, type Project } from '#compose/project.js'
 import type { Context } from '../context.js'
 import { Converger, type Wanted } from './converge.js'
+import { refuseDockerWriters } from './docker-writers.js'
 import { ensureImages } from './images.js'
 import { containersOf, isOrphan, type ProjectContainer } from './observed.js'
 import { startProviders } from './provider.js'
@@ -87,6 +88,7 @@ export async function createAll(
   refuseSharedNames(selected)
   for (const [name, { models }] of Object.entries(selected.services))
     if (models) throw invalid(`service ${name}: models needs a program of Docker's, which skep lacks`)
+  await refuseDockerWriters(context, selected)
   const report = new Report(context, title)
   const images = await ensureImages(context, selected, report, {
     build: flags.build,

@@ -20,6 +20,8 @@ const lastingErrors = new Set(['invalid', 'unauthorized', 'forbidden', 'notFound
 export interface WaitOptions extends Omit<WaitFlags, 'detach'>, Partial<FollowOptions> {
   /** The revision of a stack that the changes make up. */
   revision?: { stack: string; number: number }
+  /** The caller undoes the changes unless they complete. */
+  isUndone?: boolean
 }
 
 /**
@@ -45,7 +47,12 @@ export async function followChanges(
     // The wait ends even if the daemon does not answer.
     const code = await Promise.race([wait.run(), stopped])
     const failures = wait.end()
-    if (code === timeoutCode)
+    if (options.isUndone && code !== undefined)
+      failures.push(
+        code === timeoutCode ? `Not ready after ${goDuration(timeoutNs ?? 0)}.` : 'Interrupted.',
+        ...wait.progress(),
+      )
+    else if (code === timeoutCode)
       failures.push(`Stopped waiting after ${goDuration(timeoutNs ?? 0)}. The deployment goes on.`, ...wait.hints())
     else if (code !== undefined) wait.showLeaving()
     if (code !== undefined || failures.length > 0) throw new ExitError(code ?? 1, escapeInLines(failures.join('\n')))
@@ -98,7 +105,9 @@ class Wait {
         answeredAtMs = clock.monotonicMs()
       } catch (thrown) {
         if (!lastingErrors.has(kindOf(thrown)) && clock.monotonicMs() - answeredAtMs < silenceMaxMs) continue
-        this.failures.push(errorText(thrown), 'The outcome is not known. The deployment goes on.', ...this.hints())
+        this.failures.push(errorText(thrown))
+        if (!this.options.isUndone)
+          this.failures.push('The outcome is not known. The deployment goes on.', ...this.hints())
         break
       }
     }
@@ -154,8 +163,11 @@ class Wait {
 
   /** What is still to come, and where to look for it. */
   hints(): string[] {
-    const open = this.followers.filter(({ result }) => !result)
-    return [...open.flatMap((one) => one.progress ?? []), ...this.whereToLook()]
+    return [...this.progress(), ...this.whereToLook()]
+  }
+
+  progress(): string[] {
+    return this.followers.filter(({ result }) => !result).flatMap((one) => one.progress ?? [])
   }
 
   showLeaving(): void {

@@ -7,7 +7,7 @@ import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { needsConsent } from '#model/stacks/plan-text.js'
 import type { Context } from '../context.js'
 import { planFlags } from '../plan-flags.js'
-import { followChanges } from '../progress/converge.js'
+import { followChanges, type WaitOptions } from '../progress/converge.js'
 import { waitFlags, type WaitFlags } from '../progress/wait-flags.js'
 import { routeLines } from '../route-urls.js'
 import type { ReviewOptions } from './review.js'
@@ -77,12 +77,17 @@ export function isDetached({ detach, timeout }: WaitFlags, given: ReadonlySet<st
 
 /** Waits for the services unless `detach`, and then names their routes. Throws as `followChanges` does. */
 export async function followStack(context: Context, deployed: Deployed, flags: WaitFlags): Promise<number> {
+  if (!flags.detach) await followApplied(context, deployed, flags)
+  context.stdout.write(await routeLines(context.api, deployed.specs, flags))
+  return 0
+}
+
+/** Waits for the verdicts on the services and the revision. */
+export async function followApplied(context: Context, deployed: Deployed, options: WaitOptions): Promise<void> {
   const { stack, specs, applied, earlier = [] } = deployed
   const written = (applied?.Changes ?? []).filter(({ Kind, Action }) => Kind === 'service' && Action !== 'remove')
   const rollouts = new Map([...earlier, ...written.map(({ Name, Rollout }) => [Name, Rollout] as const)])
   const changes = specs.map(({ Name: ref = '' }) => ({ ref, rollout: rollouts.get(ref) }))
   const revision = applied?.Revision === undefined ? {} : { revision: { stack, number: applied.Revision } }
-  if (!flags.detach) await followChanges(context, changes, { ...flags, ...revision, isSummary: true })
-  context.stdout.write(await routeLines(context.api, specs, flags))
-  return 0
+  await followChanges(context, changes, { ...options, ...revision, isSummary: true })
 }

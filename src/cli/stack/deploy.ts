@@ -1,7 +1,9 @@
 import { invalid, kindOf } from '#base/errors.js'
 import type { Changes } from '#client/plans.js'
 import { hasPinnedImage } from '#client/service-images.js'
+import { checkServiceCount } from '#model/stacks/stack.js'
 import type { Context } from '../context.js'
+import type { WaitFlags } from '../progress/wait-flags.js'
 import { applyChanges, printChanges, type Deployed } from './apply.js'
 import { readGitCommit } from './git-commit.js'
 import type { StackFile } from './load.js'
@@ -10,18 +12,22 @@ import { deployOneByOne } from './one-by-one/deploy.js'
 import { approveBuilds, type PlannedBuild } from './planned-builds.js'
 import { prepareStack, type ImageOptions, type PreparedStack } from './prepare.js'
 import { reviewChanges, showsPlan, type ReviewOptions } from './review.js'
+import { findProject } from './takeover/project.js'
+import { Takeover } from './takeover/take-over.js'
 
-export interface DeployOptions extends Omit<ImageOptions, 'needsApproval' | 'ifPlan'>, ReviewOptions {
+export interface DeployOptions extends Omit<ImageOptions, 'needsApproval' | 'ifPlan' | 'replaces'>, ReviewOptions {
   prune: boolean
   /** For the history, if the file is not in a work tree of git. */
   commit?: string
   /** As `--lifetime` takes it. */
   lifetime?: string | undefined
+  /** Lets a new stack take the place of the project of its name, and says how to wait for that. */
+  takeover?: Omit<WaitFlags, 'detach'>
 }
 
 /**
  * Has the managers apply a Compose file, all of it or none, and prints what they did. Returns what to wait for,
- * or the exit code if the review of the plan ends the command. Throws `invalid` for
+ * or the exit code if the review of the plan or a takeover ends the command. Throws `invalid` for
  * mistakes in the file, and the daemon's errors.
  */
 export async function deployStack(
@@ -33,21 +39,28 @@ export async function deployStack(
   // A pipe whose first command has failed gives an empty file.
   if (options.prune && file.locations.size === 0)
     throw invalid(`the Compose file is empty, so --prune would remove all of ${stack}: for that, use "skep stack rm"`)
+  checkServiceCount(Object.keys(file.services).length)
   // Git works while the images are looked up. A file from standard input may come from anywhere.
   const gitCommit = options.plan || file.files[0] === '-' ? undefined : readGitCommit(file.folder, context.environment)
   const needsApproval = showsPlan(context, options) || options.ifPlan !== undefined
-  const prepared = await prepareStack(context, stack, file, { ...options, needsApproval })
+  // The end of a lifetime must not take a project's data along.
+  const mayTakeOver = options.takeover && options.lifetime === undefined
+  const project = mayTakeOver ? await findProject(context.api, stack, file) : undefined
+  const replaces = project && { replaces: { networks: project.bridges.map(({ Name = '' }) => Name) } }
+  const prepared = await prepareStack(context, stack, file, { ...options, needsApproval, ...replaces })
+  const takeover = project && new Takeover(context, project, prepared, file)
   const changes = changesOf(prepared, options)
   // Older managers plan the removal of a service only if it is named.
-  const planned = { ...changes, RemovedServices: options.prune ? prepared.leftOut : [] }
+  const planned = { ...(takeover?.toPlan(changes) ?? changes), RemovedServices: options.prune ? prepared.leftOut : [] }
   const review = (builds: readonly PlannedBuild[] = []) =>
-    reviewChanges(context, withBuilds(planned, builds), options, scopedName(stack, ''))
+    reviewChanges(context, withBuilds(planned, builds), options, scopedName(stack, ''), takeover?.amend)
   const builds = options.build ? prepared.plannedBuilds : await keepApproved(context, planned, prepared, options)
-  const shown = showsPlan(context, options) || builds.length > 0 ? await review(builds) : undefined
+  const shown = showsPlan(context, options) || builds.length > 0 || takeover ? await review(builds) : undefined
   if (typeof shown === 'number') return shown
   await approveBuilds(context, builds)
   const commit = options.commit ?? (await gitCommit)
   const request = { ...changes, ...(commit !== undefined && { Commit: commit }) }
+  if (takeover) return takeover.run(request, { ...options, ...options.takeover }).then(() => 0)
   // Requests for single objects cannot carry a lifetime.
   const needsApply = options.decide !== undefined || options.lifetime !== undefined
   const applied = await applyChanges(context, request, shown, options).catch(needsApply ? undefined : unlessUnavailable)

@@ -2,9 +2,11 @@ import { invalid, kindOf, StatusError } from '#base/errors.js'
 import { keepImage, lookUpImages, pinImage, sentAuth } from '#client/service-images.js'
 import type { Service } from '#compose/specification.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
+import type { ImageSummary } from '#model/engine-api/image.js'
 import type { Network } from '#model/engine-api/network.js'
 import type { ContainerSpec, ServiceSpec } from '#model/engine-api/swarm.js'
-import { checkServiceCount, shortName } from '#model/stacks/stack.js'
+import { isSameImageName } from '#model/images/pinned-image.js'
+import { shortName } from '#model/stacks/stack.js'
 import type { Context } from '../context.js'
 import { buildImages, checkBuilt, useBuiltImage, useEarlierBuild, withImageNames } from './built-images.js'
 import { keepEquivalents } from './equivalents.js'
@@ -21,6 +23,7 @@ import { checkGrantsBeforeBuilds } from './refusals.js'
 import { findFormerRouteOwners } from './routes.js'
 import { inStartOrder } from './service-order.js'
 import { serviceSpec } from './service.js'
+import { keepInherited } from './takeover/inherited.js'
 
 export interface ImageOptions {
   resolveImage: 'always' | 'changed' | 'never'
@@ -31,6 +34,8 @@ export interface ImageOptions {
   needsApproval?: boolean
   /** The id of the plan that the user has seen, perhaps with builds. */
   ifPlan?: string | undefined
+  /** Set if the stack replaces a project: the host's bridges that become networks of the swarm. */
+  replaces?: { networks: readonly string[] }
 }
 
 /** A Compose file as the objects of a stack. */
@@ -68,9 +73,8 @@ export async function prepareStack(
 ): Promise<PreparedStack> {
   const file = withImageNames(written, stack)
   const services = Object.entries(file.services)
-  checkServiceCount(services.length)
   const converted = convertFile(file, stack)
-  await refuseMissingNetworks(context, converted.networks)
+  await refuseMissingNetworks(context, converted.networks, options.replaces?.networks ?? [])
   const names = services.map(([key]) => scopedName(stack, key))
   for (const warning of await checkPresentObjects(context, stack, converted.networks.own, names))
     context.stderr.write(warning)
@@ -140,8 +144,12 @@ function byName({ nameOf }: StackData): Map<string, { name: string; id: string }
 }
 
 /** Checks that external networks exist. The networks of the hosts (`host`, `none`, `bridge`) always do. */
-async function refuseMissingNetworks({ api }: Context, { external }: StackNetworks): Promise<void> {
-  const names = [...external].filter((name) => !['host', 'none', 'bridge', 'default'].includes(name))
+async function refuseMissingNetworks(
+  { api }: Context,
+  { external }: StackNetworks,
+  coming: readonly string[],
+): Promise<void> {
+  const names = [...external].filter((name) => !['host', 'none', 'bridge', 'default', ...coming].includes(name))
   const listed = names.length === 0 ? [] : await api.networks.list({ name: names, scope: ['swarm'] })
   for (const name of names) {
     if (listed.some((network) => network.Name === name)) continue
@@ -175,17 +183,21 @@ async function settleImages(
   targets: readonly Target[],
   sources: ReadonlyMap<string, Service>,
   planned: readonly PlannedBuild[],
-  { build, resolveImage, withRegistryAuth }: ImageOptions,
+  { build, resolveImage, withRegistryAuth, replaces }: ImageOptions,
 ): Promise<void> {
   const toPin: Target[] = []
   const newBuilds: ServiceSpec[] = []
-  const images = build ? await context.api.images.list() : []
+  const images = build || replaces ? await context.api.images.list() : []
   for (const target of targets) {
     const { spec, present } = target
     const source = sources.get(spec.Name ?? '') ?? {}
     const isChanged = !present || present.Spec?.Labels?.[imageLabel] !== spec.Labels?.[imageLabel]
+    for (const warning of present?.Spec ? keepInherited(spec, present.Spec) : []) context.stderr.write(`${warning}\n`)
     if (present) keepUnwritten(spec, present)
-    if (source.build && build) useBuiltImage(spec, present, images, planned)
+    // A newer image of a database may be unable to open the project's data, or make it unfit for the way back.
+    const isHere = ({ RepoTags: tags }: ImageSummary): boolean | undefined =>
+      tags?.some((tag) => isSameImageName(tag, spec.TaskTemplate?.ContainerSpec?.Image ?? ''))
+    if ((source.build && build) || (replaces && images.some(isHere))) useBuiltImage(spec, present, images, planned)
     else if (source.image === undefined) {
       if (!useEarlierBuild(spec, present, resolveImage === 'always')) newBuilds.push(spec)
     } else if (resolveImage === 'always' || (resolveImage === 'changed' && isChanged)) toPin.push(target)

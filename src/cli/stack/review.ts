@@ -32,12 +32,13 @@ export async function reviewChanges(
   changes: Changes,
   options: ReviewOptions,
   prefix = '',
+  amend = (plan: ChangePlanJson): ChangePlanJson => plan,
 ): Promise<number | ChangePlanJson | undefined> {
   const { api, stdout } = context
   const { plan: onlyPlan, ifPlan } = options
   let plan: ChangePlanJson
   try {
-    plan = await api.plans.make(changes)
+    plan = amend(await api.plans.make(changes))
   } catch (thrown) {
     // An older daemon deploys without a plan, as it always did.
     if (kindOf(thrown) === 'unsupported' && !onlyPlan && ifPlan === undefined) return undefined

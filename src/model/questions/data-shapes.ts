@@ -1,6 +1,7 @@
 import type { BackupOrder, BackupReport, BackupReports, LastBackup, ScheduleState } from '../data/backup-record.js'
 import type { BackupSettings } from '../data/backup-settings.js'
 import type { CsiAnswer, CsiRequest } from '../data/csi.js'
+import type { DataWriter, WrittenMount } from '../data/data-writer.js'
 import type { KeptVolume } from '../data/kept-volume.js'
 import type { VolumeDriver } from '../data/volume-driver.js'
 import type { VolumeData, VolumeQuery, VolumeReport } from '../data/volume-location.js'
@@ -200,4 +201,10 @@ export const backupReports = complete<BackupReports>({
   ),
   // JSON has null for an infinite time.
   idleMs: orNull(fraction, 0),
+})
+
+export const dataWriter = complete<DataWriter>({
+  image: text,
+  service: text,
+  mounts: listOf(complete<WrittenMount>({ place: text, target: text, volume: maybe(text) })),
 })

@@ -120,6 +120,14 @@ export const questions = {
     body: plainText,
     answer: json(orNull(data.volumeDriver, null)),
   }),
+  /** For each service, warnings about containers of Docker or of projects that have its data. */
+  otherWriters: question({
+    kind: 'other-writers',
+    since: '0.4.0',
+    timeoutMs: 2_000,
+    body: json(listOf(data.dataWriter)),
+    answer: json(listOf(listOf(text)), 512 * 1024),
+  }),
   /** What the volumes with these names are on the node, in the same order. */
   volumeKinds: question({
     kind: 'volume-kinds',

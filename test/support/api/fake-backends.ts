@@ -572,6 +572,7 @@ export function fakeDeps(): FakeDeps {
       cluster: () => undefined,
     },
     docker: { read: noContent },
+    takeovers: { open: async () => ({ [Symbol.dispose]: () => undefined }), end: noContent },
     migration: {
       open: () => ({ [Symbol.asyncDispose]: async () => undefined }),
       connectDocker: noContent,

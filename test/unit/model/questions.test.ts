@@ -69,6 +69,11 @@ const released: Record<keyof typeof questions, [kind: string, body: string, answ
   ],
   emptyRestore: ['empty-restore', '{"id":"r","volumes":[{"name":"data","labels":{}}]}', '[{"Name":"data"}]'],
   repositoryPlace: ['repository-place', '"/backups"', '"share"'],
+  otherWriters: [
+    'other-writers',
+    '[{"image":"db","service":"blog/db","mounts":[{"place":"","target":"/data","volume":"blog_db"}]}]',
+    '[["a warning"]]',
+  ],
   volumeKinds: ['volume-kinds', '["a","b"]', '["local","missing"]'],
   volumeMove: [
     'volume-move',

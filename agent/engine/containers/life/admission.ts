@@ -3,12 +3,13 @@ import type { Container } from '../container.js'
 import type { EngineContext } from '../context.js'
 
 declare const admitted: unique symbol
-/** A container whose images have just passed the gate. Only such a one can be launched. */
+/** A container whose images have just passed the gate, and whose data is free. Only such a one can be launched. */
 export type AdmittedContainer = Container & { readonly [admitted]: true }
 
 /**
  * Holds a container's image, and those that it mounts, to the policies as they are now: these, the signatures' expiry
- * and the known vulnerabilities may have changed since its creation. A refusal changes nothing about the container.
+ * and the known vulnerabilities may have changed since its creation. Then it asks whether
+ * others write to its data. A refusal changes nothing about the container.
  */
 export async function admitContainer(context: EngineContext, container: Container): Promise<AdmittedContainer> {
   const { imageRef, imageId, mounts, vulnerabilityLimit: limit } = container.record
@@ -21,6 +22,7 @@ export async function admitContainer(context: EngineContext, container: Containe
   } catch (cause) {
     throw new StatusError(kindOf(cause), `cannot start container ${container.name}: ${messageOf(cause)}`, { cause })
   }
+  await context.dataGuard?.checkStart(container)
   return container as AdmittedContainer
 }
 

@@ -159,6 +159,7 @@ export async function createContainer(
         undo.push(() => context.volumes.removeAnonymous(volume, id))
       }
     }
+    ofVolumes.push(...((await context.dataGuard?.warnOfCreation(container)) ?? []))
     await container.exclusive(() => fillVolumes(context, container))
     if (planned.length > 0) await context.store.save(container)
   } catch (thrown) {

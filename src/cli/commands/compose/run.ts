@@ -13,6 +13,7 @@ import { Converger } from '../../compose/converge.js'
 import { handleOrphans } from '../../compose/create.js'
 import { copyData } from '../../compose/files.js'
 import { runHooks } from '../../compose/hooks.js'
+import { refuseDockerWriters } from '../../compose/docker-writers.js'
 import { ensureImages } from '../../compose/images.js'
 import { joinName, labelOf, serviceLabels } from '../../compose/names.js'
 import { containersOf } from '../../compose/observed.js'
@@ -87,6 +88,7 @@ export const run = composeVerb({
       project,
       Object.keys(project.services).filter((key) => key !== name),
     )
+    await refuseDockerWriters(context, project)
     const images = await ensureImages(context, project, report, {
       pull: flags.pull,
       build: flags.build,

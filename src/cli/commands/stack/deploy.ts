@@ -29,6 +29,8 @@ export const deploy = verb({
   name: 'deploy',
   aliases: ['up'],
   summary: 'Deploy a new stack or update an existing stack',
+  details:
+    'A new stack replaces the Compose project of its name on this host, on the same data and with one pause. The command then always waits. If the stack fails, --timeout passes or the command is interrupted, the project runs again. --plan says what the stack does differently.',
   usage: '[STACK]',
   maxArgs: 1,
   flags: {
@@ -68,6 +70,7 @@ export const deploy = verb({
       plan: flags.plan,
       ifPlan: flags['if-plan'],
       yes: flags.yes,
+      takeover: { quiet: flags.quiet, timeout: flags.timeout },
     }).catch((thrown: unknown) => {
       throw withConfigHints(thrown, project)
     })

@@ -188,8 +188,9 @@ describe('applying changes', () => {
   it('asks each node once for the volumes of all new services, and ties them to the nodes that have them', async () => {
     const asked: string[] = []
     const { control, store } = fixture({
-      askNode: async (nodeId: string, _kind: string, body: Uint8Array) => {
-        asked.push(nodeId)
+      askNode: async (nodeId: string, kind: string, body: Uint8Array) => {
+        asked.push(`${nodeId} ${kind}`)
+        if (kind === 'other-writers') return encodeJson([])
         return encodeJson((decodeJson(body) as string[]).map((name) => (name === `on-${nodeId}` ? 'local' : 'missing')))
       },
     })
@@ -208,9 +209,9 @@ describe('applying changes', () => {
     assert.deepEqual((await control.apply(changes({ services }))).errors, [])
     const homes = store.view().list('volumeLocation')
     assert.deepEqual(
-      [asked, homes.map(({ serviceName, nodeId }) => `${serviceName} ${nodeId}`)],
+      [asked.sort(), homes.map(({ serviceName, nodeId }) => `${serviceName} ${nodeId}`)],
       [
-        ['n1', 'n2'],
+        ['n1 other-writers', 'n1 volume-kinds', 'n2 other-writers', 'n2 volume-kinds'],
         ['on-n1 n1', 'on-n2 n2'],
       ],
     )

@@ -1,0 +1,192 @@
+import { listSome } from '#base/list-some.js'
+import type { NetworkCreate } from '#client/networks.js'
+import type { Changes } from '#client/plans.js'
+import { mayHoldState } from '#model/data/data-writer.js'
+import type { ContainerSummary } from '#model/engine-api/container.js'
+import type { Network } from '#model/engine-api/network.js'
+import type { ServiceSpec } from '#model/engine-api/swarm.js'
+import { nameOfContainer } from '#model/hosts/docker-contents.js'
+import { shortName, stackLabel } from '#model/stacks/stack.js'
+import type { ProjectContainer } from '../../compose/observed.js'
+import type { StackFile } from '../load.js'
+import type { PreparedStack } from '../prepare.js'
+import { cleanPath, inheritNames, inheritVolume, isAnonymousName } from './inherited.js'
+import { isOn, proxiesOf, type ReplacedProject } from './project.js'
+
+/** How a stack takes a project's place. */
+export interface TakeoverPlan {
+  /** The networks of the swarm that replace the project's bridges. */
+  networks: NetworkCreate[]
+  /** They start on the project's host. */
+  firstTasks: NonNullable<Changes['FirstTasks']>
+  /** The volumes that become the stack's own. */
+  volumes: string[]
+  /** What happens, and what the stack does differently. */
+  notes: string[]
+  /** Ports that only some addresses of the host have had. A user has to agree to that. */
+  openedPorts: string[]
+  errors: string[]
+}
+
+/** Adds to the prepared specs what they inherit from the project. */
+export function planTakeover(project: ReplacedProject, prepared: PreparedStack, file: StackFile): TakeoverPlan {
+  const { name, containers, leftOver } = project
+  const specs = prepared.targets.map(({ spec }) => spec)
+  const data = specs.map((spec) => {
+    const own = containers.filter(({ service }) => service === shortName(name, spec.Name ?? ''))
+    inheritNames(
+      spec,
+      own.map((one) => one.name),
+    )
+    return inheritData(name, spec, own)
+  })
+  const networks = project.bridges.map((bridge) => replacementOf(bridge, project, prepared))
+  const mounts = specs.flatMap(({ TaskTemplate }) => TaskTemplate?.ContainerSpec?.Mounts ?? [])
+  const ownMounts = mounts.filter(({ VolumeOptions }) => VolumeOptions?.Labels?.[stackLabel] === name)
+  const commands = leftOver.filter(({ oneOff, running }) => oneOff && running)
+  return {
+    networks,
+    firstTasks: specs.flatMap(({ Name: Service = '', Mode: mode }) => {
+      const isOfProject = containers.some(({ service }) => service === shortName(name, Service))
+      const length = isOfProject ? (mode?.Replicated?.Replicas ?? mode?.ReplicatedJob?.TotalCompletions ?? 0) : 0
+      return Array.from({ length }, (_, at) => ({ Service, Slot: at + 1, NodeID: project.nodeId, IsComplete: false }))
+    }),
+    volumes: [...new Set(ownMounts.flatMap(({ Source }) => Source ?? []))],
+    notes: [
+      `The stack replaces the project ${name}, on the same data. The project stops first, and runs again if the stack fails`,
+      'Then its containers are removed, with their logs and the files that they have written outside volumes and bind mounts',
+      ...data.flatMap(({ notes }) => notes),
+      ...describeNeighbours(project, networks),
+      ...describeDifferences(project, specs, file),
+    ],
+    openedPorts: Object.entries(file.services).flatMap(([key, { ports = [] }]) =>
+      ports.flatMap(({ host_ip: address = '', published = '', target }) =>
+        ['', '0.0.0.0', '::'].includes(address)
+          ? []
+          : `${key} publishes port ${published || target} on every address of every node, and not only on ${address}`,
+      ),
+    ),
+    errors: [
+      ...data.flatMap(({ errors }) => errors),
+      ...commands.map((one) => `${one.name} still runs a command in the project: wait for its end, or stop it`),
+    ],
+  }
+}
+
+/** Each volume and directory that the containers write to must be the tasks' too. */
+function inheritData(
+  stack: string,
+  spec: ServiceSpec,
+  containers: readonly ProjectContainer[],
+): Pick<TakeoverPlan, 'notes' | 'errors'> {
+  const [notes, errors]: [string[], string[]] = [[], []]
+  const key = shortName(stack, spec.Name ?? '')
+  const isSingle = containers.length === 1 && (spec.Mode?.Replicated?.Replicas ?? 1) <= 1
+  for (const { name: container, summary } of containers)
+    for (const { Type: type, Name: volume = '', Source: path = '', Destination: target = '', RW } of summary.Mounts ??
+      []) {
+      if (type !== 'volume' && !(type === 'bind' && RW && mayHoldState({ place: path, target }))) continue
+      const source = type === 'volume' ? volume : cleanPath(path)
+      const isMounted = spec.TaskTemplate?.ContainerSpec?.Mounts?.some(
+        ({ Source = '', Target = '' }) =>
+          (type === 'volume' ? Source : cleanPath(Source)) === source && cleanPath(Target) === cleanPath(target),
+      )
+      if (isMounted) continue
+      const isAnonymous = type === 'volume' && isAnonymousName(volume)
+      if (isAnonymous && !isSingle)
+        notes.push(
+          `The tasks of ${key} start with an empty ${target}, because replicas cannot keep anonymous volumes. The data of ${container} stays in the volume ${volume} until a prune`,
+        )
+      else if (isAnonymous && inheritVolume(spec, stack, volume, target))
+        notes.push(
+          `${key} keeps its anonymous volume at ${target}, also in later deployments. To back it up, or to find it after "stack rm", give a volume of the file the name ${volume}`,
+        )
+      else
+        errors.push(
+          `${container} has its data at ${target} in ${type === 'volume' ? 'the volume ' : ''}${source}, which the file does not mount there. Deploy the project's own file from its directory, or run "skep compose up -d" with this one first`,
+        )
+    }
+  return { notes, errors }
+}
+
+/** The file's own network, or an overlay for an external one. Containers can join it if the bridge has others. */
+function replacementOf(bridge: Network, project: ReplacedProject, { networks }: PreparedStack): NetworkCreate {
+  const { Name: name = '', Labels: labels, Internal: isInternal = false, EnableIPv6: hasIpv6 = false } = bridge
+  const others = [...project.neighbours, ...project.leftOver.map(({ summary }) => summary)]
+  const own = networks.own.find(({ Name }) => Name === name)
+  if (own) return others.some((one) => isOn(one, name)) ? { ...own, Attachable: true } : own
+  const hasFixedAddress = ({ NetworkSettings: settings }: ContainerSummary): boolean =>
+    Object.values(settings?.Networks?.[name]?.IPAMConfig ?? {}).some(Boolean)
+  // Otherwise the swarm chooses: another node may use the bridge's subnet for a bridge of its own.
+  const keepsSubnet = [...others, ...project.containers.map(({ summary }) => summary)].some(hasFixedAddress)
+  return {
+    Name: name,
+    Driver: 'overlay',
+    Attachable: true,
+    Internal: isInternal,
+    EnableIPv6: hasIpv6,
+    Labels: labels ?? {},
+    ...(keepsSubnet && { IPAM: { Config: bridge.IPAM?.Config ?? [] } }),
+  }
+}
+
+function describeNeighbours(project: ReplacedProject, networks: readonly NetworkCreate[]): string[] {
+  const namesOf = (some: readonly ContainerSummary[]): string => listSome(some.map(nameOfContainer))
+  const proxies = proxiesOf(project)
+  const staying = project.leftOver.filter(({ oneOff }) => !oneOff).map(({ name }) => name)
+  return [
+    ...networks.map(({ Name: name }) => {
+      const others = project.neighbours.filter((one) => isOn(one, name))
+      const rest =
+        others.length > 0 ? `. These containers move to it, and lose their connections: ${namesOf(others)}` : ''
+      return `The network ${name} becomes an overlay network${rest}`
+    }),
+    ...(proxies.length > 0 ? [`These proxies restart, to find the new addresses: ${namesOf(proxies)}`] : []),
+    ...(staying.length > 0 ? [`These containers are not in the stack, and stay: ${listSome(staying)}`] : []),
+  ]
+}
+
+function describeDifferences(project: ReplacedProject, specs: readonly ServiceSpec[], file: StackFile): string[] {
+  const note = (text: string, applies: (spec: ServiceSpec, key: string) => boolean | undefined): string[] => {
+    const keys = specs.flatMap((spec) => {
+      const key = shortName(project.name, spec.Name ?? '')
+      return applies(spec, key) ? key : []
+    })
+    return keys.length > 0 ? [`${listSome(keys, 10)}: ${text}`] : []
+  }
+  const containersOf = (key: string): ProjectContainer[] => project.containers.filter(({ service }) => service === key)
+  return [
+    ...note(
+      'a stack restarts a task whenever it ends. For a command that runs once, write restart: "no"',
+      ({ TaskTemplate, Mode }, key) =>
+        !TaskTemplate?.RestartPolicy && file.services[key]?.restart === undefined && Mode?.Replicated !== undefined,
+    ),
+    ...note('not running in the project, and started in the stack', (_, key) =>
+      containersOf(key).every(({ running }) => !running),
+    ),
+    ...note(
+      'the stack has as many tasks as the file says, and the project has more containers',
+      ({ Mode }, key) => containersOf(key).length > (Mode?.Replicated?.Replicas ?? Infinity),
+    ),
+    ...note('a task that fails its health check is replaced, and gets no traffic until it passes', (_, key) =>
+      containersOf(key).some(({ summary }) => /health/.test(summary.Status ?? '')),
+    ),
+    ...note('the ports are published on every node', ({ EndpointSpec }) =>
+      EndpointSpec?.Ports?.some(({ PublishMode }) => project.hasOtherNodes && PublishMode !== 'host'),
+    ),
+    ...note('ports without a number in the file get another one', ({ EndpointSpec }) =>
+      EndpointSpec?.Ports?.some(({ PublishedPort }) => !PublishedPort),
+    ),
+    ...note('the first tasks run on this host, but later ones may go to nodes that lack the bind mounts', (spec) =>
+      spec.TaskTemplate?.ContainerSpec?.Mounts?.some(({ Type }) => project.hasOtherNodes && Type === 'bind'),
+    ),
+    ...note('secrets and configs are copied into the swarm, so a changed file needs a deployment', ({ TaskTemplate }) =>
+      Boolean(TaskTemplate?.ContainerSpec?.Secrets ?? TaskTemplate?.ContainerSpec?.Configs),
+    ),
+    ...note(
+      "the stack starts with this host's image, and the next deployment takes the registry's newest of that tag",
+      ({ TaskTemplate }, key) =>
+        TaskTemplate?.ContainerSpec?.Image?.includes('@') && !file.services[key]?.image?.includes('@'),
+    ),
+  ]
+}

@@ -1,0 +1,145 @@
+import { strict as assert } from 'node:assert'
+import { once } from 'node:events'
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { createServer, type Server } from 'node:http'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { nullLogger } from '#base/log.js'
+import { DockerReader } from '#daemon/migration/docker-reader.js'
+import { WriterGuard } from '#daemon/projects/writer-guard.js'
+import type { Container } from '#engine/containers/container.js'
+import { userFilesHere } from '#engine/containers/files/user-files.js'
+import { ManualClock } from '../../support/clocks/manual-clock.js'
+import { MemoryKeyValue } from '../../support/cluster/memory-key-value.js'
+
+interface Side {
+  image?: string
+  /** `PROJECT/SERVICE` */
+  service?: string
+  /** Below the test's directory, or the name of a volume. */
+  source?: string
+  volume?: string
+  target?: string
+  isReadOnly?: boolean
+  state?: string
+  restart?: string
+}
+
+describe("the guard of data that Docker's containers have", () => {
+  let root: string
+  let server: Server
+  let inDocker: Side
+  let requests: number
+  let answers: boolean
+  let clock: ManualClock
+
+  const labelsOf = ({ service }: Side): Record<string, string> => {
+    const [project = '', name = ''] = service?.split('/') ?? []
+    const labels = { project, service: name, oneoff: 'False' }
+    return service
+      ? Object.fromEntries(Object.entries(labels).map(([key, value]) => [`com.docker.compose.${key}`, value]))
+      : {}
+  }
+
+  function answerOf(url: string): unknown {
+    const { image = 'app', source = 'data', target = '/data', isReadOnly, state = 'running', restart = 'no' } = inDocker
+    const Mounts = [{ Type: 'bind', Source: join(root, source), Destination: target, RW: !isReadOnly }]
+    if (url.startsWith('/containers/json'))
+      return [{ Id: 'a', Names: ['/old'], Image: image, State: state, Labels: labelsOf(inDocker), Mounts }]
+    return url === '/volumes' ? { Volumes: null } : { HostConfig: { RestartPolicy: { Name: restart } } }
+  }
+
+  /** Returns the refusal of the container's start, or else the warnings of its creation. */
+  async function judge(docker: Side, own: Side, ownHosts: string[] = []): Promise<string> {
+    inDocker = docker
+    const { image = 'app', source = 'data', volume, target = '/data', isReadOnly } = own
+    const folder = (name: string): string => join(root, 'own', name)
+    const guard = new WriterGuard({
+      engine: { all: () => [] },
+      volumes: { has: () => true, isPlainFolder: () => true, folder, inspect: () => assert.fail() },
+      files: userFilesHere,
+      docker: new DockerReader({ db: new MemoryKeyValue(), ownHosts, clock, root }),
+      findHold: () => undefined,
+      log: nullLogger,
+    })
+    const place = volume ? { type: 'volume', name: volume } : { type: 'bind', source: join(root, source) }
+    const mounts = [{ ...place, destination: target, readWrite: !isReadOnly }]
+    const container = {
+      id: 'b',
+      name: 'new',
+      record: { imageRef: image, config: { Labels: labelsOf(own) }, mounts },
+    } as Container
+    return guard.checkStart(container).then(async () => (await guard.warnOfCreation(container)).join('\n'), String)
+  }
+
+  beforeEach(async () => {
+    root = realpathSync(mkdtempSync(join(tmpdir(), 'skep-guard-')))
+    for (const path of ['var/run', 'proc/7', 'data/pg', 'other']) mkdirSync(join(root, path), { recursive: true })
+    writeFileSync(join(root, 'proc/7/comm'), 'dockerd\n')
+    writeFileSync(join(root, 'app.conf'), '')
+    symlinkSync('data', join(root, 'link'))
+    ;[requests, answers, clock] = [0, true, new ManualClock()]
+    server = createServer(({ url = '' }, response) => {
+      requests++
+      if (answers) response.end(JSON.stringify(answerOf(url)))
+      else void clock.advance(5_000)
+    }).listen(join(root, 'var/run/docker.sock'))
+    await once(server, 'listening')
+  })
+  afterEach(() => {
+    server.close().closeAllConnections()
+    rmSync(root, { recursive: true })
+  })
+
+  const db = { service: 'blog/db' }
+  const postgres = '/var/lib/postgresql/data'
+  const refused = /cannot start container new: Docker's container old.* a second writer would damage/
+  const warned = /^Docker's container old writes to \S+ too/
+  const cases: [string, Side, Side, RegExp][] = [
+    ['refuses the same service', db, db, /second writer.*"skep migrate compose blog"/],
+    ['refuses it through a link', db, { ...db, source: 'link' }, refused],
+    ['refuses a part of its directory', db, { ...db, source: 'data/pg', target: '/data/pg' }, refused],
+    ['refuses another version of the image', { image: 'redis:7' }, { image: 'docker.io/library/redis:8' }, refused],
+    ['refuses another image of a database', { target: postgres }, { image: 'timescaledb', target: postgres }, refused],
+    [
+      'refuses what Docker starts at boot',
+      { state: 'exited', restart: 'always' },
+      {},
+      /docker update --restart no old/,
+    ],
+    ['allows what stays stopped', { state: 'exited', restart: 'unless-stopped' }, {}, /^$/],
+    ['allows another directory', db, { ...db, source: 'other' }, /^$/],
+    ['allows a reader in skep', db, { ...db, isReadOnly: true }, /^$/],
+    ['allows a reader in Docker', { ...db, isReadOnly: true }, db, /^$/],
+    ['allows logs', { ...db, target: '/var/log/nginx' }, { ...db, target: '/var/log/nginx' }, /^$/],
+    ['allows sockets', { ...db, target: '/run/php' }, { ...db, target: '/run/php' }, /^$/],
+    ['allows a file', { ...db, source: 'app.conf' }, { ...db, source: 'app.conf' }, /^$/],
+    ['only warns of two programs', { image: 'sonarr' }, { image: 'radarr' }, warned],
+    ['only warns of a directory for dumps', { target: '/backups' }, { target: '/backups' }, warned],
+  ]
+  for (const [title, docker, own, expected] of cases)
+    it(title, async () => assert.match(await judge(docker, own), expected))
+
+  it('warns of an empty volume whose data Docker has, also while dockerd is stopped', async () => {
+    rmSync(join(root, 'proc/7'), { recursive: true })
+    mkdirSync(join(root, 'var/lib/docker/volumes/blog_db/_data/base'), { recursive: true })
+    assert.match(await judge({}, { volume: 'blog_db' }), /blog_db starts empty, although Docker has data/)
+    assert.equal(await judge({}, { volume: 'shop_db' }), '')
+    mkdirSync(join(root, 'own/blog_db/base'), { recursive: true })
+    assert.equal(await judge({}, { volume: 'blog_db' }), '')
+  })
+
+  it('does not connect without a dockerd, which systemd would start', async () => {
+    rmSync(join(root, 'proc/7'), { recursive: true })
+    assert.deepEqual([await judge(db, db), requests], ['', 0])
+  })
+
+  it("does not take skepd for Docker if it serves Docker's socket", async () => {
+    assert.deepEqual([await judge(db, db, [`unix://${root}/var/run/docker.sock`]), requests], ['', 0])
+  })
+
+  it('does not wait for a Docker that hangs', async () => {
+    answers = false
+    assert.equal(await judge(db, db), '')
+  })
+})
