@@ -170,6 +170,15 @@ describe('trouble during a move from Docker, with three managers in each swarm',
     assert.match((await lab.host(1).trySkep(...create)).stderr, /watcher binds \S+, so it talks to Docker/)
   })
 
+  it('returns a service whose task runs in skep while its site does not answer', async () => {
+    const id = await swarms.docker('info', '-f', '{{.Swarm.NodeID}}')
+    const flags = ['-e', 'NODE={{.Node.ID}}', '--endpoint-mode', 'dnsrr', '-p', 'mode=host,published=8080,target=80']
+    await createService('site', 'shell:1', `[ $NODE != ${id} ] || httpd`, ...flags)
+    const printed = await swarms.migrate(1, 'stack', '--timeout', '1s', 'site')
+    assert.match(printed, /port 8080 of h1 no longer answers.*Returned site to Docker/s)
+    await swarms.docker('service', 'rm', 'site')
+  })
+
   it('returns a service while Docker elects another leader', async () => {
     await createService('voter', 'shell:1', 'true')
     await swarms.migrate(0, 'stack', 'voter')
