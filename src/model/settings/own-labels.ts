@@ -1,7 +1,7 @@
 import type { DeclaredLabel } from './setting.js'
 import { changedLaterLabel, keptAsideLabel, keptUntilLabel, supersededLabel } from '../data/kept-volume.js'
 import { backedUpWithLabel, backupSeriesLabel } from '../data/volume-backup.js'
-import { chosenPortsLabel, dockerNodeIdLabel, ignoreKeysLabel } from '../hosts/migration.js'
+import { chosenPortsLabel, dockerNodeIdLabel, holderLabel, ignoreKeysLabel } from '../hosts/migration.js'
 import { dockerIdLabel } from '../hosts/moved-containers.js'
 import { lostContentLabel } from '../data/volume-loss.js'
 import {
@@ -58,6 +58,7 @@ export const ownLabels: readonly DeclaredLabel[] = [
   ),
   own(buildInputsLabel, 'service', '0.4.0', 'a digest of what its image was built from, in a stack that follows git'),
   own(dockerIdLabel, 'container', '0.4.0', 'its ID in Docker before a [migration](migration.md)'),
+  own(holderLabel, 'container', '0.4.0', 'keeps an anonymous volume of this service during a [migration](migration.md)'),
   own(awaitedLabel, 'container', '0.2.0', 'marks a task that requests may be waiting for'),
   own(backedUpWithLabel, 'volume', '0.2.0', 'the other volumes in its last backup'),
   own(backupSeriesLabel, 'volume', '0.2.0', 'distinguishes its backups from those of other volumes with the same name'),

@@ -9,6 +9,7 @@ import { withCarriedMounts } from '#cli/migrate/carried-mounts.js'
 import { originalSpec } from '#cli/migrate/docker-services.js'
 import { checkServing } from '#cli/migrate/health.js'
 import type { Host, Swarms } from '#cli/migrate/hosts.js'
+import { checkObjects, copyObjects } from '#cli/migrate/objects.js'
 import { translateSpec } from '#cli/migrate/requests.js'
 import { checkPlacement } from '#cli/migrate/service-checks.js'
 import type { Place, Service } from '#cli/migrate/services.js'
@@ -16,6 +17,7 @@ import { findSites, waitForSites } from '#cli/migrate/sites.js'
 import type { Survey } from '#cli/migrate/survey.js'
 import { firstCheckMs, healthTimeoutMs, mergeHealthChecks } from '#cli/migrate/time-limits.js'
 import type { Remarks } from '#cli/migrate/volumes.js'
+import { findRunning } from '#cli/migrate/wait.js'
 import { checkWorkload } from '#cli/migrate/workload-checks.js'
 import { pinImage } from '#client/service-images.js'
 import { probeSites } from '#daemon/migration/site-probe.js'
@@ -81,6 +83,28 @@ describe('what a plan says of a host', () => {
     }
     assert.match(faultsWith({}).join(), /db reserves gpu, which skepd does not offer on h1/)
     assert.deepEqual(faultsWith({ GenericResources }), [])
+  })
+})
+
+describe("objects that skep's managers refuse", () => {
+  it('are in the plan, and no later refusal claims that nothing was changed', async () => {
+    const plans = { make: () => Promise.resolve({ Errors: ['network lan: no such driver'], Changes: [] }) }
+    const swarms = { hosts: [], skep: { plans } } as unknown as Swarms
+    const objects = { networks: [{ Name: 'lan' }], secrets: [], configs: [] }
+    const skep = { networks: [] } as unknown as Survey
+    const remarks: Remarks = { faults: [], notes: [] }
+    await checkObjects(swarms, objects, [], skep, remarks)
+    assert.deepEqual(remarks.faults, ['network lan: no such driver'])
+    await assert.rejects(copyObjects(swarms, objects, skep), { message: 'network lan: no such driver' })
+  })
+})
+
+describe('the wait for tasks to stop', () => {
+  it('has one sentence for all tasks of removed services', async () => {
+    const list = () => ['a', 'b', 'c'].map((ID) => ({ ID, ServiceID: 'gone', Status: { State: 'running' } }))
+    assert.deepEqual(await findRunning({ skep: { tasks: { list } } } as unknown as Swarms, 'skep', ['gone'], [], []), [
+      'tasks of removed services have not stopped: see "skep inspect a"',
+    ])
   })
 })
 
