@@ -92,8 +92,6 @@ export async function moveToSkep(
     await checkPorts(swarms, started)
     const down = await waitForSites(swarms, entry.Sites, options.timeoutMs)
     if (down !== undefined) throw conflict(down)
-    await warnOfUnused(swarms, entry)
-    await removeHolders(swarms, entry)
   } catch (thrown) {
     if (signal.aborted || entry.Phase === 'in-docker') throw thrown
     stderr.write(`${messageOf(thrown)}\nThe move has failed, so ${title} returns to Docker\n`)
@@ -102,6 +100,9 @@ export async function moveToSkep(
     await moveToDocker(swarms, journal, way, options.timeoutMs)
     return false
   }
+  // Neither is a reason to take a healthy stack back.
+  for (const step of [warnOfUnused, removeHolders])
+    await step(swarms, entry).catch((thrown: unknown) => stderr.write(`Warning: ${messageOf(thrown)}\n`))
   entry.Sites = []
   await journal.write(entry, 'in-skep')
   stdout.write(`Moved ${title} to skep${describePause(pausedAtMs, healthyAtMs)}\n`)

@@ -58,7 +58,12 @@ export const ownLabels: readonly DeclaredLabel[] = [
   ),
   own(buildInputsLabel, 'service', '0.4.0', 'a digest of what its image was built from, in a stack that follows git'),
   own(dockerIdLabel, 'container', '0.4.0', 'its ID in Docker before a [migration](migration.md)'),
-  own(holderLabel, 'container', '0.4.0', 'keeps an anonymous volume of this service during a [migration](migration.md)'),
+  own(
+    holderLabel,
+    'container',
+    '0.4.0',
+    'keeps an anonymous volume of this service during a [migration](migration.md)',
+  ),
   own(awaitedLabel, 'container', '0.2.0', 'marks a task that requests may be waiting for'),
   own(backedUpWithLabel, 'volume', '0.2.0', 'the other volumes in its last backup'),
   own(backupSeriesLabel, 'volume', '0.2.0', 'distinguishes its backups from those of other volumes with the same name'),
