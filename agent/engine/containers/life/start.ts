@@ -1,4 +1,4 @@
-import { conflict, messageOf, StatusError } from '#base/errors.js'
+import { conflict, kindOf, messageOf, StatusError } from '#base/errors.js'
 import { restartDelay } from '../../runtime/restart-delay.js'
 import type { Container } from '../container.js'
 import { ContainerStatus } from '../container-state.js'
@@ -22,8 +22,9 @@ export async function startContainer(context: EngineContext, container: Containe
   await container.exclusive(async () => {
     assertStartable(container)
     const admitted = await admitForStart(context, container).catch(async (thrown: unknown) => {
-      // After any failed start, `docker run --rm` waits until the container is gone.
-      if (container.record.hostConfig.AutoRemove) await removeContainer(context, container, { volumes: true })
+      // `docker run --rm` waits until the container is gone. It meets a refusal of the image earlier, at the creation.
+      if (kindOf(thrown) === 'conflict' && container.record.hostConfig.AutoRemove)
+        await removeContainer(context, container, { volumes: true })
       throw thrown
     })
     container.record.state.stoppedByHand = false
