@@ -6,7 +6,7 @@ import { invalid, kindOf, messageOf } from '#base/errors.js'
 import { listSome } from '#base/list-some.js'
 import { ignoredSettingKeys } from '#compose/setting-keys.js'
 import {
-  holdForApproval,
+  deferForApproval,
   type CheckoutOrder,
   type CheckoutReply,
   type DeployOrder,
@@ -115,7 +115,7 @@ async function deploy(
   for (const warning of [...ignoredSettingKeys(file), ...ignoredAddresses(file)]) stderr.write(`${warning}\n`)
   const login = variables[loginVariable]
   // Builds also see the variables of the repository's .env file, which must not choose the client's configuration.
-  const own = { DOCKER_CONFIG: '/home', SKEP_CONFIG: '/home', [loginVariable]: login ?? '' }
+  const own = { DOCKER_CONFIG: '/home', SKEP_CONFIG: '/home', COMPOSE_PROGRESS: 'quiet', [loginVariable]: login ?? '' }
   const unattended = Object.create(context, {
     stdout: { value: stdout },
     stderr: { value: stderr },
@@ -133,7 +133,7 @@ async function deploy(
       plan: false,
       ifPlan: undefined,
       yes: false,
-      decide: (plan) => !(waiting = holdForApproval(plan, stack, order)),
+      decide: (plan) => !(waiting = deferForApproval(plan, stack, order)),
     })
   } catch (thrown) {
     if (!(thrown instanceof ExitError)) throw withConfigHints(thrown, file)

@@ -24,7 +24,7 @@ export async function reportSync(
   if (flags.detach) return 0
   const { api, clock, stdout, stderr } = context
   const endMs = flags.timeout ? clock.monotonicMs() + flags.timeout / 1e6 : Infinity
-  const source = await waitForAnswer(context, stack, asked, endMs)
+  const source = await waitForAnswer(context, stack, asked, { endMs, quiet: flags.quiet === true })
   const { State: state, Revision: number, Message: message } = source
   const commit = `${shortCommit(source.NewestCommit)} (${escapeControls(source.Subject)})`
   if (state === 'unreadable')
@@ -58,7 +58,12 @@ export function describeWaitingPlan({ NewestCommit, Subject, Message }: SourceJs
   return `Commit ${shortCommit(NewestCommit)} (${escapeControls(Subject)}) waits for approval:\n${escapeInLines(Message)}\n`
 }
 
-async function waitForAnswer(context: Context, stack: string, asked: SourceJson, endMs: number): Promise<SourceJson> {
+async function waitForAnswer(
+  context: Context,
+  stack: string,
+  asked: SourceJson,
+  { endMs, quiet }: { endMs: number; quiet: boolean },
+): Promise<SourceJson> {
   let source = asked
   let refusal: Error | undefined
   const listObstacles = async (): Promise<string[]> => {
@@ -74,9 +79,11 @@ async function waitForAnswer(context: Context, stack: string, asked: SourceJson,
     return source.Answered < asked.Request || source.State === 'checking' ? ['reading the repository'] : []
   }
   const onWait = (text: string): void => void context.stderr.write(`Waiting: ${escapeControls(text)}\n`)
-  await waitUntil(context, endMs - context.clock.monotonicMs(), listObstacles, { onWait }).catch((thrown: unknown) => {
-    throw kindOf(thrown) === 'deadline' ? new ExitError(timeoutCode, 'Stopped waiting. The swarm goes on.') : thrown
-  })
+  await waitUntil(context, endMs - context.clock.monotonicMs(), listObstacles, quiet ? {} : { onWait }).catch(
+    (thrown: unknown) => {
+      throw kindOf(thrown) === 'deadline' ? new ExitError(timeoutCode, 'Stopped waiting. The swarm goes on.') : thrown
+    },
+  )
   if (refusal) throw refusal
   return source
 }

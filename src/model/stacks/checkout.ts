@@ -48,7 +48,7 @@ export function listConcerns(plan: ChangePlanJson): string[] {
 }
 
 /** Undefined if the plan may be applied without asking. */
-export function holdForApproval(plan: ChangePlanJson, stack: string, order: DeployOrder): DeployResult | undefined {
+export function deferForApproval(plan: ChangePlanJson, stack: string, order: DeployOrder): DeployResult | undefined {
   const concerns = listConcerns(plan)
   if (concerns.every((concern) => order.approved.includes(concern))) return undefined
   return { state: 'waiting', message: planLines(plan, `${stack}_`).join('\n'), planId: plan.Id, concerns }

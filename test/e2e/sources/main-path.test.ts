@@ -48,6 +48,7 @@ describe('the main path of following a git repository', function () {
     assert.match(await sync(), new RegExp(`up to date with commit ${commit.slice(0, 7)}`))
     assert.equal(await inWeb('cat /page; echo " $PASSWORD"'), `one ${password}`)
     assert.deepEqual(await listCommits(), [commit])
+    assert.match(await host.skep('stack', 'source', 'shop'), /State: +up to date$/)
   })
 
   it('restarts nothing for a commit elsewhere, and deploys a new input of the build', async () => {
@@ -70,7 +71,7 @@ describe('the main path of following a git repository', function () {
   it('waits for approval before it starts an empty volume', async () => {
     const services = { web, db: quickService({ volumes: ['data:/data'] }) }
     await forge.push('team', { 'shop/compose.yaml': { services, volumes: { data: {} } } })
-    const { code, stdout } = await host.trySkep('stack', 'sync', 'shop')
+    const { code, stdout } = await host.trySkep('stack', 'sync', '-q', 'shop')
     assert.match(`${code} ${stdout}`, /^2 .*waits for approval:\ndb: new[^]*shop_data of shop_db starts empty/)
     assert.equal(await host.skep('service', 'ls', '--format={{.Name}}'), 'shop_web')
     await host.skep('stack', 'approve', '-q', 'shop')

@@ -4,7 +4,7 @@ import type { Checkout, CheckoutRequest, GitHost } from '#manager/sources/git-ho
 import type { Control } from '#model/control.js'
 import type { ServiceSpec } from '#model/service.js'
 import { encodeChangePlan, refusedChanges, type ChangeRequest } from '#model/stacks/change-plan.js'
-import { holdForApproval, type DeployOrder, type DeployResult } from '#model/stacks/checkout.js'
+import { deferForApproval, type DeployOrder, type DeployResult } from '#model/stacks/checkout.js'
 import { gitFollower, type Repository } from '#model/stacks/stack-source.js'
 
 /** What a commit renders to, given the stack's variables. It may throw. */
@@ -53,7 +53,7 @@ export class FakeGitHost implements GitHost {
     await this.pass('build', stack, signal)
     const plan = await this.control().plan(request, actor).catch(asLasting)
     if (plan.errors.length > 0) throw refusedChanges(plan.errors)
-    const waiting = holdForApproval(encodeChangePlan(plan), stack, order)
+    const waiting = deferForApproval(encodeChangePlan(plan), stack, order)
     if (waiting) return waiting
     // A request that is on its way does not hear the signal.
     await this.pass('apply', stack, undefined)

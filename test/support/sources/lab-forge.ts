@@ -18,8 +18,6 @@ export type Files = Record<string, string | { link: string } | object | null>
 
 /** Git's own servers on a host of the lab: `git http-backend` behind TLS with a token, and sshd. */
 export class LabForge implements Disposable {
-  /** The URL of each request for a repository's references over HTTPS. */
-  readonly questions: string[] = []
   private readonly servers: Server[] = []
   private readonly connections = new Set<Socket>()
 
@@ -137,7 +135,6 @@ exec setpriv --reuid 65534 --inh-caps +dac_override --ambient-caps +dac_override
 
   private createHttpsServer(): Server {
     const web = serveRepositories(this.folder, (header) => header === `Basic ${btoa(`git:${forgeToken}`)}`)
-    web.on('request', ({ url = '' }) => url.includes('/info/refs') && this.questions.push(url))
     const tls = { key: readFileSync(this.at('key.pem')), cert: readFileSync(this.at('cert.pem')) }
     return createTlsServer(tls, (connection) => web.emit('connection', connection))
   }
