@@ -10,6 +10,7 @@ import { nullLogger } from '#base/log.js'
 import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
 import { AuthorizationPlugins } from '#daemon/authorization.js'
+import { signInPath } from '#model/access/issuer-json.js'
 import { systemClock } from '#sys/system-clock.js'
 import { eventually } from '#test/support/eventually.js'
 import { FakeDaemon, fakeDeps } from '#test/support/api/fake-backends.js'
@@ -80,6 +81,13 @@ describe('authorization plugins', () => {
     await assert.rejects(api.swarmBackups.backUp('word'), { kind: 'forbidden' })
     assert.match(asked()[0] ?? '', /\/skep\/v1\/swarm\/backup$/)
     assert.doesNotMatch(JSON.stringify(plugin.calls), /passphrase/i)
+  })
+
+  it('see a sign-in, but not its token', async () => {
+    const body = { IDToken: 'a.b.c', PublicKey: '' }
+    await assert.rejects(new Client({ host: daemon.host }).json('POST', signInPath, { body }))
+    const asked = plugin.calls.find((call) => String(call.body['RequestUri']).endsWith(signInPath))
+    assert.deepEqual([asked?.body['RequestMethod'], asked?.body['RequestBody']], ['POST', undefined])
   })
 
   it('decide about pings too', async () => {
