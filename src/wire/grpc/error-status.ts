@@ -98,6 +98,10 @@ export function fromStatus(thrown: unknown, address: string): StatusError {
   ) {
     return new StatusError('unavailable', `connection to ${address} was lost: ${details}`, { cause: thrown })
   }
+  if (thrown.code === Status.UNIMPLEMENTED && details.includes('/skep.v1.Control/'))
+    return new StatusError('unsupported', `the leader at ${address} runs an older release of skep: upgrade it first`, {
+      cause: thrown,
+    })
   const kind = errorKinds.get(thrown.code) ?? 'internal'
   return new StatusError(kind, kind === 'deadline' ? `no answer from ${address} in time` : `${address}: ${details}`, {
     cause: thrown,
