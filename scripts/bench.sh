@@ -18,7 +18,7 @@
 #   npm run bench -- at-rest --peer 0.3.0               the leader's writes, CPU and memory with 200 healthy services
 #   npm run bench -- dashboard                          its size, drawing 5,000 tasks, memory over ten minutes of updates
 #   npm run bench -- move                               a move of a volume, beside rsync itself
-#   npm run bench -- migrate                            the pause of a stack that moves from Docker, beside its three parts
+#   npm run bench -- migrate                            the pause of a stack and of a project that move from Docker, beside its three parts
 #   npm run bench -- hosts                              node add over ssh: three hosts beside one
 #   npm run bench -- standby --peer 0.3.0               the freeze and the bytes of a standby copy's round, on ext4 and btrfs
 #   npm run bench -- backup                             the pause for a backup on xfs, btrfs and ext4
