@@ -6,7 +6,7 @@ import { deepEqual } from '#model/schema/equality.js'
 import { defined } from '../compose/defined.js'
 import { holdAnonymous, nameInDocker, removeHolders, warnOfUnused } from './anonymous-handover.js'
 import { listCarriedMounts } from './carried-mounts.js'
-import { checkContainersUnchanged, createContainersInSkep } from './containers/handover.js'
+import { checkContainersUnchanged, createContainersInSkep, removeNetworksFromDocker } from './containers/handover.js'
 import { startContainers } from './containers/health.js'
 import { copyContainerImages } from './containers/images.js'
 import { isStopped, originalSpec, stopInDocker } from './docker-services.js'
@@ -73,7 +73,8 @@ export async function moveToSkep(
         named.filter(({ Spec }) => listCarriedMounts(Spec).length > 0),
       )
       stdout.write('Copying the last changes\n')
-      entry.TakenAtMs = await copyVolumes(swarms, entry, 'skep', true)
+      const lastPass = copyVolumes(swarms, entry, 'skep', true)
+      entry.TakenAtMs = (await waitForBoth(lastPass, removeNetworksFromDocker(swarms, entry)))[0]
       await checkUnchanged(swarms, plan, { mustBeStopped: true })
       await journal.write(entry, 'starting-in-skep')
     } else await ensureStoppedInDocker(swarms, entry, await listOwn(swarms, 'docker', entry))

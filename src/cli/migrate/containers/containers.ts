@@ -1,5 +1,6 @@
 /** Reads the containers that are no tasks: those of Compose projects, and plain ones. Both engines describe them alike. */
 import { kindOf } from '#base/errors.js'
+import { Semaphore } from '#base/semaphore.js'
 import type { ContainerInspectResponse, ContainerSummary } from '#model/engine-api/container.js'
 import { isRunning, nameOfContainer } from '#model/hosts/docker-contents.js'
 import { holderLabel, serviceNameLabel, type Side } from '#model/hosts/migration.js'
@@ -8,6 +9,8 @@ import { ownNameOf, projectOfContainer, unitOfContainer } from '#model/hosts/mov
 import { labelOf } from '../../compose/names.js'
 import { parseDependencies } from '../../compose/observed.js'
 import { onEach, type Host, type Swarms } from '../hosts.js'
+
+const inspectionsAtOnce = 4
 
 export interface Container {
   host: Host
@@ -37,19 +40,22 @@ export function volumeNamesOf({ details }: Container): string[] {
 /** Without `units`, all of them. What `compose run` has left behind belongs to no project. */
 export async function listContainers(host: Host, side: Side, units?: readonly string[]): Promise<Container[]> {
   const { containers } = host[side]
-  const found: Container[] = []
-  for (const summary of (await containers.list({ all: true })).filter(canMove)) {
+  const slots = new Semaphore(inspectionsAtOnce)
+  const { signal } = new AbortController()
+  const inspect = async (summary: ContainerSummary): Promise<Container[]> => {
     const { Id: id = '', Labels: labels } = summary
     const name = ownNameOf(nameOfContainer(summary))
     const unit = unitOfContainer(name, labels)
-    if (units?.includes(unit) === false) continue
+    if (units?.includes(unit) === false) return []
     try {
-      found.push({ host, id, name, unit, details: await containers.inspect(id) })
+      return [{ host, id, name, unit, details: await slots.run(() => containers.inspect(id), signal) }]
     } catch (thrown) {
       if (kindOf(thrown) !== 'notFound') throw thrown
+      return []
     }
   }
-  return found.sort((a, b) => a.name.localeCompare(b.name))
+  const found = await Promise.all((await containers.list({ all: true })).filter(canMove).map(inspect))
+  return found.flat().sort((a, b) => a.name.localeCompare(b.name))
 }
 
 function canMove(summary: ContainerSummary): boolean {

@@ -5,7 +5,7 @@ import type { Entry } from '#model/hosts/migration-entry.js'
 import { dockerIdLabel, movedSuffix } from '#model/hosts/moved-containers.js'
 import { labelOf } from '../../compose/names.js'
 import { inOrder, reverseDependencies } from '../../compose/order.js'
-import type { Swarms } from '../hosts.js'
+import { onEach, type Swarms } from '../hosts.js'
 import { findImage } from '../images.js'
 import {
   findRecord,
@@ -58,6 +58,11 @@ export async function checkContainersUnchanged(swarms: Swarms, entry: Entry, mus
   if (changed !== undefined) throw conflict(`${changed} has changed in Docker during the copy: repeat the command`)
 }
 
+/** Docker's containers are stopped. Their settings on these networks stay, and a return creates the networks again. */
+export async function removeNetworksFromDocker({ hosts }: Swarms, entry: Entry): Promise<void> {
+  await onEach(hosts, (host) => removeNetworks(host, 'docker', entry))
+}
+
 /** Gives skep the networks, and creates the containers with their own files. Docker's are stopped. */
 export async function createContainersInSkep(swarms: Swarms, entry: Entry): Promise<void> {
   await onEachHost(swarms, 'docker', entry, async (all, host) => {
@@ -66,6 +71,7 @@ export async function createContainersInSkep(swarms: Swarms, entry: Entry): Prom
     const lost = entry.Containers?.find(({ Host, Id }) => Host === host.id && !containers.some(({ id }) => id === Id))
     if (lost) throw conflict(`Docker no longer has the container ${lost.Name}`)
     const takeNetworks = async (): Promise<void> => {
+      // After an interruption, `docker compose up` may have created them again.
       await removeNetworks(host, 'docker', entry)
       await createNetworks(host, 'skep', entry)
     }
