@@ -21,7 +21,11 @@ const select = <T extends { name: string }>(all: T[], pattern: string): T[] =>
 const programs = select([etcdAsOneService, etcdAsThreeServices, nats, redis, patroni], rows ?? 'three services|redis')
 const steps = select(allSteps, columns)
 
-/** The programs share one swarm, and go through each step together. */
+/**
+ * The programs share one swarm, and go through each step together. After each step, a cluster must become whole by
+ * itself, on three hosts, with every acknowledged write. Only NATS may lose some, in the power cut. No member may stop
+ * while another is away. Debian's image is a stand-in made of the machine's files.
+ */
 describe('clustered software under a writer', function () {
   this.timeout(1_800_000)
   const scope = new Scope()

@@ -38,6 +38,10 @@ function chooseSteps(wanted = fixedSteps.join()): StepName[] {
   return chosen
 }
 
+/**
+ * A writer acknowledges rows during all steps. After each step, every row must be in a copy that `volume copies` lists,
+ * unless the user deleted it or skep stated its loss. It must be in the live volume unless the user chose older data.
+ */
 describe("a database under its users' mistakes", function () {
   this.timeout(600_000)
   // Each step builds on those before it.
