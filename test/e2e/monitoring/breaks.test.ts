@@ -12,7 +12,7 @@ const rows = breaks.filter(({ what }) => new RegExp(process.env['BREAKS'] ?? '')
 /**
  * A client uses nginx by a published port and an HTTPS route, and must see each break. Then it must be served again
  * within 30 s, or ntfy, Alertmanager and a mail server must hear the cause, and later its end. The hidden
- * `skepd --alert-delay` shortens the minute before an alert. The deadlines grow with the load, so read the printed times.
+ * `skepd --alert-delay` shortens the minute before an alert. Deadlines grow with the load: read the printed times.
  */
 describe('a swarm that is broken from outside', function () {
   this.timeout(900_000)
