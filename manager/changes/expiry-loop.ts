@@ -24,7 +24,7 @@ export interface ExpiryDeps extends LoopDeps, ChangeDeps {}
 
 /** Clocks may differ by this much, and a leader may miss an expiry by this much, before a clock counts as wrong. */
 const toleranceMs = 10 * 60_000
-/** The most time that a stack gets if its expiry has passed while no leader was watching. */
+/** The most time that a stack whose volumes stay gets if its expiry has passed while no leader was watching. */
 const graceMaxMs = 24 * 3_600_000
 /** How soon a clock that was set is noticed, and the longest pause after a failure. */
 const lookEveryMs = 3_600_000
@@ -110,19 +110,21 @@ class Expiries implements LoopHandler {
   }
 
   /** Also moves a stored expiry that a wrong clock has put into the past, or too far into the future. */
-  private async hasRunOut(job: Job, { durationMs }: StackLifetime, dueAtMs: number | undefined): Promise<boolean> {
+  private async hasRunOut(job: Job, lifetime: StackLifetime, dueAtMs: number | undefined): Promise<boolean> {
+    const { durationMs, removesVolumes } = lifetime
     const { clock } = this.deps
     const [nowMs, monotonicMs] = [clock.nowMs(), clock.monotonicMs()]
     const storedLeftMs = job.expiresAtMs - nowMs
-    // A host that has just started may not have set its clock yet.
-    const firstLeftMs = storedLeftMs < -toleranceMs ? Math.min(durationMs, graceMaxMs) : lifetimeMinMs
+    // A host that has just started may have a wrong clock, and no other node to contradict it.
+    const graceMs = removesVolumes ? durationMs : Math.min(durationMs, graceMaxMs)
+    const firstLeftMs = storedLeftMs < -toleranceMs ? graceMs : lifetimeMinMs
     const watchedLeftMs = dueAtMs === undefined ? firstLeftMs : dueAtMs - monotonicMs
     const leftMs = Math.max(watchedLeftMs, Math.min(storedLeftMs, durationMs))
     this.dueAtMs.set(keyOf(job), monotonicMs + leftMs)
     if (leftMs <= 0) return true
     this.lookWithin(Math.ceil(leftMs))
     if (Math.abs(leftMs - storedLeftMs) > toleranceMs)
-      await this.changeLifetime(job, (lifetime) => ({ ...lifetime, expiresAtMs: nowMs + leftMs }))
+      await this.changeLifetime(job, (old) => ({ ...old, expiresAtMs: nowMs + leftMs }))
     return false
   }
 

@@ -198,7 +198,7 @@ describe('the lifetime of a stack', () => {
   it("gets a day's grace from a leader that finds it long over, and does not end by that leader's clock alone", async () => {
     await using swarm = await startPreviews()
     const { deploy, pass, stacks, clock, nodes, faults } = swarm
-    await deploy('pr-1', '7d,volumes')
+    await deploy('pr-1', '7d')
     await swarm.changeLeader(() => clock.setWall(400 * dayMs))
     await pass(dayMs - 1_000)
     assert.deepEqual([stacks(), faults()], [['pr-1'], []])
@@ -209,6 +209,21 @@ describe('the lifetime of a stack', () => {
     nodes.behindMs = 0
     await pass(hourMs)
     assert.deepEqual([stacks(), faults()], [[], []])
+  })
+
+  it('keeps volumes for all of it if the only clock is far ahead after a restart, whether or not that is corrected', async () => {
+    await using swarm = await startPreviews()
+    const { deploy, pass, stacks, clock, nodes } = swarm
+    for (const correctionMs of [0, -400 * dayMs]) {
+      await deploy('pr-1', '3d,volumes')
+      await swarm.changeLeader(() => clock.setWall(400 * dayMs))
+      await pass(hourMs)
+      clock.setWall(correctionMs)
+      await pass(70 * hourMs)
+      assert.deepEqual([stacks(), nodes.asked], [['pr-1'], []])
+      await pass(4 * hourMs)
+      assert.deepEqual([stacks(), nodes.asked.splice(0).length], [[], 3])
+    }
   })
 
   it('comes from a grant with the next deployment by any client, and a deployer cannot exceed it', async () => {
