@@ -9,7 +9,7 @@ import { sourceOf } from './rules/source.js'
 import { updateStackRow } from './rules/stack-row.js'
 import { checkMayDeploy } from '../specs/access/refusal.js'
 import type { Origin } from '../specs/write-spec.js'
-import { useRelease } from '../store/releases.js'
+import { managersBefore, useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { rightsOf } from '../users/rules/rights.js'
 
@@ -36,6 +36,8 @@ export function setHold(tx: WriteTx, stack: string, reason: string | undefined, 
 /** Otherwise the next commit or digest would bring the fault back. Whoever fixes it may end this hold. */
 export function holdAfterRollback(tx: WriteTx, stack: string, what: string, actor: Actor, nowMs: number): void {
   if (holdOf(tx, stack) || !(isFollowing(tx, stack) || isFollowing(tx.base, stack))) return
+  // An older manager has taken the label for a plain one. Nothing is followed until it is upgraded.
+  if (managersBefore(tx, holdsSince).length > 0) return
   useRelease(tx, holdsSince, holdFeature)
   updateStackRow(tx, stack, { hold: { reason: `rollback ${what}`, actor, sinceMs: nowMs, isByAdmin: false } })
 }
