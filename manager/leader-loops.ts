@@ -12,6 +12,7 @@ import type { NetworkPluginCalls } from './allocator/plugin-networks.js'
 import type { ReleasedAddresses } from './allocator/released-addresses.js'
 import { expiryLoop } from './changes/expiry-loop.js'
 import { imageFollowLoop } from './changes/images/follow-loop.js'
+import { undoLoop } from './changes/undo-loop.js'
 import { backupLoop } from './data/backups/backup-loop.js'
 import { forgottenCopiesLoop } from './data/copies/forgotten-copies.js'
 import { protectionRecorderLoop } from './data/copies/protection-recorder.js'
@@ -162,6 +163,7 @@ export function leaderLoops({
     stopWaitLoop(orchestration),
     stackOutcomeLoop({ ...orchestration, needsLogin: (service) => loginUses.isPending(service) }),
     imageFollowLoop({ ...asking, images: dispatcher.images, allowImage }),
+    undoLoop({ ...asking, images: dispatcher.images }),
     expiryLoop({ ...asking, images: dispatcher.images }),
     problems,
     ...(alertSender ? [alertLoop({ ...alerts, alertSender, alertHoldMs })] : []),

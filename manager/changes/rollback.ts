@@ -17,7 +17,7 @@ import type { Task } from '#model/task.js'
 import type { ControlDeps } from '../control/deps.js'
 import { olderValueRemedy } from '../specs/older-secrets.js'
 import { scheduleOf } from '../specs/schedule.js'
-import { findRevision, storedRevisions } from '../stacks/history.js'
+import { commitOf, findRevision, storedRevisions } from '../stacks/history.js'
 import { isSameRevision, membersOf, stackOf } from '../stacks/members.js'
 import { obstacleToHistory } from '../stacks/record.js'
 import { lastGoodRevision } from '../stacks/retention.js'
@@ -62,7 +62,8 @@ export function* planRollback(
     if (!(thrown instanceof StatusError)) throw thrown
     return { request: emptyRollback(stack, number), untouched: [], notes: [], errors: [thrown.message] }
   }
-  return yield* new RollbackPlanner(tx, stack, target, images).plan()
+  const commit = target.commit ?? commitOf(storedRevisions(tx, stack).filter((one) => one.number <= target.number))
+  return yield* new RollbackPlanner(tx, stack, { number: target.number, commit }, images).plan()
 }
 
 function emptyRollback(stack: string, rollbackTo: number): ChangeRequest {
@@ -79,7 +80,7 @@ class RollbackPlanner {
   constructor(
     private readonly tx: ReadTx,
     private readonly stack: string,
-    { number, commit }: StoredRevision,
+    { number, commit }: { number: number; commit: string | undefined },
     private readonly images: ControlDeps['images'],
   ) {
     this.number = number

@@ -1,3 +1,4 @@
+import type { Clock } from '#base/clock.js'
 import { internal, kindOf, messageOf } from '#base/errors.js'
 import { deepEqual } from '#model/schema/equality.js'
 import type { DeployOrder } from '#model/stacks/checkout.js'
@@ -6,7 +7,7 @@ import type { GitHost } from './git-host.js'
 import type { Answer } from './poller.js'
 import { mayDownload } from './requests.js'
 import { holdOf } from '../stacks/rules/hold.js'
-import { sourceOf } from '../stacks/rules/source.js'
+import { awaitsImageVerdict, sourceOf } from '../stacks/rules/source.js'
 import type { ReadTx, Store, WriteTx } from '../store/store.js'
 
 const failedBefore = 'the same change has failed or was rolled back before'
@@ -20,7 +21,7 @@ export function needsWork(tx: ReadTx, { id, head, request, answered }: StackSour
 
 /** Fetches and renders the newest commit, deploys it if it changes the stack, and records the result. Throws what may pass. */
 export async function deployCommit(
-  { store, git }: { store: Store; git: GitHost },
+  { store, git, clock }: { store: Store; git: GitHost; clock: Clock },
   answer: Answer,
   signal: AbortSignal,
 ): Promise<void> {
@@ -50,6 +51,7 @@ export async function deployCommit(
         return undefined
       }
       tx.update('stackSource', { ...source, head, error: '' })
+      if (awaitsImageVerdict(tx, stack, clock.nowMs())) return undefined
       const { approval, applied } = source
       return { approved: approval?.digest === head.digest ? approval.concerns : [], buildsAll: applied?.digest === '' }
     })

@@ -7,7 +7,8 @@ import type { StackSource } from '#model/stacks/stack-source.js'
 import { deployCommit, needsWork } from './deploy-commit.js'
 import type { GitHost } from './git-host.js'
 import { lookPeriodMs, Poller, type Answer } from './poller.js'
-import { sourceOf } from '../stacks/rules/source.js'
+import { holdsSchedules, scheduleHoldRemedy } from '../activities/rules/schedule-hold.js'
+import { awaitsImageVerdict, sourceOf } from '../stacks/rules/source.js'
 import type { Jobs } from '../store/loop-jobs.js'
 import type { Loop } from '../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler } from '../store/store-loop.js'
@@ -25,6 +26,8 @@ const turnsAtOnce = 4
 const turnMs = 10_000
 /** A fetch that keeps failing may move much data each time. */
 const pauseMaxMs = 16 * lookPeriodMs
+/** It does not know of the holds and failures since its backup, and its volumes may still be on their way. */
+const restoredError = `this swarm was restored from a backup: ${scheduleHoldRemedy}`
 
 /** Deploys the new commits of stacks that follow a git repository. */
 class SourceFollower implements LoopHandler {
@@ -60,7 +63,12 @@ class SourceFollower implements LoopHandler {
     for (const source of sources) {
       const answer = this.poller.answerFor(source)
       if (!answer || this.deployments.has(source.id)) continue
-      if (answer.error === '' && needsWork(tx, source, answer.commit)) this.deployments.start(source.id, answer)
+      if (answer.error === '' && needsWork(tx, source, answer.commit)) {
+        if (holdsSchedules(tx)) {
+          if (!isRecorded(source, restoredError)) writes.push(this.recordError(source, restoredError))
+        } else if (!awaitsImageVerdict(tx, source.id, this.deps.clock.nowMs()))
+          this.deployments.start(source.id, answer)
+      }
       // One look that fails is no problem, unless a user waits for it.
       else if (answer.error === '' || answer.failedBefore || source.request > source.answered)
         if (!isRecorded(source, answer.error)) writes.push(this.recordError(source, answer.error))

@@ -1,10 +1,13 @@
 import { conflict } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
 import type { ChangeRequest } from '#model/stacks/change-plan.js'
+import type { StoredRevision } from '#model/stacks/stack-record.js'
 import { isGitFollower, shortCommit } from '#model/stacks/stack-source.js'
 import { membersOf } from './members.js'
+import { hasCompleted } from './retention.js'
 import { isFromStackFile } from './rules/file-objects.js'
-import { listFailedDigests, sourceOf } from './rules/source.js'
+import { listFailedDigests, sourceOf, withDigest } from './rules/source.js'
+import { entriesOf } from './rules/stack-entries.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 
 /**
@@ -26,6 +29,34 @@ export function recordFollowedCommit(
     applied: { commit, digest: source.head.digest, ...(revision !== undefined && { revision }) },
     failedDigests: listFailedDigests(tx, source),
   })
+}
+
+/**
+ * Notes if a rollback of the stack, or of these services, undoes the commit that was applied last. A rollback that brings
+ * it back forgives it.
+ */
+export function recordRollback(tx: WriteTx, stack: string, rollbackTo: number | undefined, services: string[]): void {
+  const source = sourceOf(tx, stack)
+  if (!source?.applied?.digest) return
+  const { digest, revision } = source.applied
+  const revisions = tx.get('stack', stack)?.revisions ?? []
+  // A commit without a revision has found the services as an earlier one left them.
+  const own = revision ?? revisions.findLast((one) => isGitFollower(one.actor) && hasCompleted(one))?.number ?? 0
+  const isFromCommit = (name: string): boolean =>
+    entriesOf(tx, stack, 'service', name).findLast(({ action }) => action !== 'unchanged')?.revision === own
+  const upToTarget = revisions.filter(({ number }) => number >= own && number <= (rollbackTo ?? 0))
+  // A change of single objects may be the rollback of a service.
+  const isKnown = upToTarget[0]?.number === own && upToTarget.every((one) => one.cause !== 'requests' || one.isScaling)
+  if (rollbackTo === undefined ? services.some(isFromCommit) : leadsBefore(revisions, own, rollbackTo))
+    tx.update('stackSource', { ...source, failedDigests: withDigest(source.failedDigests, digest) })
+  else if (isKnown && source.failedDigests.includes(digest))
+    tx.update('stackSource', { ...source, failedDigests: source.failedDigests.filter((one) => one !== digest) })
+}
+
+/** Whether the revision `target` lacks the change of the revision `own`: it is older, or follows a rollback that does. */
+function leadsBefore(revisions: readonly StoredRevision[], own: number, target: number): boolean {
+  const between = revisions.findLast(({ number, cause }) => cause === 'rollback' && number > own && number <= target)
+  return between?.rollbackTo === undefined ? target < own : leadsBefore(revisions, own, between.rollbackTo)
 }
 
 /**

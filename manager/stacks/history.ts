@@ -1,5 +1,4 @@
 import { notFound } from '#base/errors.js'
-import { isImageFollower } from '#model/images/followed-image.js'
 import type { ServiceSpec } from '#model/service.js'
 import { ownVolumesOf, shortName } from '#model/stacks/stack.js'
 import type { RevisionChange, RevisionDetails, StackDetails } from '#model/stacks/stack-history.js'
@@ -108,9 +107,14 @@ export function storedRevisions(tx: ReadTx, name: string): StoredRevision[] {
   return services.length > 0 && obstacleToHistory(tx, name) === undefined ? [foundRevision(services)] : []
 }
 
-/** New digests and changes of single objects leave the commit as it is. */
-function decidesCommit({ cause, outcome, actor }: StoredRevision): boolean {
-  return cause !== 'requests' && outcome !== 'rolled_back' && !isImageFollower(actor)
+/** The commit that a stack runs after these revisions. */
+export function commitOf(revisions: readonly StoredRevision[]): string | undefined {
+  return revisions.findLast(decidesCommit)?.commit
+}
+
+/** Changes of single objects leave the commit as it is. */
+function decidesCommit({ cause, outcome }: StoredRevision): boolean {
+  return cause !== 'requests' && outcome !== 'rolled_back'
 }
 
 function explainNoHistory(tx: ReadTx, stack: string): string {

@@ -1,10 +1,15 @@
 import { defaults } from '#model/defaults.js'
 import type { Stack, StoredRevision } from '#model/stacks/stack-record.js'
+import { listFailedDigests, sourceOf } from './rules/source.js'
 import { entriesOf } from './rules/stack-entries.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 
 export function historyLimitOf(tx: ReadTx): number {
   return tx.list('cluster')[0]?.spec.stackHistoryLimit ?? defaults.stackHistoryLimit
+}
+
+export function hasCompleted({ outcome, hasWorked }: StoredRevision): boolean {
+  return outcome === 'completed' || hasWorked === true
 }
 
 /**
@@ -17,8 +22,6 @@ export function lastGoodRevision(revisions: readonly StoredRevision[]): StoredRe
     if (!revision.isScaling || versions.length === 0) versions.push([])
     versions.at(-1)?.push(revision)
   }
-  const hasCompleted = ({ outcome, hasWorked }: StoredRevision): boolean =>
-    outcome === 'completed' || hasWorked === true
   const good = versions.slice(0, -1).findLast((version) => version.some(hasCompleted)) ?? revisions.slice(0, -1)
   // One service that never found a node must not keep a user from the only revision that there is to go back to.
   const [first] = revisions
@@ -38,6 +41,10 @@ export function dropOldRevisions(tx: WriteTx, stack: Stack): void {
     .sort((a, b) => worthOf(a) - worthOf(b))
     .slice(0, excess)
   const revisions = stack.revisions.filter((revision) => !dropped.includes(revision))
+  // Until here, a commit's failure may be known only from its revision.
+  const source = sourceOf(tx, stack.id)
+  if (source && dropped.some(({ number }) => number === source.applied?.revision))
+    tx.update('stackSource', { ...source, failedDigests: listFailedDigests(tx, source) })
   tx.update('stack', { ...stack, revisions })
 
   const entries = entriesOf(tx, stack.id)

@@ -1,12 +1,13 @@
 /* What a user's request means for the holds, limits and lifetimes of the stacks that it touches. */
 import { StatusError } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
-import { isImageFollower } from '#model/images/followed-image.js'
 import type { Annotations } from '#model/object.js'
 import type { ChangeRequest } from '#model/stacks/change-plan.js'
 import { describeLifetime } from '#model/stacks/stack-lifetime.js'
+import { isGitFollower } from '#model/stacks/stack-source.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { changesOnlyReplicas, type ServiceChange } from './entries.js'
+import { recordRollback } from './followed-commit.js'
 import { describeNewHold, holdAfterRollback } from './holds.js'
 import { expiryOf, explainStackLimit, renewLifetime } from './lifetime.js'
 import { membersOf, stackOf } from './members.js'
@@ -50,13 +51,16 @@ export function steerStack(
     if (isRemoving && tx.get('stackGrants', stack)) updateStackRow(tx, stack, { hold: undefined, lifetime: undefined })
     return
   }
-  const [first] = rolledBack
+  const names = rolledBack.map(({ name }) => name)
+  const [first] = names
+  if (deployment?.rollbackTo !== undefined || first !== undefined)
+    recordRollback(tx, stack, deployment?.rollbackTo, names)
+  // New digests of a base image must not keep a forgotten preview alive, and only a rollback by hand holds a stack.
+  if (actor.kind === 'follower' && !isGitFollower(actor)) return
   if (deployment?.rollbackTo !== undefined)
     holdAfterRollback(tx, stack, `to revision ${deployment.rollbackTo}`, actor, nowMs)
-  else if (first) holdAfterRollback(tx, stack, `of ${first.name}`, actor, nowMs)
-  // New digests of a base image must not keep a forgotten preview alive.
-  if ((isWhole || ((isDeployment || first) && !isRemoving)) && !isImageFollower(actor))
-    renewLifetime(tx, stack, actor, nowMs, deployment?.lifetime)
+  else if (first) holdAfterRollback(tx, stack, `of ${first}`, actor, nowMs)
+  if (isWhole || ((isDeployment || first) && !isRemoving)) renewLifetime(tx, stack, actor, nowMs, deployment?.lifetime)
 }
 
 /** What the user should know of the hold and the lifetime that a request has given to its stacks. */

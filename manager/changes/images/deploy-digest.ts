@@ -11,6 +11,7 @@ import type { ChangePlan, ChangeRequest } from '#model/stacks/change-plan.js'
 import { isPlaced } from '#model/task.js'
 import type { ChangeDeps } from '../../control/deps.js'
 import { matchesPlacement } from '../../orchestrator/rules/placement.js'
+import { commitOf } from '../../stacks/history.js'
 import { applyChanges } from '../apply.js'
 import { planChanges } from '../plan.js'
 
@@ -43,14 +44,12 @@ export async function deployDigest(
   const actor = imageFollowerOf(stack)
   const specs = (): ChangeRequest['services'] =>
     services.flatMap(({ id }) => deps.store.view().get('service', id) ?? []).map(({ spec }) => withImage(spec, image))
-  const requestFor = (wanted: ChangeRequest['services']): ChangeRequest => ({
-    secrets: [],
-    configs: [],
-    networks: [],
-    services: wanted,
-    removedServices: [],
-    stack,
-  })
+  const requestFor = (wanted: ChangeRequest['services']): ChangeRequest => {
+    // New digests push the commit's own revision out of the history.
+    const commit = commitOf(deps.store.view().get('stack', stack)?.revisions ?? [])
+    const others = { secrets: [], configs: [], networks: [], removedServices: [] }
+    return { ...others, services: wanted, stack, ...(commit !== undefined && { commit }) }
+  }
   // A pull counts towards the registry's limit, so it comes after all that can be known without it.
   checkPlan(await planChanges(deps, requestFor(specs()), actor))
   for (const service of services) await admitOnNode(deps, service, image, attempt, signal)

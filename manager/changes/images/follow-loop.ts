@@ -12,6 +12,7 @@ import { describeHold, resumeRemedy } from '#model/stacks/stack-hold.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { holdsSchedules, scheduleHoldRemedy } from '../../activities/rules/schedule-hold.js'
 import { holdOf } from '../../stacks/rules/hold.js'
+import { sourceOf } from '../../stacks/rules/source.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
@@ -81,7 +82,7 @@ class ImageFollower implements LoopHandler {
       if (this.followers.delete(id)) this.isDue = true
       if (change.action !== 'remove' && followLabel in spec.labels) this.followers.add(id)
       this.isDue ||= this.followers.has(id)
-    } else if (this.followers.size > 0 && ['stack', 'stackGrants', 'cluster'].includes(change.table)) {
+    } else if (this.followers.size > 0 && ['stack', 'stackGrants', 'stackSource', 'cluster'].includes(change.table)) {
       this.isDue = true
       // An admin may have just added the grant that was missing.
       if (change.table === 'stackGrants' && !deepEqual(change.old?.grants ?? [], change.object.grants))
@@ -157,8 +158,12 @@ class ImageFollower implements LoopHandler {
         remedy: asSentence(scheduleHoldRemedy),
       }
     const revision = tx.get('stack', stack)?.revisions.at(-1)
-    if (revision?.outcome !== 'running' && !openRolloutOf(service)) return undefined
-    const sinceMs = Math.max(revision?.timeMs ?? 0, service.specChangedAtMs ?? service.meta.createdAtMs)
+    const source = sourceOf(tx, stack)
+    const commitSinceMs =
+      source?.head?.state === 'deploying' && source.error === '' ? source.meta.updatedAtMs : undefined
+    if (revision?.outcome !== 'running' && !openRolloutOf(service) && commitSinceMs === undefined) return undefined
+    const changedAtMs = service.specChangedAtMs ?? service.meta.createdAtMs
+    const sinceMs = Math.max(revision?.timeMs ?? 0, changedAtMs, commitSinceMs ?? 0)
     const leftMs = sinceMs + turnWaitMaxMs - this.deps.clock.nowMs()
     if (leftMs > 0) this.loop.wakeWithin('turn', Math.min(leftMs, turnWaitMaxMs), () => (this.isDue = true))
     return {

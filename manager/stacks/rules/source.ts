@@ -1,7 +1,10 @@
+import { isImageFollower } from '#model/images/followed-image.js'
 import type { SourceState, SourceSummary, StackSource } from '#model/stacks/stack-source.js'
 import type { ReadTx } from '../../store/store.js'
 
 const failedDigestsMax = 50
+/** The commit may be the fix for a rollout that hangs. */
+const imageWaitMaxMs = 5 * 60_000
 
 /** Undefined unless the stack follows a git repository. */
 export function sourceOf(tx: ReadTx, stack: string): StackSource | undefined {
@@ -25,13 +28,13 @@ function stateOf(tx: ReadTx, source: StackSource): SourceState {
 /** What became of the last change that reached the services. */
 export function judgeApplied(
   tx: ReadTx,
-  { id, applied }: StackSource,
+  { id, applied, failedDigests }: StackSource,
 ): Extract<SourceState, 'deploying' | 'up to date' | 'failed' | 'rolled back'> {
-  const revisions = tx.get('stack', id)?.revisions ?? []
-  const own = revisions.find(({ number }) => number === applied?.revision)
+  const own = tx.get('stack', id)?.revisions.find(({ number }) => number === applied?.revision)
+  if (applied && failedDigests.includes(applied.digest))
+    return own || applied.revision === undefined ? 'rolled back' : 'failed'
   if (!own) return 'up to date'
-  const rollbackTo = revisions.findLast(({ number, cause }) => number > own.number && cause === 'rollback')?.rollbackTo
-  if (own.outcome === 'rolled_back' || (rollbackTo ?? Infinity) < own.number) return 'rolled back'
+  if (own.outcome === 'rolled_back') return 'rolled back'
   if (own.outcome === 'running') return 'deploying'
   return own.outcome === 'failed' && !own.hasWorked ? 'failed' : 'up to date'
 }
@@ -40,5 +43,15 @@ export function judgeApplied(
 export function listFailedDigests(tx: ReadTx, source: StackSource): string[] {
   const { applied, failedDigests } = source
   const hasFailed = applied?.digest && ['failed', 'rolled back'].includes(judgeApplied(tx, source))
-  return hasFailed ? [...failedDigests, applied.digest].slice(-failedDigestsMax) : failedDigests
+  return hasFailed ? withDigest(failedDigests, applied.digest) : failedDigests
+}
+
+export function withDigest(failedDigests: readonly string[], digest: string): string[] {
+  return [...failedDigests.filter((one) => one !== digest), digest].slice(-failedDigestsMax)
+}
+
+/** A commit keeps a followed digest. If that has no verdict yet, each would be blamed for the other's failure. */
+export function awaitsImageVerdict(tx: ReadTx, stack: string, nowMs: number): boolean {
+  const last = tx.get('stack', stack)?.revisions.at(-1)
+  return last?.outcome === 'running' && isImageFollower(last.actor) && Math.abs(nowMs - last.timeMs) < imageWaitMaxMs
 }

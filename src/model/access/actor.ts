@@ -8,8 +8,8 @@ export type Actor =
   | { kind: 'user'; name: string }
   /** One of the leader's loops. */
   | { kind: 'loop'; name: string }
-  /** The swarm deploys a new commit or digest by itself, with the rights of a deployer of that stack. */
-  | { kind: 'follower'; name: 'git' | 'image'; stack: string }
+  /** The swarm deploys a new commit or digest by itself, or rolls it back, with the rights of a deployer of that stack. */
+  | { kind: 'follower'; name: 'git' | 'image' | 'rollback'; stack: string }
   /** The request came with a key that the swarm does not know. */
   | { kind: 'unknown' }
 
@@ -20,6 +20,7 @@ export function describeActor(actor: Actor): string {
   if (actor.kind === 'user') return `user ${actor.name}`
   if (actor.kind === 'tls') return `TLS client ${actor.name}`
   if (actor.kind === 'loop') return `the leader (${actor.name})`
+  if (actor.kind === 'follower' && actor.name === 'rollback') return 'the swarm (after a failed deployment)'
   if (actor.kind === 'follower') return `the swarm (following ${actor.name === 'git' ? 'git' : 'an image'})`
   return actor.kind === 'socket' ? "a client of the daemon's socket" : 'an unknown client'
 }

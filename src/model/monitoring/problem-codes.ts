@@ -159,7 +159,7 @@ export const problemCodes = {
   'commit-failed': {
     section: 'services',
     check: 'source',
-    meaning: 'The newest commit cannot be built, was refused, or has failed before.',
+    meaning: 'The newest commit cannot be built, was refused, has failed or was rolled back.',
     remedy: 'See the reason with "skep stack source STACK".',
   },
   'commit-waits': {

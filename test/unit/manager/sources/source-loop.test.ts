@@ -55,7 +55,7 @@ async function startFollowing() {
       store
         .view()
         .get('stack', 'shop')
-        ?.revisions.map(({ commit }) => commit),
+        ?.revisions.flatMap(({ commit, cause }) => (cause === 'rollback' ? [] : commit)),
     faults: () => sourceFaults(store.view()).map(({ code, subject }) => `${code} ${subject.id}`),
     count: (step: Step) => git.steps.filter((one) => one.startsWith(`${step} `)).length,
     changeLeader: async () => {
@@ -122,7 +122,7 @@ describe('the loop that follows git repositories', () => {
     for (const [commit, image] of Object.entries({ c2: 'bad', c3: 'bad', c4: 'web:4' })) {
       shop.push(commit, image)
       await shop.sync()
-      assert.equal((await shop.source()).summary.state, image === 'bad' ? 'failed' : 'up to date')
+      assert.equal((await shop.source()).summary.state, image === 'bad' ? 'rolled back' : 'up to date')
     }
     shop.push('c2', 'bad')
     await shop.sync()
@@ -187,7 +187,7 @@ describe('the loop that follows git repositories', () => {
       goOn()
       await shop.wait(2)
       const { summary, answered, request } = await shop.source()
-      assert.deepEqual([shop.commits(), summary.state, answered], [['c1', 'c2'], 'failed', request])
+      assert.deepEqual([shop.commits(), summary.state, answered], [['c1', 'c2'], 'rolled back', request])
     })
 
   it('lets a stack pass while the fetches of many others hang', async () => {

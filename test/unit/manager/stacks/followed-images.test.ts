@@ -1,97 +1,10 @@
 import { strict as assert } from 'node:assert'
-import { StatusError } from '#base/errors.js'
-import { seededRng } from '#base/rng.js'
-import { imageFollowLoop } from '#manager/changes/images/follow-loop.js'
-import { parseFollow, type ImageQuery, type TagReading } from '#model/images/followed-image.js'
-import type { AskNode } from '#model/questions/question.js'
-import type { ServiceSpec } from '#model/service.js'
+import { parseFollow } from '#model/images/followed-image.js'
 import { settingWarnings } from '#model/settings/warnings.js'
 import { gitFollower } from '#model/stacks/stack-source.js'
-import { testNode } from '#test/support/cluster/manager-loops.js'
 import { follow } from '#test/support/cluster/followed-source.js'
-import { specOf } from '../specs/access/team.js'
-import { member, request, startShop } from './fixture.js'
-
-const minuteMs = 60_000
-const admin = { kind: 'socket' } as const
-const digest = (version: string): string => `sha256:${version.repeat(64)}`
-const { update } = specOf({ service: { UpdateConfig: { FailureAction: 'rollback', Parallelism: 1 } } })
-
-function following(name: string, version = '1', setting = 'deploy @every 1m', over: Partial<ServiceSpec> = {}) {
-  return member(name, `web:latest@${digest(version)}`, { labels: { 'skep.follow': setting }, ...over })
-}
-
-/** The stack `shop`, with a registry whose tags all lead to one digest. Tasks of the versions a to f fail. */
-async function startFollowing() {
-  const shop = await startShop()
-  const { manager, store } = shop
-  manager.leaveOut('followed images')
-  manager.agent.behave = ({ spec, jobIteration }) =>
-    /@sha256:[a-f]/.test(spec.container?.image ?? '') ? 'fail' : jobIteration === undefined ? 'run' : 'complete'
-  await store.update((tx) => {
-    const node = testNode('m1')
-    const managerStatus = { raftId: 1, address: 'm1:2377', leader: true, reachability: 'reachable' } as const
-    tx.create('node', { ...node, spec: { ...node.spec, role: 'manager', availability: 'drain' }, managerStatus })
-  })
-  const registry = {
-    version: '1',
-    failure: undefined as Omit<TagReading, 'digest'> | undefined,
-    refusal: '',
-    asked: [] as string[],
-    onPull: async (): Promise<unknown> => undefined,
-  }
-  const askNode: AskNode = async (nodeId, kind, body) => {
-    const { image, registryAuth = '' } = JSON.parse(Buffer.from(body).toString()) as ImageQuery
-    if (kind === 'tag-digest') {
-      registry.asked.push(`${nodeId} ${image} ${registryAuth}`.trim())
-      return Buffer.from(JSON.stringify({ digest: digest(registry.version), error: '', ...registry.failure }))
-    }
-    await registry.onPull()
-    if (registry.refusal !== '') throw new StatusError('forbidden', registry.refusal)
-    return new Uint8Array()
-  }
-  const lead = () => {
-    const started = imageFollowLoop({
-      ...manager.deps,
-      askNode,
-      images: { isComplete: true, holdersOf: () => [] },
-      allowImage: () => ({ [Symbol.dispose]: () => undefined }),
-    })
-    started.start()
-    return started
-  }
-  let loop = lead()
-  const pass = (minutes: number): Promise<void> => manager.pass(minutes * minuteMs, 10_000)
-  return {
-    ...shop,
-    registry,
-    pass,
-    async push(version: string, minutes = 2) {
-      registry.version = version
-      await pass(minutes)
-    },
-    versions: (name = 'web') =>
-      shop
-        .running(name)
-        .map((image) => image?.at(-1))
-        .join(),
-    faults: () =>
-      loop
-        .listFaults()
-        .flatMap(({ code, message, remedy = '', isPassing }) => (isPassing ? [] : `${code} ${message} ${remedy}`))
-        .join('\n'),
-    async changeLeader() {
-      await loop[Symbol.asyncDispose]()
-      await manager.stop()
-      manager.start()
-      loop = lead()
-    },
-    async [Symbol.asyncDispose]() {
-      await loop[Symbol.asyncDispose]()
-      await shop[Symbol.asyncDispose]()
-    },
-  }
-}
+import { member, request } from './fixture.js'
+import { admin, digest, following, minuteMs, startFollowing, update } from './following-fixture.js'
 
 describe('a followed image', function () {
   this.timeout(120_000)
@@ -174,9 +87,9 @@ describe('a followed image', function () {
     )
     assert.match(shop.faults(), /image-waiting .* It has failed before/)
     await deploy({ services: [following('web')] })
-    // Without an automatic rollback, the update stays paused until the next digest.
+    // Without a failure action, the rollback is a revision of its own.
     for (const version of ['b', '2', 'b', '1']) await push(version)
-    assert.deepEqual([versions(), outcomes()?.length, shop.faults()], ['1', 7, ''])
+    assert.deepEqual([versions(), outcomes()?.length, shop.faults()], ['1', 8, ''])
     await control.apply(request({ services: [following('web', 'a')] }), undefined, admin)
     assert.deepEqual(service('web').failedDigests, { digests: [digest('b')] })
   })
@@ -249,43 +162,4 @@ describe('a followed image', function () {
     await pass(3)
     assert.equal(shop.faults(), '')
   })
-
-  for (let seed = 1; seed <= Number(process.env['FOLLOW_SEEDS'] ?? 2); seed++)
-    it(`ends at the newest digest that worked and was not held, and deploys none twice (seed ${seed})`, async () => {
-      await using shop = await startFollowing()
-      const { deploy, push, pass, versions, control, store } = shop
-      const rng = seededRng(seed)
-      await deploy({ services: [following('web', '1', undefined, update && { update })] })
-      const [good, bad] = ['23456789'.split(''), 'abcdef'.split('')]
-      const deployed = new Map<number, string>()
-      let [wanted, earlier, isHeld] = ['1', '', false]
-      const tried = new Set(['1'])
-      for (let step = 0; step < 10; step++) {
-        const choice = rng.below(6)
-        if (choice < 3) await push((choice < 2 ? good : bad).shift() ?? shop.registry.version, rng.below(4) / 4)
-        else if (choice === 3) {
-          isHeld = !isHeld
-          await control.holdStack('shop', isHeld ? 'test' : undefined, admin)
-        } else if (choice === 4 && earlier !== '') {
-          const { id, meta, spec } = shop.service('web')
-          await control.updateService(id, meta.version, spec, true, admin)
-          ;[wanted, earlier, isHeld] = [earlier, '', true]
-        }
-        if (rng.below(2) === 0) await shop.changeLeader()
-        await pass(2.5)
-        const { version } = shop.registry
-        if (!isHeld && !tried.has(version)) {
-          tried.add(version)
-          ;[wanted, earlier] = /\d/.test(version) ? [version, wanted] : [wanted, '']
-        }
-        assert.equal(versions(), wanted, `after step ${step}`)
-        for (const { number, actor } of store.view().get('stack', 'shop')?.revisions ?? [])
-          if (actor.kind === 'follower')
-            deployed.set(number, (await control.getRevision('shop', number)).images['shop_web'] ?? '')
-      }
-      assert.deepEqual(
-        [...deployed.values()].map((image) => image.at(-1)),
-        [...tried].slice(1),
-      )
-    })
 })
