@@ -123,6 +123,13 @@ describe('the gRPC server and client', () => {
     return { identity, pool, ...clientOf(table, pool.to(address)) }
   }
 
+  it('say that a leader which lacks a method of the control API is too old', async () => {
+    const { pool } = await client()
+    const { signIn } = clientOf(service('Control', { signIn: unary(text, text, ['manager']) }), pool.to(address))
+    const message = `the leader at ${address} runs an older release of skep: upgrade it first`
+    await assert.rejects(signIn({ ref: '' }), { kind: 'unsupported', message })
+  })
+
   it('read the certificate of a caller once for each connection', async () => {
     const { echo } = await client()
     await echo({ ref: 'first' })
