@@ -1,5 +1,6 @@
 import { isLimit } from '#model/access/grant.js'
 import { protectionFeature, protectionSince } from '#model/access/protection.js'
+import { renewalFeature, renewalSince } from '#model/access/user.js'
 import type { Control, NewContent } from '#model/control.js'
 import { dropOldSince } from '#model/services/file-version.js'
 import type { ServiceSpec } from '#model/service.js'
@@ -27,6 +28,14 @@ export function withFeatureChecks(control: Control, store: Store): Control {
       if (change.isProtected) checkManagersHave(store.view(), protectionSince, protectionFeature)
       for (const { kind } of change.added.filter(isLimit)) checkManagersHave(store.view(), lifetimesSince, `--${kind}`)
       return control.changeGrants(change, actor)
+    },
+    async createUser(request, actor) {
+      if (request.isRenewable) checkManagersHave(store.view(), renewalSince, renewalFeature)
+      return control.createUser(request, actor)
+    },
+    async inviteUser(request, actor) {
+      if (request.isRenewable) checkManagersHave(store.view(), renewalSince, renewalFeature)
+      return control.inviteUser(request, actor)
     },
     async holdStack(...request) {
       checkManagersHave(store.view(), holdsSince, holdFeature)

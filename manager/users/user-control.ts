@@ -5,6 +5,9 @@ import {
   hasExpired,
   isRedeemable,
   isUseOutdated,
+  renewalFeature,
+  renewalOf,
+  renewalSince,
   type InvitationRequest,
   type KeyRef,
   type NewUser,
@@ -16,6 +19,7 @@ import {
 } from '#model/access/user.js'
 import { parseCertificate } from '#pki/root-ca.js'
 import { fingerprintOf, issueUserCertificate, sha256 } from '#pki/user-certificate.js'
+import { checkManagersHave, useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { removeRulesOf } from './issuer-control.js'
 import { apiAddressesIn, apiCaDigestIn, apiPortIn } from './rules/api-addresses.js'
@@ -120,9 +124,11 @@ export class UserControl {
         throw new StatusError('unauthorized', 'this key has expired or was removed: ask an admin for an invitation')
       if (key.expiresAtMs === undefined) return key
       if (key.origin) throw conflict('a key from a sign-in cannot be renewed: run "skep context login CONTEXT" again')
-      if (key.renewalMs === undefined)
+      const renewalMs = renewalOf(key)
+      if (renewalMs === undefined)
         throw conflict(`this key cannot be renewed: ask an admin for a new one ("skep user invite ${name}")`)
-      const renewed = { ...key, expiresAtMs: nowMs + key.renewalMs }
+      checkManagersHave(tx, renewalSince, renewalFeature)
+      const renewed = { ...key, renewalMs, expiresAtMs: nowMs + renewalMs }
       replaceKey(tx, user, renewed)
       return renewed
     })
@@ -137,11 +143,12 @@ export class UserControl {
     })
   }
 
-  private mintInvitation(tx: ReadTx, request: InvitationRequest): { text: string; stored: StoredInvitation } {
+  private mintInvitation(tx: WriteTx, request: InvitationRequest): { text: string; stored: StoredInvitation } {
     const { name, lifetimeMs, keyLifetimeMs, isRenewable } = request
     if (lifetimeMs <= 0) throw invalid('an invitation has to expire: give it a time above 0')
     if (Math.max(lifetimeMs, keyLifetimeMs) > lifetimeDaysMax * 86_400_000)
       throw invalid(`an expiry may be at most ${lifetimeDaysMax} days away`)
+    if (isRenewable) useRelease(tx, renewalSince, renewalFeature)
     const secret = this.deps.ids.objectId()
     return {
       text: formatInvitation({ name, secret, caDigest: apiCaDigestIn(tx), managers: apiAddressesIn(tx) }),

@@ -1,5 +1,5 @@
 import { shortKeyId } from '#model/access/user-json.js'
-import type { User, UserKey } from '#model/access/user.js'
+import { renewalOf, type User, type UserKey } from '#model/access/user.js'
 import { swarmSubject, type Fault } from '#model/monitoring/problem.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -25,7 +25,7 @@ function judgeKey(user: User, key: UserKey, nowMs: number): Fault | undefined {
   const subject = `The key ${id}${key.name ? ` (${key.name})` : ''} of user ${user.id}`
   const time = new Date(expiresAtMs).toISOString().replace(/\.\d+/, '')
   const action =
-    key.renewalMs !== undefined && leftMs > 0
+    renewalOf(key) !== undefined && leftMs > 0
       ? 'Run "skep user renew" with that key'
       : `Replace it with "skep user invite ${user.id}"`
   return {

@@ -3,7 +3,16 @@ import { invalid, StatusError } from '#base/errors.js'
 import { userNameOf } from '#model/access/actor.js'
 import { isAddress } from '#model/networks/address-text.js'
 import { anyObject, complete, count, flag, listOf, maybe, oneOf, text } from '#model/schema/json-check.js'
-import { isRedeemable, roles, type InvitationRequest, type User, type UserKey } from '#model/access/user.js'
+import {
+  defaultKeyLifetimeMs,
+  isRedeemable,
+  renewalOf,
+  roles,
+  type InvitationRequest,
+  type StoredInvitation,
+  type User,
+  type UserKey,
+} from '#model/access/user.js'
 import { encodeIdentity } from '#model/access/issuer-json.js'
 import {
   connectionUserPath,
@@ -142,7 +151,11 @@ export function userRoutes({ swarm, users, clock }: Pick<ApiDeps, 'swarm' | 'use
 }
 
 function decodeInvitation(name: string, spec: InvitationSpecJson): InvitationRequest {
-  const { InvitationSeconds = daySeconds, KeySeconds = 365 * daySeconds, Renewable: isRenewable = true } = spec
+  const {
+    InvitationSeconds = daySeconds,
+    KeySeconds = defaultKeyLifetimeMs / 1000,
+    Renewable: isRenewable = false,
+  } = spec
   return { name, lifetimeMs: InvitationSeconds * 1000, keyLifetimeMs: KeySeconds * 1000, isRenewable }
 }
 
@@ -157,14 +170,14 @@ function encodeUser(user: User, nowMs: number): UserJson {
   }
 }
 
-function encodeKey(key: Omit<UserKey, 'createdAtMs'>): KeyJson {
-  const { id, expiresAtMs, name, lastUsedAtMs, renewalMs, origin } = key
+function encodeKey(key: UserKey | StoredInvitation): KeyJson {
+  const { id, expiresAtMs, name, lastUsedAtMs, origin }: Omit<UserKey, 'createdAtMs'> = key
   return {
     ID: id,
     ...(expiresAtMs !== undefined && { ExpiresAt: rfc3339(expiresAtMs) }),
     ...(name && { Name: name }),
     ...(lastUsedAtMs !== undefined && { LastUsedAt: rfc3339(lastUsedAtMs) }),
-    ...(renewalMs !== undefined && { Renewable: true }),
+    ...('createdAtMs' in key && renewalOf(key) !== undefined && { Renewable: true }),
     ...(origin && { SignIn: encodeIdentity(origin.issuer, origin.identity) }),
   }
 }

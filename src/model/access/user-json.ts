@@ -38,7 +38,7 @@ export interface InvitationSpecJson {
   InvitationSeconds?: number
   /** How long its key is valid, or 0 for ever. The default is 365 days. */
   KeySeconds?: number
-  /** Whether the user may renew the key, each time for `KeySeconds`. The default is true. */
+  /** Lets the user renew the key, each time for `KeySeconds`. A key of 365 days can always be renewed. */
   Renewable?: boolean
 }
 

@@ -4,6 +4,10 @@ import type { SignInOrigin } from './issuer.js'
 
 /** The first release whose managers have the table `user`, and serve the API port. */
 export const usersSince = '0.3.0'
+/** The first release whose managers store for how long a key is renewed. */
+export const renewalSince = '0.4.0'
+export const renewalFeature = 'renewing keys'
+export const defaultKeyLifetimeMs = 365 * 86_400_000
 export const apiPortFeature = '--api-port'
 
 /** Each role may do all that the ones before it may. */
@@ -38,7 +42,7 @@ export interface UserKey {
   name?: string
   /** See `isUseOutdated`. Absent if no use is known. */
   lastUsedAtMs?: number
-  /** How long it is valid after its user has renewed it. Absent if they may not. */
+  /** See `renewalOf`. */
   renewalMs?: number
   /** Set if it was given for a token. */
   origin?: SignInOrigin
@@ -63,7 +67,7 @@ export interface InvitationRequest {
   name: string
   lifetimeMs: number
   keyLifetimeMs: number
-  /** Whether the user may renew the key. */
+  /** Whether the user may renew the key, whatever its lifetime. */
   isRenewable?: boolean
 }
 
@@ -143,6 +147,14 @@ export function hasExpired({ expiresAtMs = Infinity }: { expiresAtMs?: number },
 
 export function isRedeemable(invitation: StoredInvitation, nowMs: number): boolean {
   return invitation.usedAtMs === undefined && !hasExpired(invitation, nowMs)
+}
+
+/**
+ * How long the key is valid after its user has renewed it, or undefined if they may not. An admin who has chosen another
+ * lifetime than the default means the access to end then, unless the invitation was renewable.
+ */
+export function renewalOf({ createdAtMs, expiresAtMs, renewalMs }: UserKey): number | undefined {
+  return renewalMs ?? (expiresAtMs === createdAtMs + defaultKeyLifetimeMs ? defaultKeyLifetimeMs : undefined)
 }
 
 /** The last use of a key is stored at most once an hour. */

@@ -113,7 +113,7 @@ describe('signing in with OpenID Connect', function () {
 
   it('keeps invitations as a way in, and reports a key in use before it expires', async () => {
     await admin('issuer rm corp')
-    await runOk(`-H ${follower} context join spare ${await admin('user invite ci --expires 2h')}`)
+    await runOk(`-H ${follower} context join spare ${await admin('user invite ci --expires 2h --renewable')}`)
     assert.match(await runOk('-c spare user renew'), /^Key \w{12} expires at /)
     await eventually('the use is stored', async () =>
       /^2\S+Z$/m.test(await admin('user keys ci --format {{.LastUsed}}')),

@@ -8,6 +8,7 @@ import { recordOldestRelease } from '#manager/store/releases.js'
 import { TestManager, testNode } from '#test/support/cluster/manager-loops.js'
 import { cluster, containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import { controlFixture, refused } from './control/fixture.js'
+import { newUser, socket } from './users/fixture.js'
 
 const withFeature = serviceSpec('db', { labels: { 'skep.volume-policy': 'stay' } })
 
@@ -132,6 +133,19 @@ describe('a swarm with nodes of several releases', () => {
     const { control, store } = await swarmOf(['manager', currentRelease], ['manager', oldestRelease])
     const oldLeader = { ...control, createService: () => assert.fail('the leader was asked') }
     await refused('conflict', 'first upgrade n2', withFeatureChecks(oldLeader, store).createService(withFeature))
+  })
+
+  it('gives no renewable key while an older manager would forget that it is', async () => {
+    const { control, store } = await swarmOf(['manager', currentRelease], ['manager', oldestRelease])
+    const oldLeader = { ...control, createUser: async () => '', inviteUser: async () => '' }
+    const checked = withFeatureChecks(oldLeader, store)
+    await checked.createUser(newUser, socket)
+    await refused('conflict', 'first upgrade n2', checked.inviteUser({ ...newUser, isRenewable: true }, socket))
+    await refused(
+      'conflict',
+      'first upgrade n2',
+      checked.createUser({ ...newUser, name: 'ada', isRenewable: true }, socket),
+    )
   })
 
   it('promotes an older node only while the swarm uses nothing that it lacks', async () => {

@@ -16,7 +16,7 @@ const expiryFlags = {
     default: '24h',
     valueName: 'duration',
   }),
-  'no-renew': flag.bool('Do not let the user renew the key, so that their access ends when it expires'),
+  renewable: flag.bool('Let the user renew the key, even if --expires is not 365d'),
 }
 type ExpiryFlags = FlagValues<typeof expiryFlags>
 
@@ -24,7 +24,7 @@ function parseExpiries(flags: ExpiryFlags): InvitationSpecJson {
   return {
     KeySeconds: parseSeconds('expires', flags.expires),
     InvitationSeconds: parseSeconds('invitation-expires', flags['invitation-expires']),
-    Renewable: !flags['no-renew'],
+    ...(flags.renewable && { Renewable: true }),
   }
 }
 
@@ -133,7 +133,7 @@ const renew = verb({
   name: 'renew',
   summary: 'Renew the key that you connect with',
   details:
-    'The key is then valid for as long as it was at first, and so are its copies in SKEP_KEY and in other contexts. An expired key cannot be renewed, nor one that was given with --no-renew or for a sign-in.',
+    'The key is then valid for as long as it was at first, and so are its copies in SKEP_KEY and in other contexts. This works until it expires, for a key of the default 365 days and for one that was given with --renewable.',
   flags: {},
   async run({ context }) {
     const key = await context.api.direct().users.renewKey()

@@ -20,7 +20,7 @@ describe('looking after keys', () => {
 
   beforeEach(async () => {
     swarm = await usersFixture()
-    const invitation = await swarm.create({ keyLifetimeMs: 365 * dayMs, isRenewable: true })
+    const invitation = await swarm.create({ keyLifetimeMs: 365 * dayMs })
     await refused('invalid', 'invalid key name', swarm.redeem(invitation, 'P-256', 'a\nb'))
     key = { user: 'ci', keyId: await swarm.redeem(invitation, 'P-256', 'runner') }
   })
@@ -64,6 +64,16 @@ describe('looking after keys', () => {
     swarm.clock.jump(2 * dayMs)
     assert.match(faults().join(), /expired at .*skep user invite ci/)
     await refused('unauthorized', 'has expired', swarm.control.renewKey(key))
+  })
+
+  it('renews a key again and again for its lifetime, which may be any if its invitation says so', async () => {
+    const invitation = await swarm.control.inviteUser({ ...newUser, keyLifetimeMs: dayMs, isRenewable: true }, socket)
+    const short = { user: 'ci', keyId: await swarm.redeem(invitation) }
+    const renew = async (one: KeyRef) => ((await swarm.control.renewKey(one)).expiresAtMs ?? 0) - swarm.clock.nowMs()
+    for (let round = 0; round < 2; round++) {
+      swarm.clock.jump(hourMs)
+      assert.deepEqual([await renew(key), await renew(short)], [365 * dayMs, dayMs])
+    }
   })
 
   it('does not renew a key that was meant to end', async () => {
