@@ -24,6 +24,7 @@ const issuerSpec = complete<IssuerSpecJson>({
   Name: text,
   URL: text,
   ClientID: maybe(text),
+  PublicSecret: maybe(text),
   Scopes: maybe(listOf(text)),
   RedirectPort: maybe(count),
   CACert: maybe(text),
@@ -76,10 +77,13 @@ export function issuerRoutes({ swarm, users }: Pick<ApiDeps, 'swarm' | 'users'>)
     exchange.empty(204)
   }
 
-  /** A browser shows all of this to anybody who begins to sign in. */
+  /** What a public client needs, none of which is confidential. */
   const listForPeople: Handler = (exchange) => {
     const issuers = users.listIssuers().filter(({ clientId }) => clientId !== '')
-    exchange.json(200, issuers.map(encodeIssuer))
+    exchange.json(
+      200,
+      issuers.map((one) => ({ ...encodeIssuer(one), ...(one.publicSecret && { PublicSecret: one.publicSecret }) })),
+    )
   }
 
   const signIn: Handler = async (exchange) => {
@@ -114,12 +118,14 @@ function decodeIssuer({
   Name,
   URL,
   ClientID = '',
+  PublicSecret,
   Scopes = [],
   RedirectPort = 0,
   CACert = '',
 }: IssuerSpecJson): IssuerSpec {
   const scopes = ClientID !== '' && Scopes.length === 0 ? ['profile', 'email'] : Scopes
-  return { id: Name, url: URL, clientId: ClientID, scopes, redirectPort: RedirectPort, caPem: CACert }
+  const secret = PublicSecret !== undefined && { publicSecret: PublicSecret }
+  return { id: Name, url: URL, clientId: ClientID, ...secret, scopes, redirectPort: RedirectPort, caPem: CACert }
 }
 
 function encodeIssuer({ id, url, clientId, scopes, redirectPort, caPem }: IssuerSpec): IssuerSpecJson {

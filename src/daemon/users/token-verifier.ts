@@ -12,6 +12,7 @@ import {
   matchRules,
   outsiderEventOf,
   quoteClaim,
+  runsInOtherProject,
   showClaim,
   withoutUnverifiedEmail,
   type TokenClaims,
@@ -32,7 +33,21 @@ const algorithms = ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512', 'ES256
 const tokenMaxAgeMs = 24 * 3_600_000
 const clientsMax = 64
 /** What a refusal shows of a token, so that an admin can write its rule. */
-const shownClaims = ['sub', 'repository_id', 'project_id', 'ref', 'event_name', 'pipeline_source', 'email', 'groups']
+const shownClaims = [
+  'sub',
+  'repository_id',
+  'project_id',
+  'ref',
+  'ref_path',
+  'ref_protected',
+  'event_name',
+  'workflow_ref',
+  'pipeline_source',
+  'email',
+  'hd',
+  'groups',
+  'roles',
+]
 
 const refused = (message: string): StatusError => new StatusError('unauthorized', message)
 
@@ -86,7 +101,7 @@ export class TokenVerifier implements Disposable {
     const userInfo = isPerson && accessToken ? await client.readUserInfo(accessToken, subject) : {}
     const claims = { ...withoutUnverifiedEmail(userInfo), ...withoutUnverifiedEmail(payload) }
     const rules = matchRules(issuer.rules, claims, isPerson)
-    if (rules.length === 0) throw refused(explainMismatch(issuer, claims))
+    if (rules.length === 0) throw refused(explainMismatch(issuer, claims, 'email' in payload || 'email' in userInfo))
     return {
       origin: { issuer: issuer.id, ruleIds: rules.map((rule) => rule.id), identity },
       token: { id, expiresAtMs: Math.min(exp * 1000, iat * 1000 + tokenMaxAgeMs) + clockToleranceMs },
@@ -140,7 +155,10 @@ function findIssuer(tx: ReadTx, token: string): Issuer {
   return issuer
 }
 
-/** Returns whether the token is a person's. That of a job has the swarm's address as its only audience. */
+/**
+ * Returns whether the token is a person's. That of a job has the swarm's address as its only audience. A person's may
+ * have further audiences, which cannot use it here: its nonce binds it to one key.
+ */
 function checkAudience(payload: JWTPayload, { clientId }: Issuer, caDigest: string, publicKeyPem: string): boolean {
   const audiences = [payload.aud].flat()
   if (audiences.length > 0 && audiences.every((one) => isAddressOf(caDigest, one))) return false
@@ -165,9 +183,12 @@ function explainInvalid(thrown: unknown): string {
 }
 
 /** It tells the caller nothing of the rules. */
-function explainMismatch({ id }: Issuer, claims: TokenClaims): string {
+function explainMismatch({ id }: Issuer, claims: TokenClaims, hasEmail: boolean): string {
+  if (runsInOtherProject(claims)) return 'a job for a merge request between two projects cannot sign in'
   const event = outsiderEventOf(claims)
-  if (event) return `anybody can start a ${event} workflow, so it needs a rule with its event_name and workflow_ref`
+  if (event)
+    return `anybody can start the event ${event}, so it needs a rule with its event_name and workflow_ref=${showClaim(claims['workflow_ref'])}`
   const shown = shownClaims.filter((name) => name in claims).map((name) => `${name}=${showClaim(claims[name])}`)
+  if (hasEmail && !('email' in claims)) shown.push('an email address that the issuer has not verified')
   return `no rule of issuer ${id} matches ${shown.join(', ')}: an admin can add one with "skep issuer allow"`
 }

@@ -25,8 +25,20 @@ const ownerClaims = [...repositoryClaims, 'organization_id', 'email', 'hd', 'tid
 const groupClaim = /(^|[:/])(groups|roles)(_direct|\/\w+)?$/
 /** A job's subject consists of names. */
 const jobSubject = /^(repo|project_path):/
-/** Anybody can start these with a pull request from a fork, yet their tokens name the repository and its main branch. */
-const outsiderEvents = ['pull_request_target', 'workflow_run']
+/**
+ * Anybody can start these in a public repository, and feed them a fork's code or their own text. Yet their tokens name
+ * the repository and its main branch (GitHub's "Events that trigger workflows").
+ */
+const outsiderEvents = [
+  'pull_request_target',
+  'workflow_run',
+  'issue_comment',
+  'issues',
+  'discussion',
+  'discussion_comment',
+  'fork',
+  'watch',
+]
 
 export const formatClaim = ({ name, value }: Claim): string => `${name}=${value}`
 
@@ -58,7 +70,7 @@ export function checkRuleClaims(issuerUrl: string, claims: readonly Claim[]): vo
   const event = claims.find(({ name, value }) => name === 'event_name' && outsiderEvents.includes(value))
   if (event && !claims.some(({ name }) => name === 'workflow_ref'))
     throw invalid(
-      `anybody can start a ${event.value} workflow: add the claim workflow_ref, and name a workflow that checks nothing out`,
+      `anybody can start the event ${event.value}: add the claim workflow_ref, and name a workflow that runs no code of a fork`,
     )
 }
 
@@ -75,6 +87,14 @@ export function outsiderEventOf(claims: TokenClaims): string | undefined {
 }
 
 /**
+ * Whether a GitLab job runs in another project than its `project_id`, which is the source of a merge request. The owner
+ * of the target controls the runner, and so has the token.
+ */
+export function runsInOtherProject(claims: TokenClaims): boolean {
+  return 'job_project_id' in claims && showClaim(claims['job_project_id']) !== showClaim(claims['project_id'])
+}
+
+/**
  * The rules that decide about a token: the one for a user that has the most claims, or else all of those with the
  * highest role. Only people get roles.
  */
@@ -88,6 +108,7 @@ export function matchRules(rules: readonly IssuerRule[], claims: TokenClaims, is
 
 function matchesRule(rule: IssuerRule, claims: TokenClaims): boolean {
   const asksFor = (names: readonly string[]): boolean => rule.claims.some(({ name }) => names.includes(name))
+  if (runsInOtherProject(claims)) return false
   if (outsiderEventOf(claims) && !asksFor(['event_name'])) return false
   // A job's token also has the groups of whoever has started it, even in a stranger's repository.
   if (repositoryClaims.some((name) => name in claims) && !asksFor(repositoryClaims)) return false

@@ -12,6 +12,8 @@ export interface IssuerSpecJson {
   URL: string
   /** Lets people sign in, with this public client. */
   ClientID?: string
+  /** Of a public client that has a secret all the same. Anybody can read it at `signInPath`. */
+  PublicSecret?: string
   /** The default is `profile` and `email`. */
   Scopes?: string[]
   /** The default is any free port. */

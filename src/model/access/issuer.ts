@@ -15,6 +15,8 @@ export interface IssuerSpec {
   url: string
   /** The public client with which people sign in. Empty for an issuer that serves only jobs. */
   clientId: string
+  /** Google demands it even of a public client. Everybody who begins to sign in gets it (RFC 8252, section 8.5). */
+  publicSecret?: string
   /** What that client asks for, besides `openid`. */
   scopes: string[]
   /** The port of that client's redirect URI. 0 for any. */

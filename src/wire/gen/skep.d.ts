@@ -4775,6 +4775,9 @@ export namespace skep {
             /** Issuer restoredAtMs. */
             restoredAtMs?: (number|null);
 
+            /** Issuer publicSecret. */
+            publicSecret?: (string|null);
+
             /**
              * Creates a new Issuer instance using the specified properties.
              * @param [properties] Properties to set
@@ -4833,6 +4836,9 @@ export namespace skep {
 
                 /** Issuer restoredAtMs */
                 restoredAtMs?: (number|null);
+
+                /** Issuer publicSecret */
+                publicSecret?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

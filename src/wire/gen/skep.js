@@ -7254,12 +7254,19 @@ export const skep = $root.skep = (() => {
             Issuer.prototype.caPem = "";
             Issuer.prototype.rules = $util.emptyArray;
             Issuer.prototype.restoredAtMs = null;
+            Issuer.prototype.publicSecret = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Issuer.prototype, "_restoredAtMs", {
                 get: $util.oneOfGetter($oneOfFields = ["restoredAtMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Issuer.prototype, "_publicSecret", {
+                get: $util.oneOfGetter($oneOfFields = ["publicSecret"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -7294,6 +7301,8 @@ export const skep = $root.skep = (() => {
                         $root.skep.v1.IssuerRule.encode(message.rules[i], writer.uint32(66).fork(), _depth + 1).ldelim();
                 if (message.restoredAtMs != null)
                     writer.uint32(73).double(message.restoredAtMs);
+                if (message.publicSecret != null)
+                    writer.uint32(82).string(message.publicSecret);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7399,6 +7408,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.restoredAtMs = reader.double();
                             message._restoredAtMs = "restoredAtMs";
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            message.publicSecret = reader.stringVerify();
+                            message._publicSecret = "publicSecret";
                             continue;
                         }
                     }

@@ -1,7 +1,7 @@
 import { generateKeyPairSync, randomUUID } from 'node:crypto'
 import { once } from 'node:events'
-import { createServer as createHttpServer, type RequestListener, type Server } from 'node:http'
-import { createServer } from 'node:https'
+import { createServer as createHttpServer, type IncomingMessage, type RequestListener, type Server } from 'node:http'
+import { createServer, request } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { SignJWT } from 'jose'
 import Provider from 'oidc-provider'
@@ -12,6 +12,8 @@ import { issueCertificate } from '../http/issue-certificate.js'
 type Claims = Record<string, unknown>
 
 export const clientId = 'skep-cli'
+/** As Google's clients for desktop apps. */
+export const clientWithSecret = { id: 'skep-desktop', secret: 'not-confidential' }
 
 /** A real OpenID provider. People sign in with any password, and it signs the tokens of jobs with the same key. */
 export class OidcIssuer implements Disposable {
@@ -21,6 +23,8 @@ export class OidcIssuer implements Disposable {
   readonly requests: string[] = []
   /** Answers in the provider's place. */
   standIn: RequestListener | undefined
+  /** The statuses with which the next requests for a GitHub job's token fail. */
+  readonly runnerFailures: number[] = []
   private key = createSigningKey()
   private provider: Provider
   private handle: ReturnType<Provider['callback']>
@@ -35,15 +39,17 @@ export class OidcIssuer implements Disposable {
   ) {
     this.provider = this.createProvider()
     this.handle = this.provider.callback()
-    servers[0].on('request', (request, response) => {
-      this.requests.push(request.url ?? '')
-      if (this.standIn) this.standIn(request, response)
-      else void this.handle(request, response)
+    servers[0].on('request', (incoming, response) => {
+      this.requests.push(incoming.url ?? '')
+      if (this.standIn) this.standIn(incoming, response)
+      else void this.handle(incoming, response)
     })
     servers[1].on('request', ({ url = '', headers }, response) => {
       const claims = this.runnerJobs.get(headers.authorization?.replace(/^bearer /i, '') ?? '')
       const aud = new URL(url, runnerUrl).searchParams.get('audience')
-      if (claims) void this.sign({ ...claims, aud }).then((value) => response.end(JSON.stringify({ value })))
+      const failure = this.runnerFailures.shift()
+      if (failure) response.writeHead(failure).end()
+      else if (claims) void this.sign({ ...claims, aud }).then((value) => response.end(JSON.stringify({ value })))
       else response.writeHead(401).end()
     })
   }
@@ -93,6 +99,24 @@ export class OidcIssuer implements Disposable {
     return new this.provider.AccessToken({ accountId, client, grantId, scope, gty: 'authorization_code' }).save()
   }
 
+  /** Signs in and consents, as a browser that cannot reach the client. Returns the address of the last redirect. */
+  async browse(start: string, login: string): Promise<string> {
+    const cookies = new Map<string, string>()
+    const forms = [`prompt=login&login=${login}`, 'prompt=consent']
+    let address = start
+    while (address.startsWith(`${this.url}/`)) {
+      const form = address.includes('/interaction/') ? forms.shift() : undefined
+      const headers = { cookie: [...cookies.values()].join('; '), 'content-type': 'application/x-www-form-urlencoded' }
+      const sent = request(address, { method: form ? 'POST' : 'GET', headers, ca: this.caPem, agent: false }).end(form)
+      const [answer] = (await once(sent, 'response')) as [IncomingMessage]
+      const { location, 'set-cookie': given = [] } = answer.resume().headers
+      for (const cookie of given) cookies.set(cookie.replace(/=.*/, ''), cookie.replace(/;.*/, ''))
+      if (!location) throw new Error(`the provider answers ${address} with status ${answer.statusCode}`)
+      address = new URL(location, address).href
+    }
+    return address
+  }
+
   /** Withdraws the signing key, and publishes another. */
   rotateKey(): void {
     this.key = createSigningKey()
@@ -111,6 +135,13 @@ export class OidcIssuer implements Disposable {
           client_id: clientId,
           application_type: 'native',
           token_endpoint_auth_method: 'none',
+          redirect_uris: ['http://127.0.0.1/callback'],
+        },
+        {
+          client_id: clientWithSecret.id,
+          client_secret: clientWithSecret.secret,
+          application_type: 'native',
+          token_endpoint_auth_method: 'client_secret_post',
           redirect_uris: ['http://127.0.0.1/callback'],
         },
       ],

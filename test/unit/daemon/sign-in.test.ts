@@ -1,16 +1,20 @@
 import { strict as assert } from 'node:assert'
 import { generateKeyPairSync } from 'node:crypto'
+import { once } from 'node:events'
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { PassThrough } from 'node:stream'
 import { SignJWT, UnsecuredJWT, decodeJwt } from 'jose'
 import { apiRoutes } from '#api/routes.js'
 import { ApiServer } from '#api/server.js'
 import type { UsersBackend } from '#api/users/backend.js'
+import type { Clock } from '#base/clock.js'
 import { nullLogger } from '#base/log.js'
+import { signInWithBrowser } from '#cli/commands/context/browser-sign-in.js'
 import { ensureJobKey } from '#client/config/contexts/job-key.js'
 import { createKey } from '#client/config/contexts/new-key.js'
-import { exchangeToken } from '#client/config/contexts/token-exchange.js'
+import { askSignIn, exchangeToken } from '#client/config/contexts/token-exchange.js'
 import { ApiPort } from '#daemon/users/api-port.js'
 import { keysMaxAgeMs, keysPauseMs } from '#daemon/users/issuer-client.js'
 import { TokenVerifier } from '#daemon/users/token-verifier.js'
@@ -18,13 +22,13 @@ import { restoreSteps, type RestoreContext } from '#manager/swarm-backup/restore
 import { apiCaDigestIn } from '#manager/users/rules/api-addresses.js'
 import { UserSessions } from '#manager/users/user-sessions.js'
 import { checkRuleClaims, parseClaim } from '#model/access/claims.js'
-import { signInBytesMax, signInPath } from '#model/access/issuer-json.js'
+import { signInBytesMax, signInPath, type IssuerSpecJson } from '#model/access/issuer-json.js'
 import type { IssuerSpec, RuleSpec, SignedIn } from '#model/access/issuer.js'
 import { formatSwarmAddress, keyBinding, type SwarmAddress } from '#model/access/swarm-address.js'
 import { sha256 } from '#pki/user-certificate.js'
 import { systemClock } from '#sys/system-clock.js'
 import { fakeDeps } from '#test/support/api/fake-backends.js'
-import { clientId, OidcIssuer } from '#test/support/api/oidc-issuer.js'
+import { clientId, clientWithSecret, OidcIssuer } from '#test/support/api/oidc-issuer.js'
 import { eventually } from '#test/support/eventually.js'
 import { freePort } from '#test/support/free-port.js'
 import { refused } from '../manager/control/fixture.js'
@@ -144,8 +148,10 @@ describe('signing in with a token', function () {
       [{ aud: clientId }, 'for another key or swarm'],
       [{ repository_id: '75' }, 'repository_id=75'],
       [{ ref: 'refs/heads/main2' }, 'no rule of issuer id matches'],
-      [{ event_name: 'pull_request_target' }, 'anybody can start a pull_request_target'],
-      [{ event_name: 'workflow_run' }, 'anybody can start a workflow_run'],
+      [{ event_name: 'pull_request_target' }, 'anybody can start the event pull_request_target'],
+      [{ event_name: 'workflow_run' }, 'anybody can start the event workflow_run'],
+      [{ event_name: 'issue_comment', workflow_ref: 'w' }, 'its event_name and workflow_ref=w'],
+      [{ ref: 'main', ref_protected: 'false' }, 'ref_protected=false'],
     ]
     for (const [claims, reason] of wrongClaims) await refused('unauthorized', reason, signInJob(claims))
     const [first, second] = [await signJob(), await signJob()]
@@ -209,6 +215,13 @@ describe('signing in with a token', function () {
     await refused('unauthorized', 'no rule', signInJob(claims))
   })
 
+  it("refuses a job that runs in the target of a merge request, though it has the source's project and branch", async () => {
+    await allow('project_id=20 ref=refs/heads/main', { user: 'ci' })
+    const claims = { repository_id: undefined, project_id: '20' }
+    await refused('unauthorized', 'between two projects', signInJob({ ...claims, job_project_id: '666' }))
+    assert.equal((await signInJob({ ...claims, job_project_id: '20' })).user, 'ci')
+  })
+
   it('ends the keys of a removed rule or issuer, and the rules of a removed user', async () => {
     const invited = await swarm.redeem(await swarm.control.inviteUser(newUser, socket))
     await allow('repository_id=75', { user: 'ci' })
@@ -244,6 +257,7 @@ describe('signing in with a token', function () {
     await refused('invalid', 'must begin with https://', verifier.checkIssuer({ ...spec, url: 'http://127.0.0.1' }))
     await refused('invalid', 'so that must be its URL', verifier.checkIssuer({ ...spec, url: `${issuer.url}/` }))
     await refused('invalid', 'failed to verify certificate', verifier.checkIssuer({ ...spec, caPem: '' }))
+    await refused('invalid', 'only the secret', verifier.checkIssuer({ ...spec, publicSecret: '{"installed": {}}' }))
     await refused('conflict', 'already exists', swarm.control.addIssuer({ ...spec, id: 'second' }, socket))
     await refused('forbidden', 'only an admin', swarm.control.removeIssuer('id', { kind: 'user', name: 'ci' }))
     await refused('invalid', 'either --user', allow('groups=a', {}))
@@ -300,7 +314,7 @@ describe('signing in with a token', function () {
       assert.match(user, /^ci-[0-9a-f]{12}$/)
       assert.deepEqual([...rightsOf('ci'), keyIdsOf('ci')], ['deployer', ['shop'], []])
       await allow('email=Ada@example.com', { user: 'ci' })
-      await refused('unauthorized', 'no rule', signInPerson('3', { ...ada, email_verified: false }))
+      await refused('unauthorized', 'has not verified', signInPerson('3', { ...ada, email_verified: false }))
       const other = { email: 'eve@example.com', email_verified: true }
       await refused('unauthorized', 'no rule', signInPerson('3', other, { email: ada.email }))
       assert.equal((await signInPerson('1', ada)).user, 'ci')
@@ -339,6 +353,7 @@ describe('signing in with a token', function () {
       const users: UsersBackend = {
         ...deps.users,
         openSession: (credential, close) => sessions.open(credential, close),
+        listIssuers: () => store.view().list('issuer'),
         verifyToken: (request) => verifier.verify(store.view(), request),
       }
       server = new ApiServer({ routes: apiRoutes({ ...deps, users }), logger: nullLogger, clock, productVersion: '1' })
@@ -377,8 +392,53 @@ describe('signing in with a token', function () {
       assert.deepEqual(await jobKey(environment), first)
       const later = { ...systemClock, nowMs: () => Date.now() + 0.6 * hourMs }
       assert.notEqual((await jobKey(environment, later)).cert, first.cert)
-      await refused('unavailable', 'status 401', jobKey({ ...environment, ACTIONS_ID_TOKEN_REQUEST_TOKEN: 'wrong' }))
       await refused('invalid', 'id-token: write', jobKey({ GITHUB_ACTIONS: 'true' }))
+    })
+
+    it('asks GitHub again after a failure, but not for ever', async () => {
+      const setTimer: Clock['setTimer'] = (delayMs, callback) =>
+        systemClock.setTimer(delayMs === 2_000 ? 0 : delayMs, callback)
+      const withoutPauses = { ...systemClock, setTimer }
+      const environment = issuer.startGitHubJob(job)
+      issuer.runnerFailures.push(503, 403)
+      await jobKey(environment, withoutPauses)
+      const wrong = { ...environment, ACTIONS_ID_TOKEN_REQUEST_TOKEN: 'wrong' }
+      await refused('unavailable', 'status 401', jobKey(wrong, withoutPauses))
+    })
+
+    describe('with a browser on another machine, and a client that has a secret', () => {
+      async function signInByPasting(change: (redirect: string) => string): Promise<string> {
+        const { id, secret } = clientWithSecret
+        await swarm.control.removeIssuer('id', socket)
+        await swarm.control.addIssuer({ ...spec, clientId: id, publicSecret: secret, scopes: ['email'] }, socket)
+        await allow('email=ada@example.com', { rights: { role: 'viewer', stacks: [] } })
+        issuer.people.set('1', { email: 'ada@example.com', email_verified: true })
+        const key = await createKey(address, 'the address', systemClock)
+        const [offered = assert.fail('no issuer')] = (await askSignIn(key)) as IssuerSpecJson[]
+        const [stdin, stderr] = [new PassThrough(), new PassThrough()]
+        const context = {
+          stdin,
+          stderr,
+          environment: { BROWSER: 'none' },
+          clock: systemClock,
+          signal: new AbortController().signal,
+        }
+        const printed = once(stderr, 'data')
+        const tokens = signInWithBrowser(context, offered, sha256(keyBinding(address.caDigest, key.publicKeyPem)))
+        const redirect = await issuer.browse(/^https:\S+/m.exec(String(await printed))?.[0] ?? '', '1')
+        stdin.write(`${change(redirect)}\n`)
+        return (await exchangeToken(key, await tokens, systemClock)).User
+      }
+
+      it('takes the pasted redirect, and not that of another sign-in', async () => {
+        const paste = (redirect: string): string => `${redirect.replace('state=', 'state=x')}\n ${redirect}#`
+        assert.equal(await signInByPasting(paste), 'ada@example.com')
+      })
+
+      it('refuses a redirect from another issuer', async () => {
+        const paste = (redirect: string): string => redirect.replace(/iss=[^&]+/, 'iss=https://id.example.com')
+        await refused('unavailable', 'unexpected "iss"', signInByPasting(paste))
+      })
     })
 
     it("tries again until the manager has the issuer's new key", async () => {

@@ -1,8 +1,9 @@
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { createInterface } from 'node:readline'
 import * as oidc from 'openid-client'
-import { anySignal } from '#base/abort.js'
+import { anySignal, onAbort } from '#base/abort.js'
 import { withTimeout } from '#base/clock.js'
 import { messageOf, StatusError, unavailable } from '#base/errors.js'
 import { openBrowser } from '#dashboard/server/open-browser.js'
@@ -17,9 +18,11 @@ import { version } from '../../version.js'
 const waitMinutesMax = 10
 const callbackPath = '/callback'
 
+type SignInContext = Pick<Context, 'clock' | 'environment' | 'signal' | 'stderr' | 'stdin'>
+
 /** The authorization code flow with PKCE, and a redirect to the loopback interface (RFC 8252, section 7.3). */
 export async function signInWithBrowser(
-  context: Context,
+  context: SignInContext,
   issuer: IssuerSpecJson,
   nonce: string,
 ): Promise<Pick<SignInJson, 'IDToken' | 'AccessToken'>> {
@@ -32,7 +35,8 @@ export async function signInWithBrowser(
   using signal = anySignal(context.signal, ended.signal)
   try {
     const client = { [oidc.clockTolerance]: clockToleranceMs / 1000 }
-    const configuration = await oidc.discovery(new URL(issuer.URL), issuer.ClientID ?? '', client, oidc.None(), {
+    const authentication = issuer.PublicSecret ? oidc.ClientSecretPost(issuer.PublicSecret) : oidc.None()
+    const configuration = await oidc.discovery(new URL(issuer.URL), issuer.ClientID ?? '', client, authentication, {
       [oidc.customFetch]: limitedFetch(transport, trust),
     })
     await once(server.listen(issuer.RedirectPort ?? 0, '127.0.0.1'), 'listening')
@@ -47,9 +51,11 @@ export async function signInWithBrowser(
       nonce,
     })
     context.stderr.write(`Sign in at this address:\n${href}\n`)
+    context.stderr.write('A browser on another machine ends at a page that does not load. Paste its address here.\n')
     openBrowser(href, context.environment, signal)
     const late = (): Error => new Error(`nobody has signed in within ${waitMinutesMax} minutes`)
-    const query = await withTimeout(context.clock, waitMinutesMax * 60_000, waitForRedirect(server, state), late)
+    const redirect = Promise.race([waitForRedirect(server, state), waitForPaste(context, redirectUri, state, signal)])
+    const query = await withTimeout(context.clock, waitMinutesMax * 60_000, redirect, late)
     const tokens = await oidc.authorizationCodeGrant(configuration, new URL(`${redirectUri}?${query}`), {
       pkceCodeVerifier: verifier,
       expectedState: state,
@@ -69,14 +75,38 @@ export async function signInWithBrowser(
 function waitForRedirect(server: Server, state: string): Promise<string> {
   return new Promise((resolve) => {
     server.on('request', ({ url = '' }, response) => {
-      const query = new URLSearchParams(url.slice(callbackPath.length))
-      if (!url.startsWith(`${callbackPath}?`) || query.get('state') !== state) return void response.writeHead(404).end()
-      response.once('close', () => resolve(query.toString()))
+      const query = queryOf(url, callbackPath, state)
+      if (!query) return void response.writeHead(404).end()
+      response.once('close', () => resolve(query))
       response
         .writeHead(200, { 'Content-Type': 'text/plain' })
         .end('You can close this page. skep shows the result in your terminal.\n')
     })
   })
+}
+
+/** As `waitForRedirect`, for a browser that cannot reach this machine. The code is of no use without PKCE's verifier. */
+function waitForPaste(
+  { stdin, stderr }: SignInContext,
+  redirectUri: string,
+  state: string,
+  signal: AbortSignal,
+): Promise<string> {
+  const lines = createInterface({ input: stdin })
+  onAbort(signal, () => lines.close())
+  return new Promise((resolve) => {
+    lines.on('line', (line) => {
+      const query = queryOf(line.trim(), redirectUri, state)
+      if (query) resolve(query)
+      else stderr.write(`Paste the whole address of this sign-in's last page. It begins with ${redirectUri}\n`)
+    })
+  })
+}
+
+/** Undefined unless the address is the redirect of this sign-in. */
+function queryOf(address: string, start: string, state: string): string | undefined {
+  const query = new URLSearchParams(address.slice(start.length).split('#')[0])
+  return address.startsWith(`${start}?`) && query.get('state') === state ? query.toString() : undefined
 }
 
 function explainFailure({ Name }: IssuerSpecJson, thrown: unknown): StatusError {

@@ -19,7 +19,7 @@ export const login = verb({
   name: 'login',
   summary: 'Sign in through your browser, and keep the key in a context',
   details:
-    'An admin gets ADDRESS from "skep issuer address". Leave it out to sign in again when the key has expired. The browser must run on this machine, or reach its port through "ssh -L".',
+    'An admin gets ADDRESS from "skep issuer address". Leave it out to sign in again when the key has expired. Without a browser on this machine, open the printed address on another, and paste the address at which the browser ends.',
   usage: 'CONTEXT [ADDRESS]',
   minArgs: 1,
   maxArgs: 2,

@@ -14,12 +14,16 @@ const add = verb({
   name: 'add',
   summary: 'Trust an OpenID Connect issuer',
   details:
-    'URL is the claim "iss" of its tokens, such as https://token.actions.githubusercontent.com or https://gitlab.com. Its tokens give nothing until "skep issuer allow" adds a rule.\n\nFor people, register a public client there: one without a secret, with PKCE and the redirect URI http://127.0.0.1/callback. If the issuer wants a port in that URI, give it with --redirect-port.',
+    'URL is the claim "iss" of its tokens, such as https://token.actions.githubusercontent.com or https://gitlab.com. Its tokens give nothing until "skep issuer allow" adds a rule.\n\nFor people, register a public client there: one without a secret, with PKCE and the redirect URI http://127.0.0.1/callback. If the issuer wants a port in that URI, give it with --redirect-port.\n\nAt Google (https://accounts.google.com), create a client of the type "Desktop app", and give its secret with --public-secret. Google has no groups, so write rules for "email", or for your domain in "hd".',
   usage: 'NAME URL',
   minArgs: 2,
   flags: {
     'ca-cert': flag.string("Trust only this CA for the issuer's HTTPS certificate", { valueName: 'file' }),
     'client-id': flag.string('Let people sign in through their browser, with this client'),
+    'public-secret': flag.string(
+      'File with the secret of a public client. Anybody who reaches the API port can read it',
+      { valueName: 'file' },
+    ),
     'redirect-port': flag.int('Port of the redirect URI (default any)'),
     scope: flag.list('Scope to ask for besides "openid", such as "groups" (default "profile" and "email")'),
   },
@@ -29,6 +33,7 @@ const add = verb({
       URL: url,
       Scopes: flags.scope,
       ...(flags['client-id'] && { ClientID: flags['client-id'] }),
+      ...(flags['public-secret'] && { PublicSecret: readTextFile(flags['public-secret']).trim() }),
       ...(flags['redirect-port'] && { RedirectPort: flags['redirect-port'] }),
       ...(flags['ca-cert'] && { CACert: readTextFile(flags['ca-cert']) }),
     })
@@ -53,7 +58,7 @@ const allow = verb({
   name: 'allow',
   summary: 'Add a rule that gives a key for tokens with certain claims',
   details:
-    'A token must have all claims with exactly these values. A list, such as "groups", must contain the value, and "email" counts only if it is verified. One claim must be yours alone, such as repository_id (GitHub), project_id (GitLab), groups, email or sub.\n\nIf several rules match, the --user rule with the most claims wins. Without one, a person gets the highest --role, with the stacks of all rules for that role.\n\nAnybody can start the GitHub events pull_request_target and workflow_run. They match only a rule that has their event_name and workflow_ref.',
+    'A token must have all claims with exactly these values. A list, such as "groups", must contain the value, and "email" counts only if it is verified. One claim must be yours alone, such as repository_id (GitHub), project_id (GitLab), groups, email or sub.\n\nIf several rules match, the --user rule with the most claims wins. Without one, a person gets the highest --role, with the stacks of all rules for that role.\n\nAnybody can start some GitHub events, such as pull_request_target, workflow_run and issue_comment. They match only a rule that has their event_name and workflow_ref. A GitLab job for a merge request between two projects matches no rule.',
   usage: 'ISSUER',
   minArgs: 1,
   flags: {

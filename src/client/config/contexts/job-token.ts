@@ -1,8 +1,11 @@
-import { TimeLimit, type Clock } from '#base/clock.js'
+import { delay, TimeLimit, type Clock } from '#base/clock.js'
 import { invalid, messageOf, unavailable } from '#base/errors.js'
 
 export const tokenVariable = 'SKEP_ID_TOKEN'
-const timeoutMs = 30_000
+const timeoutMs = 10_000
+/** GitHub's endpoint fails now and then, also with 403 for a job that has only just started. */
+const triesMax = 3
+const retryAfterMs = 2_000
 
 /** How a CI job proves who it is. */
 export interface JobToken {
@@ -31,18 +34,23 @@ function adviceFor({ GITHUB_ACTIONS, GITLAB_CI }: NodeJS.ProcessEnv): string {
 
 /** GitHub's "OpenID Connect reference", under "Methods for requesting the OIDC token". */
 async function requestFromGitHub(url: string, secret: string, audience: string, clock: Clock): Promise<string> {
-  using limit = new TimeLimit(clock, timeoutMs, () => new Error('it does not answer'))
-  try {
-    const response = await fetch(`${url}&audience=${encodeURIComponent(audience)}`, {
-      headers: { Authorization: `Bearer ${secret}` },
-      signal: limit.signal,
-    })
-    // The parser's message would quote the answer.
-    const { value } = (await response.json().catch(() => ({}))) as { value?: unknown }
-    if (!response.ok || typeof value !== 'string') throw new Error(`it answers with status ${response.status}`)
-    return value
-  } catch (thrown) {
-    const reason = messageOf((thrown as Error).cause ?? thrown).replaceAll(secret, '[hidden]')
-    throw unavailable(`cannot get the job's ID token from GitHub: ${reason}. Run the job again`)
+  for (let tries = 1; ; tries++) {
+    try {
+      return await requestOnce(`${url}&audience=${encodeURIComponent(audience)}`, secret, clock)
+    } catch (thrown) {
+      const reason = messageOf((thrown as Error).cause ?? thrown).replaceAll(secret, '[hidden]')
+      if (tries === triesMax)
+        throw unavailable(`cannot get the job's ID token from GitHub: ${reason}. Run the job again`)
+    }
+    await delay(clock, retryAfterMs)
   }
+}
+
+async function requestOnce(url: string, secret: string, clock: Clock): Promise<string> {
+  using limit = new TimeLimit(clock, timeoutMs, () => new Error('it does not answer'))
+  const response = await fetch(url, { headers: { Authorization: `Bearer ${secret}` }, signal: limit.signal })
+  // The parser's message would quote the answer.
+  const { value } = (await response.json().catch(() => ({}))) as { value?: unknown }
+  if (!response.ok || typeof value !== 'string') throw new Error(`it answers with status ${response.status}`)
+  return value
 }
