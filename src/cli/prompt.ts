@@ -1,11 +1,18 @@
 import { createInterface } from 'node:readline'
 import { Writable } from 'node:stream'
-import { invalid } from '#base/errors.js'
+import { invalid, StatusError } from '#base/errors.js'
 import type { Context } from './context.js'
 
 const secretBytesMax = 64 * 1024
 
-/** Reads one line from the terminal, visibly or not. Throws `invalid` for Ctrl-C. */
+/** Ctrl-C at a prompt, for which the terminal sends no signal. It has to end the command. */
+export class InterruptedError extends StatusError {
+  constructor() {
+    super('invalid', 'interrupted')
+  }
+}
+
+/** Reads one line from the terminal, visibly or not. Throws `InterruptedError`. */
 export async function prompt(
   { stdin, stdout }: Pick<Context, 'stdin' | 'stdout'>,
   question: string,
@@ -19,7 +26,7 @@ export async function prompt(
   try {
     return await new Promise<string>((resolve, reject) => {
       lines.once('line', resolve)
-      lines.once('SIGINT', () => reject(invalid('interrupted')))
+      lines.once('SIGINT', () => reject(new InterruptedError()))
       lines.once('close', () => resolve(''))
     })
   } finally {

@@ -1,6 +1,7 @@
 import { invalid } from '#base/errors.js'
 import type { Context } from '../context.js'
 import { errorText } from '../errors.js'
+import { InterruptedError } from '../prompt.js'
 import { escapeInLines } from '../terminal-text.js'
 
 /** Collects what speaks against a command, so that its user learns all of it at once. */
@@ -20,6 +21,7 @@ export class Faults {
     try {
       return await work()
     } catch (thrown) {
+      if (thrown instanceof InterruptedError) throw thrown
       this.add(subject, errorText(thrown))
       return undefined
     }

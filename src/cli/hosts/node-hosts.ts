@@ -3,6 +3,7 @@ import { hostText, parseHost } from '#client/host.js'
 import type { Node } from '#model/engine-api/swarm.js'
 import type { Context } from '../context.js'
 import { errorText } from '../errors.js'
+import { InterruptedError } from '../prompt.js'
 import { logInToEach, type Faults } from './faults.js'
 import { RemoteHost } from './remote-host.js'
 
@@ -56,6 +57,7 @@ export async function reachNode(context: Context, node: Node, connectedId: strin
       if ((await host.api.system.info()).Swarm?.NodeID === id) return { id, name: nameOf(node), node, host }
       failures.push(`${url}: this host is not the node`)
     } catch (thrown) {
+      if (thrown instanceof InterruptedError) throw thrown
       failures.push(`${url}: ${errorText(thrown)}`)
       if (findLoginError(thrown)?.isRefused) isRefused = true
     }

@@ -20,8 +20,11 @@ const neededPassword = /a password is required|interactive authentication is req
 const wrongPassword = /incorrect (?:password|authentication) attempt|Authentication failed/
 const passwordAttemptsMax = 3
 const asRoot = '[ "$(id -u)" = 0 ] || LC_ALL=C exec sudo -n -- "$@"; exec "$@"'
-/** sudo reads the password as the first line of the input. With -k it always does, so the program never gets that line. */
+/** sudo reads the password as the first line of the input. With -k it does so also after an earlier login. */
 const asRootWithPassword = 'LC_ALL=C exec sudo -S -k -p "" -- "$@"'
+/** A PAM module may admit the user in another way. Each program would then get the password as its first line. */
+const checkPasswordRead =
+  '! read -r line || { echo "sudo reads no password: log in as root, or allow sudo without one" >&2; exit 1; }'
 
 /** The passwords that sudo has accepted, by the command's input and the host's address. A command may log in several times. */
 const sudoPasswords = new WeakMap<InputStream, Map<string, string>>()
@@ -41,14 +44,20 @@ export class RemoteHost {
 
   /** Throws `invalid` unless `url` begins with `ssh://`. Nothing connects yet. */
   constructor(
-    { clock, environment, stdin, stdout }: Pick<Context, 'clock' | 'environment'> & Partial<Terminal>,
+    {
+      clock,
+      environment,
+      stdin,
+      stderr,
+    }: Pick<Context, 'clock' | 'environment'> & Partial<Pick<Context, 'stdin' | 'stderr'>>,
     url: string,
   ) {
     const address = url.startsWith('ssh://') ? parseHost(url, false) : undefined
     if (address?.kind !== 'ssh') throw invalid(`"${url}" is not an ssh address: write ssh://[USER@]HOST[:PORT]`)
     this.address = address
     this.url = hostText(address)
-    this.terminal = stdin?.isTTY && stdout ? { stdin, stdout } : undefined
+    // The question has to show also if the output goes to a file.
+    this.terminal = stdin?.isTTY && stderr ? { stdin, stdout: stderr } : undefined
     this.password = stdin && sudoPasswords.get(stdin)?.get(this.url)
     this.dial = createSharedSshDialer({ clock, environment })
     const socket = address.path === undefined ? [] : ['--host', `unix://${address.path}`]
@@ -109,7 +118,7 @@ export class RemoteHost {
       if (password === '') throw refusal
       this.password = password
       try {
-        const output = await this.run('true')
+        const output = await this.run(checkPasswordRead)
         sudoPasswords.set(stdin, new Map(sudoPasswords.get(stdin)).set(this.url, password))
         return output
       } catch (thrown) {

@@ -2,7 +2,9 @@ import { strict as assert } from 'node:assert'
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { hostname, tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { PassThrough } from 'node:stream'
 import { saveContext } from '#cli/commands/swarm/init-host.js'
+import { Faults } from '#cli/hosts/faults.js'
 import { RemoteHost } from '#cli/hosts/remote-host.js'
 import { ContextStore } from '#client/config/contexts/store.js'
 import { ManualClock } from '../../support/clocks/manual-clock.js'
@@ -42,6 +44,46 @@ describe('a login on a host', () => {
     writeScript('skep', 'echo "$* in $SKEP_CONTEXT" >&2; exit 1')
     const { api } = createHost('while [ "$1" != -- ]; do shift; done; exec sh -c "$3"')
     await assert.rejects(api.system.info(), /system dial-stdio in default/)
+  })
+
+  describe('whose sudo wants a password', () => {
+    let screen: string
+
+    /** The user types `keys`, one for each question. `authenticate` stands for PAM. */
+    function createAskingHost(keys: string[], authenticate: string): RemoteHost {
+      createHost('while [ "$1" != -- ]; do shift; done; exec sh -c "$3"')
+      for (const name of ['sh', 'cat']) symlinkSync(`/bin/${name}`, join(folder, name))
+      writeScript('id', 'echo 1000')
+      const refuse = '[ "$1" != -n ] || { echo "sudo-rs: interactive authentication is required" >&2; exit 1; }'
+      writeScript('sudo', `${refuse}\n${authenticate}\nshift 5; exec "$@"`)
+      const [stdin, stderr] = [Object.assign(new PassThrough(), { isTTY: true }), new PassThrough()]
+      screen = ''
+      stderr.on('data', (text: Buffer) => {
+        screen += text.toString()
+        if (text.includes('Password for sudo')) setImmediate(() => stdin.write(keys.shift() ?? '\r'))
+      })
+      return new RemoteHost({ clock: new ManualClock(), environment: { PATH: folder }, stdin, stderr }, 'ssh://host1')
+    }
+
+    it('asks again after a wrong one, and keeps it from programs', async () => {
+      const check = 'read -r line; [ "$line" = right ] || { echo "sudo-rs: Authentication failed" >&2; exit 1; }'
+      const host = createAskingHost(['wrong\r', 'right\r'], check)
+      await host.checkLogin()
+      assert.match(screen, /^Password for sudo on ssh:\/\/host1: \nSorry, try again.\nPassword .*: \n$/)
+      assert.equal(await host.run('cat', [], Buffer.from('input')), 'input')
+    })
+
+    it('is refused if sudo leaves the password to the program', async () => {
+      await assert.rejects(createAskingHost(['secret\r'], '').checkLogin(), /sudo reads no password: log in as root/)
+    })
+
+    it('ends the command at Ctrl-C, also where a failed login is only a warning', async () => {
+      const host = createAskingHost(['\x03'], '')
+      await assert.rejects(
+        new Faults().attempt('host1', () => host.checkLogin()),
+        /interrupted/,
+      )
+    })
   })
 
   it('gets a context that cannot lead to itself if the command runs on that host', () => {
