@@ -33,11 +33,13 @@ export function findNativeComponents(directory) {
   )
 }
 
-/** The packages in the project that came without their binaries. npm goes on if it cannot get those. */
-export const listPackagesWithoutBinary = (project) =>
+/** The packages in the project that came without their binaries for Linux on this CPU. npm goes on if it cannot get those. */
+export const listPackagesWithoutBinary = (project, cpu) =>
   native.filter((name) => {
     const directory = join(project, 'node_modules', name)
-    const platforms = Object.keys(readManifest(directory).optionalDependencies)
+    const platforms = Object.keys(readManifest(directory).optionalDependencies).filter((platform) =>
+      platform.replace(/-gnu$/, '').endsWith(`-linux-${cpu}`),
+    )
     return platforms.every((platform) => findPackage(platform, directory, project) === undefined)
   })
 

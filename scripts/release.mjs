@@ -4,7 +4,6 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { download } from './package/linux.mjs'
 import { architectures } from './package/programs.mjs'
 
 const root = join(import.meta.dirname, '..')
@@ -63,13 +62,14 @@ try {
   refuse(unknown.map((arch) => `Unknown architecture '${arch}'. Name ${architectures.join(' or ')}.`))
   refuse([...findMachineFaults(), ...findCloneFaults(commit)])
   npm('run', 'setup')
+  // These need the npm packages that the set-up has installed.
+  const { download } = await import('./package/linux.mjs')
+  const { packRelease } = await import('./package/release.mjs')
   // Before the tests, which take hours.
   for (const arch of wanted) download(work, arch)
   npm('test', '--', 'all')
   npm('test', '--', 'host')
   refuse(findCloneFaults(commit))
-  // It needs the npm packages that the set-up has installed.
-  const { packRelease } = await import('./package/release.mjs')
   const out = join(root, `dist/release-${version}`)
   await packRelease(root, work, out, wanted)
   console.log(`skep ${version}, commit ${commit.slice(0, 7)}, is in ${out}`)

@@ -16,8 +16,9 @@ check_versions() (
 
 # check_version NAME PACKAGE COMMAND MIN USABLE_MIN NEED
 check_version() {
-  # apt may be about to install a program that is missing.
-  found=$({ $3 || LC_ALL=C apt-cache policy "$2" | grep Candidate:; } 2>/dev/null | grep -Eo '[0-9]+(\.[0-9]+)+' | sed -n 1p)
+  # apt may be about to install a program that is missing. After "version unknown", other numbers follow in later lines.
+  found=$({ $3 || LC_ALL=C apt-cache policy "$2" | grep Candidate:; } 2>/dev/null |
+    sed -n 1p | grep -Eo '[0-9]+(\.[0-9]+)+' | sed -n 1p)
   [ -n "$found" ] || return 0
   lowest=$5
   [ "$state" = installed ] || lowest=$4

@@ -19,7 +19,7 @@ import { collectLicences } from '../licences/notices.mjs'
 import { copyNativePackages, findNativeComponents, listPackagesWithoutBinary, native } from '../native-packages.mjs'
 import { writeDeb, writeTarGz } from './archives.mjs'
 import { checkLinkedVersions } from './linked-versions.mjs'
-import { debianRelations, shellChecks, shellVersionChecks } from './programs.mjs'
+import { debianRelations, preinstScript, shellChecks, shellVersionChecks } from './programs.mjs'
 import { isNeededAtRuntime } from './runtime-files.mjs'
 
 const root = join(import.meta.dirname, '../..')
@@ -60,11 +60,12 @@ export function download(work, arch) {
     mkdirSync(project, { recursive: true })
     for (const name of ['package.json', 'package-lock.json', '.npmrc']) cpSync(join(root, name), join(project, name))
     const platform = [`--cpu=${cpus[arch]}`, '--os=linux', '--libc=glibc']
-    run('npm', ['ci', '--omit=dev', '--ignore-scripts', '--prefer-offline', '--loglevel=error', ...platform], {
-      cwd: project,
-    })
+    const words = ['ci', '--omit=dev', '--ignore-scripts', '--prefer-offline', '--loglevel=error', ...platform]
+    // npm 9.2, which Debian and Ubuntu have, ignores the platform.
+    const isOld = Number.parseInt(run('npm', ['--version']), 10) < 10
+    run('npm', isOld ? ['exec', '--yes', '--', 'npm@10.9.3', ...words] : words, { cwd: project })
   }
-  const lacking = listPackagesWithoutBinary(project)
+  const lacking = listPackagesWithoutBinary(project, cpus[arch])
   if (lacking.length > 0)
     throw new Error(
       `npm did not get the ${arch} binary of ${lacking.join(' and ')}, without which skepd cannot start. Use a registry that has it.`,
@@ -169,8 +170,7 @@ async function deb(out, arch, folder) {
   }
   const files = {
     conffiles: '/etc/skep/daemon.json\n',
-    // Its second argument is the version that the host had before.
-    preinst: `#!/bin/sh\nset -e\n${shellVersionChecks()}\nif [ "$1" = install ] && [ -z "$2" ]; then check_versions new; fi\n`,
+    preinst: preinstScript(),
     postinst: script('if [ "$1" = configure ]; then add_group; start_service "$2"; fi'),
     prerm: script('if [ "$1" = remove ]; then stop_service; fi'),
     postrm: script(
@@ -199,6 +199,7 @@ async function archive(work, out, arch, folder) {
 
 /** Builds in the directory `work`, writes the packages into `out`, and returns their paths and components. */
 export async function packLinux(work, out, arch, { isDebOnly = false } = {}) {
+  if (process.platform === 'win32') throw new Error('Windows cannot make packages for Linux: run this in WSL')
   const { folder, components } = tree(work, arch)
   checkLinkedVersions(folder)
   const paths = [await deb(out, arch, folder), ...(isDebOnly ? [] : [await archive(work, out, arch, folder)])]

@@ -70,3 +70,12 @@ export function shellVersionChecks() {
   const systems = list.systems.map(({ name, releases }) => `${name} ${releases.join(' and ')}`).join(', and ')
   return `supported_systems=${quote(systems)}\neach_version() {\n${lines.join('\n')}\n}\n${readScript('check-versions.sh')}`
 }
+
+/** It runs before dpkg replaces a file. Its second argument is the version that the host had before (deb-preinst(5)). */
+export const preinstScript = () => `#!/bin/sh
+set -e
+${shellVersionChecks()}
+case $1 in
+  install | upgrade) if [ -z "$2" ]; then check_versions new; else check_versions installed; fi ;;
+esac
+`

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { delimiter, join } from 'node:path'
 import { exec, execOk } from '#sys/exec.js'
 import { withPrograms } from '../support/skip.js'
 
@@ -9,14 +9,17 @@ interface Scripts {
   writeDeb(path: string, folder: string, options: object): Promise<void>
   checkLinkedVersions(folder: string): void
   debianRelations(need: string): string[]
+  preinstScript(): string
+  listPackagesWithoutBinary(project: string, cpu: string): string[]
 }
-const load = (name: string): Promise<Scripts> =>
-  import(join(import.meta.dirname, `../../scripts/package/${name}.mjs`)) as Promise<Scripts>
+const root = join(import.meta.dirname, '../..')
+const load = (name: string): Promise<Scripts> => import(join(root, `scripts/package/${name}.mjs`)) as Promise<Scripts>
 
 withPrograms(
   describe,
   'dpkg',
   'apt-get',
+  'git',
 )('the Debian package', () => {
   let folder: string
   const at = (...path: string[]): string => join(folder, ...path)
@@ -58,11 +61,57 @@ withPrograms(
 
   it('has no binary that needs a newer library than it asks for', async () => {
     const { checkLinkedVersions } = await load('linked-versions')
-    checkLinkedVersions(join(import.meta.dirname, '../../node_modules/@lmdb'))
+    checkLinkedVersions(join(root, 'node_modules/@lmdb'))
     for (const symbol of ['GLIBC_2.38', 'GLIBCXX_3.4.100']) {
       writeFileSync(at('tree/a.node'), `\x7fELF\0GLIBC_2.4\0${symbol}\0`)
       assert.throws(() => checkLinkedVersions(at('tree')), new RegExp(`a.node needs ${symbol}`))
     }
+  })
+
+  it('is not made with the binaries of another CPU', async () => {
+    const { listPackagesWithoutBinary } = await load('../native-packages')
+    assert.deepEqual(listPackagesWithoutBinary(root, process.arch), [])
+    assert.equal(listPackagesWithoutBinary(root, process.arch === 'x64' ? 'arm64' : 'x64').length, 3)
+  })
+
+  it('gets the line endings of Linux from a clone on Windows', async () => {
+    const git = (...words: string[]): Promise<string> =>
+      execOk('git', ['-c', 'core.autocrlf=true', ...words], { cwd: folder })
+    cpSync(join(root, '.gitattributes'), at('.gitattributes'))
+    writeFileSync(at('a.service'), 'line\n')
+    await git('init', '-q')
+    await git('add', '.')
+    assert.equal(await git('cat-file', '--filters', ':a.service'), 'line\n')
+  })
+
+  it('is released by a script that starts in a fresh clone', async () => {
+    for (const path of ['package.json', 'scripts', 'src/model/hosts/host-programs.json'])
+      cpSync(join(root, path), at(path), { recursive: true })
+    assert.match((await exec(process.execPath, [at('scripts/release.mjs'), 'z80'])).stderr, /^Unknown architecture/)
+  })
+
+  /** The exit code and messages of preinst. `answers` are the versions that programs print. The others tell none. */
+  async function runPreinst(words: string[], answers: Record<string, string>): Promise<string> {
+    for (const name of ['crun', 'runc', 'conmon', 'nft', 'haproxy', 'rsync', 'restic'])
+      writeFileSync(at('tree', name), `#!/bin/sh\necho '${answers[name] ?? ''}'`, { mode: 0o755 })
+    writeFileSync(at('preinst'), (await load('programs')).preinstScript())
+    const env = { PATH: [at('tree'), process.env['PATH']].join(delimiter) }
+    const { code, stderr } = await exec('sh', [at('preinst'), ...words], { env })
+    return `${code} ${stderr}`
+  }
+
+  it('refuses an upgrade after which skepd would not start, and only warns a host that works', async () => {
+    const jammy = { crun: 'crun version 0.17', conmon: 'conmon version 2.0.25', runc: 'runc version 1.1.0-0ubuntu1' }
+    assert.match(await runPreinst(['install'], jammy), /^1 /)
+    assert.match(await runPreinst(['upgrade', '0.3.0'], jammy), /^0 /)
+    const withOldRunc = { ...jammy, runc: 'runc version 1.0.3' }
+    assert.match(await runPreinst(['upgrade', '0.3.0'], withOldRunc), /^1 [^]*has runc 1.0.3; install runc 1.1.5/)
+    assert.equal(await runPreinst(['abort-upgrade', '0.5.0'], withOldRunc), '0 ')
+  })
+
+  it('does not take the version of the OCI specification for that of a runtime', async () => {
+    const answers = { crun: 'crun version UNKNOWN\nspec: 1.0.0', runc: 'runc version unknown\nspec: 1.0.2-dev' }
+    assert.equal(await runPreinst(['install'], answers), '0 ')
   })
 
   /** What apt would do on a host with Docker's runc, whose mirror has these versions. Other packages have a late one. */

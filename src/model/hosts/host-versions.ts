@@ -5,7 +5,7 @@ import list from './host-programs.json' with { type: 'json' }
 export interface HostVersion {
   /** Debian's packages that have this version. */
   packages: string[]
-  /** The first dotted number in its output is the version. Without one, only the package's dependencies check it. */
+  /** The first dotted number in its first line is the version. Without one, only the package's dependencies check it. */
   command?: string
   /** The lowest version that a new host may have. The tests run with it. */
   min: string
