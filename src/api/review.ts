@@ -118,11 +118,13 @@ function publicHeaders(headers: OutgoingHttpHeaders): Record<string, string> {
   )
 }
 
+const sourcePath = /^\/skep\/v1\/stacks\/[^/]+\/source\/?$/
+
 /** A body with a password, a token or an invitation's secret. */
 function isLogin(uri: string): boolean {
   try {
     const { path } = splitVersion(uri.split('?')[0] ?? '')
-    return path.startsWith('/auth') || path === redeemPath || path === signInPath
+    return path.startsWith('/auth') || path === redeemPath || path === signInPath || sourcePath.test(path)
   } catch {
     // A version that is refused anyway.
     return true

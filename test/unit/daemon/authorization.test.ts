@@ -90,6 +90,14 @@ describe('authorization plugins', () => {
     assert.deepEqual([asked?.body['RequestMethod'], asked?.body['RequestBody']], ['POST', undefined])
   })
 
+  it('see that a stack follows a repository, but not its token or variables', async () => {
+    refuse('AuthZPlugin.AuthZReq')
+    const change = { URL: 'https://git.example.com/shop', Password: 'token', Variables: { KEY: 'value' } }
+    await assert.rejects(api.stacks.follow('shop', change), { kind: 'forbidden' })
+    assert.match(asked()[0] ?? '', /\/skep\/v1\/stacks\/shop\/source$/)
+    assert.equal(plugin.calls.at(-1)?.body['RequestBody'], undefined)
+  })
+
   it('decide about pings too', async () => {
     refuse('AuthZPlugin.AuthZReq')
     const socket = connect(daemon.socketPath)
