@@ -44,7 +44,8 @@ export class TreeFetcher {
   private async fetchInto(path: string, address: RepositoryAddress, ref: string): Promise<string> {
     const gitDir = `--git-dir=/work/git-${this.left.submodules}`
     await this.git([gitDir, 'init', '-q', '--bare'])
-    await this.git([gitDir, 'fetch', '-q', '--depth=1', '--no-tags', '--', address.prefix + address.path, ref])
+    const url = address.prefix + address.path
+    await this.git([gitDir, 'fetch', '-q', '--depth=1', '--no-tags', '--', url, ref], url)
     const [, packKiB] = /^size-pack: (\d+)/m.exec(await this.git([gitDir, 'count-objects', '-v'])) ?? []
     this.left.bytes -= Number(packKiB) * 1024
     const submodules = this.measure(await this.git([gitDir, 'ls-tree', '-r', '-t', '-l', '-z', 'FETCH_HEAD']))
@@ -58,12 +59,12 @@ export class TreeFetcher {
     ])
     const urls = submodules.size === 0 ? new Map<string, string>() : await this.readSubmoduleUrls(gitDir)
     for (const [inner, commit] of submodules) {
-      const url = urls.get(inner)
-      if (url === undefined) continue
+      const written = urls.get(inner)
+      if (written === undefined) continue
       if (--this.left.submodules < 0) throw invalid(`the commit has more than ${this.limits.submodules} submodules`)
       const whole = posix.join(path, inner)
       try {
-        await this.fetchInto(whole, this.locateSubmodule(address, url), commit)
+        await this.fetchInto(whole, this.locateSubmodule(address, written), commit)
       } catch (thrown) {
         throw new StatusError(kindOf(thrown), `submodule ${JSON.stringify(whole.slice(0, 200))}: ${messageOf(thrown)}`)
       }
@@ -113,11 +114,12 @@ export class TreeFetcher {
     return address
   }
 
-  private async git(args: readonly string[]): Promise<string> {
+  /** `url` is given for a download. */
+  private async git(args: readonly string[], url = ''): Promise<string> {
     const { repository } = this.request.settings
     const limits = { fileBytesMax: this.limits.bytes, outputBytesMax: this.limits.files * listedBytesMax }
-    if (args.includes('fetch')) limits.fileBytesMax = this.left.bytes
-    const end = await runGit(this.deps, repository, { args, folder: this.folder, ...limits }, this.signal)
+    if (url !== '') limits.fileBytesMax = this.left.bytes
+    const end = await runGit(this.deps, repository, { args, url, folder: this.folder, ...limits }, this.signal)
     if (end.code === 0) return end.stdout
     if (end.code === null || /File too large|^fatal: out of memory/im.test(end.stderr)) throw this.tooLarge()
     throw gitFailure(repository, end)

@@ -1,7 +1,7 @@
 import { unavailable } from '#base/errors.js'
 import { parseRepositoryAddress } from '#model/stacks/repository-address.js'
 import type { Repository } from '#model/stacks/stack-source.js'
-import type { ProxySettings } from '#registry/proxies.js'
+import { Proxies, type ProxySettings } from '#registry/proxies.js'
 import { runInSandbox, sandboxUid, type SandboxEnd } from './sandbox.js'
 
 export interface GitDeps {
@@ -12,6 +12,8 @@ export interface GitDeps {
 
 export interface GitCall {
   args: readonly string[]
+  /** The repository or submodule that it connects to. */
+  url?: string
   /** A directory of the host that git sees as `/work`. */
   folder?: string
   fileBytesMax?: number
@@ -35,7 +37,7 @@ const messageLengthMax = 400
 export function runGit(
   { mountPoint, proxies }: GitDeps,
   repository: Repository,
-  { args, folder, fileBytesMax = 0, outputBytesMax = 1024 ** 2 }: GitCall,
+  { args, url = '', folder, fileBytesMax = 0, outputBytesMax = 1024 ** 2 }: GitCall,
   signal: AbortSignal,
 ): Promise<SandboxEnd> {
   return runInSandbox(
@@ -48,8 +50,8 @@ export function runGit(
         GIT_ALLOW_PROTOCOL: 'https:ssh',
         GIT_CONFIG_NOSYSTEM: '1',
         GIT_TERMINAL_PROMPT: '0',
-        https_proxy: proxies.httpsProxy,
-        no_proxy: proxies.noProxy,
+        // curl reads NO_PROXY by other rules than the daemon, and older versions know no networks in it.
+        https_proxy: (/^https:/i.test(url) && new Proxies(proxies).of(new URL(url))?.href) || '',
       },
       hasNetwork: true,
       fileBytesMax,

@@ -39,7 +39,7 @@ export class SandboxedGitHost implements GitHost {
     // With it, the server does not send its tags and pull requests.
     const onlyBranches = branches.includes('') ? [] : ['--heads']
     const args = ['ls-remote', ...onlyBranches, '--', repository.url, ...branches.map(refOf)]
-    const end = await runGit(this.deps, repository, { args }, limit.signal)
+    const end = await runGit(this.deps, repository, { args, url: repository.url }, limit.signal)
     if (end.code !== 0) throw gitFailure(repository, end)
     const lines = [...end.stdout.matchAll(/^([0-9a-f]{40,64})\t(.+)$/gm)]
     return new Map(
