@@ -20,7 +20,6 @@ import { deployStack } from '../stack/deploy.js'
 import { ignoredAddresses } from '../stack/ignored.js'
 import { loadStackFile, type StackFile } from '../stack/load.js'
 import { ofStack, scopedName } from '../stack/names.js'
-import { withConfigHints } from '../stack/refusals.js'
 import { digestBuilds, digestStack, type BuildInputs } from './digests.js'
 
 /** A message is stored with the stack. */
@@ -36,7 +35,7 @@ export async function deployCheckout(context: Context, order: CheckoutOrder): Pr
   try {
     const file = withImageNames(await loadCheckout(order), order.stack)
     const builds = await digestBuilds(file, order.stack)
-    const digest = await digestStack(file, builds)
+    const digest = await digestStack(file, builds, order.variables[loginVariable])
     if (!order.deploy) return { digest }
     const result = await deploy(context, order, order.deploy, await withNeededBuilds(context, order, file, builds))
     return { digest, result: { ...result, message: cleanMessage(order, result.message) } }
@@ -72,7 +71,18 @@ async function loadCheckout({ stack, root, directory, files, variables }: Checko
     throw invalid(
       `these variables are not set: ${listSome([...missing], 10)}. Set them with "skep stack follow ${stack} --env NAME=VALUE", or write \${NAME:-} for an empty one`,
     )
+  refuseBindsOfCheckout(file, root)
   return file
+}
+
+/** With a wide grant, the task would get a path of its node that has nothing to do with the repository. */
+function refuseBindsOfCheckout({ services }: StackFile, root: string): void {
+  for (const [key, { volumes = [] }] of Object.entries(services))
+    for (const { type, source = '' } of volumes)
+      if (type === 'bind' && `${source}/`.startsWith(`${root}/`))
+        throw invalid(
+          `service ${key} mounts .${source.slice(root.length)} of the repository, which is not on the nodes. Use "configs" for a file, and a named volume for data`,
+        )
 }
 
 /**
@@ -136,7 +146,7 @@ async function deploy(
       decide: (plan) => !(waiting = deferForApproval(plan, stack, order)),
     })
   } catch (thrown) {
-    if (!(thrown instanceof ExitError)) throw withConfigHints(thrown, file)
+    if (!(thrown instanceof ExitError)) throw thrown
     throw invalid([...stdout.text.trim().split('\n').slice(-buildLinesMax), messageOf(thrown)].join('\n').trim())
   }
   return waiting ?? { state: 'applied', message: stderr.text.trim(), planId: '', concerns: [] }

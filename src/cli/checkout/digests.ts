@@ -49,12 +49,17 @@ export async function digestBuilds(file: StackFile, stack: string): Promise<Map<
   return builds
 }
 
-export async function digestStack(file: StackFile, builds: ReadonlyMap<string, BuildInputs>): Promise<string> {
+/** The login for registries counts, because services keep the one that they were deployed with. */
+export async function digestStack(
+  file: StackFile,
+  builds: ReadonlyMap<string, BuildInputs>,
+  login: string | undefined,
+): Promise<string> {
   const { services, networks, volumes, secrets = {}, configs = {} } = file
   const contents: unknown[] = []
   for (const objects of [secrets, configs])
     for (const key of Object.keys(objects).sort()) contents.push(await digestData(file, objects[key]))
-  return digestOf([services, networks, volumes, secrets, configs, contents, Object.fromEntries(builds)])
+  return digestOf([services, networks, volumes, secrets, configs, contents, Object.fromEntries(builds), login])
 }
 
 async function digestContext(folder: string, dockerfile: string | undefined): Promise<string> {
