@@ -17,6 +17,8 @@ export class FakeGitHost implements GitHost {
   readonly steps: string[] = []
   /** A test makes a step fail or hang here. `subject` is the URL for a look, and otherwise the stack. */
   before: (step: Step, subject: string) => Promise<void> | void = () => undefined
+  /** The deploy keys that no server accepts. */
+  readonly refusedKeys = new Set<string>()
   private readonly heads = new Map<string, { commit: string; rendering: Rendering }>()
 
   constructor(private readonly control: () => Pick<Control, 'plan' | 'apply'>) {}
@@ -25,8 +27,13 @@ export class FakeGitHost implements GitHost {
     this.heads.set(url, { commit, rendering })
   }
 
-  async look({ url }: Repository, branches: readonly string[], signal: AbortSignal): Promise<Map<string, string>> {
+  async look(
+    { url, publicKey }: Repository,
+    branches: readonly string[],
+    signal: AbortSignal,
+  ): Promise<Map<string, string>> {
     await this.pass('look', url, signal)
+    if (this.refusedKeys.has(publicKey)) throw unavailable('the server refuses the deploy key')
     const commit = this.heads.get(url)?.commit
     return new Map(commit === undefined ? [] : branches.map((branch) => [branch, commit]))
   }
