@@ -3,7 +3,7 @@ import type { IdSource } from '#base/id.js'
 import { seededRng } from '#base/rng.js'
 import type { PlannedChange } from '#model/stacks/change-plan.js'
 import { volumeUserOf } from '#model/data/local-volumes.js'
-import { dataOf } from '#model/data/task-data.js'
+import { dataOf, isOnNode, keepsData } from '#model/data/task-data.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { mayStart, UpdateOrder, type Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
@@ -100,10 +100,21 @@ export class Forecast {
       waitsFor: isNew && !mayStart(service, service.specVersion) ? this.waitsFor(service) : '',
     })
     change.warnings.push(...warnOfRivals(this.after, service))
+    if (old && change.hasVolumes && this.risksData(old, tasks)) change.risksData = true
     if (tasks.afterCanary !== undefined) change.afterCanary = tasks.afterCanary
     if (!lacksRoom || problem !== '') return change
     const warning = `${service.spec.name} will be updated stop-first instead of start-first. No node has room for a second task, because of a host port, a reservation or the limit of replicas per node`
     return { ...change, startFirst: false, warnings: [...change.warnings, warning] }
+  }
+
+  /** False if each task that ends has a successor with all its data at the same paths. */
+  private risksData(old: Service, { service, stopped, replaced }: TaskChanges): boolean {
+    if (!keepsData(old.spec)) return false
+    return (
+      stopped.flatMap(dataOf).some((data) => isOnNode(data) && !data.readOnly) ||
+      replaced.flat().some((task) => losesData(task, service)) ||
+      volumeRisksOf(this.after, service).length > 0
+    )
   }
 
   /** Whether some node accepts the slot's new task while the old one runs. */
@@ -204,6 +215,17 @@ export class Forecast {
       hasVolumes: replaced + stopped > 0 && users.flatMap(dataOf).some(({ kind }) => kind !== 'path'),
     }
   }
+}
+
+/** The data of an anonymous volume is meant to go with its task. */
+function losesData(task: Task, service: Service): boolean {
+  const next = dataOf(volumeUserOf(service, task.slot))
+  return dataOf(task)
+    .filter(({ kind, readOnly }) => !readOnly && kind !== 'anonymous' && kind !== 'path')
+    .some(
+      (old) =>
+        !next.some((one) => one.source === old.source && one.subpath === old.subpath && one.target === old.target),
+    )
 }
 
 function placeOf(service: Service, { nodeId, slot }: Task): Place {

@@ -47,6 +47,7 @@ export async function planDeployment(
   const forecast = (await runSteps(steps, deps.clock, () => deps.store.nextTurn())).map((change) => ({
     ...change,
     ...(deployment.startingEmpty.includes(change.name) && { startsEmpty: true }),
+    ...(Boolean(deployment.remarks.get(change.name)?.warnings?.length) && { risksData: true }),
     warnings: [...(warningsOf.get(`service ${change.name}`) ?? []), ...change.warnings],
   }))
   const others = applied.flatMap(plannedChangeOf)

@@ -111,7 +111,12 @@ class Undoer implements LoopHandler {
       const plan = await planChanges(this.deps, request, actorOf(failure))
       // A new leader has yet to hear which nodes have the earlier build.
       if (plan.errors.length > 0 && !images.isComplete) throw conflict(plan.errors.join('\n'))
-      reasons = [...plan.errors, ...listConcerns(encodeChangePlan(plan)), ...listContinuing(store.view(), plan)]
+      reasons = [
+        ...plan.errors,
+        ...listConcerns(encodeChangePlan(plan)),
+        ...listWithVolumes(plan),
+        ...listContinuing(store.view(), plan),
+      ]
       if (reasons.length === 0) return plan
     } catch (thrown) {
       if (kindOf(thrown) !== 'forbidden') throw thrown
@@ -141,6 +146,11 @@ function hasSpecsOf(tx: ReadTx, stack: string, revision: number): boolean {
 
 function rollbackOf(services: ChangeRequest['services']): ChangeRequest {
   return { ...nothing, services, rolledBackServices: services.map(({ name }) => name) }
+}
+
+/** The failed version may have changed the data, so that the earlier one would damage it. */
+function listWithVolumes({ changes }: ChangePlan): string[] {
+  return changes.flatMap(({ name, hasVolumes }) => (hasVolumes ? `${name} has volumes` : []))
 }
 
 /** The user wants these services to keep a version that fails. */

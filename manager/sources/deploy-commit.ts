@@ -53,7 +53,8 @@ export async function deployCommit(
       tx.update('stackSource', { ...source, head, error: '' })
       if (awaitsImageVerdict(tx, stack, clock.nowMs())) return undefined
       const { approval, applied } = source
-      return { approved: approval?.digest === head.digest ? approval.concerns : [], buildsAll: applied?.digest === '' }
+      const approved = approval?.digest === head.digest ? approval.concerns : []
+      return { approved, buildsAll: applied?.digest === '', isFirst: !applied }
     })
     if (!order) return
     const result = await checkout.deploy(order)

@@ -105,6 +105,8 @@ export interface PlannedChange {
   hasVolumes: boolean
   /** Set if a volume of its new tasks starts empty. The warnings name the volume. */
   startsEmpty?: boolean
+  /** Set if the service may go on without some of its data, or with a second writer on it. */
+  risksData?: boolean
   /** Why there is no node for some of the new tasks, in the scheduler's words. Empty if there is. */
   problem: string
   /** The condition for the start of the new tasks, such as `waits until db is healthy`. Empty if there is none. */

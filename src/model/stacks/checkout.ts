@@ -1,7 +1,7 @@
 /** What the leader and the `skep` that it runs on a checkout say to each other. */
 import type { ErrorKind } from '#base/errors.js'
 import type { ChangePlanJson } from './change-plan.js'
-import { needsConsent, planLines } from './plan-text.js'
+import { planLines } from './plan-text.js'
 
 /** The hidden verb of `skep stack`. It reads a `CheckoutOrder`, and prints a `CheckoutReply`. */
 export const checkoutVerb = 'deploy-checkout'
@@ -24,6 +24,8 @@ export interface DeployOrder {
   approved: readonly string[]
   /** Also builds the images whose inputs have not changed. */
   buildsAll: boolean
+  /** Following has deployed nothing yet, so a volume that no node has ever had is expected. */
+  isFirst: boolean
 }
 
 /** As the fields of `SourceHead`. */
@@ -38,18 +40,21 @@ export type CheckoutReply = { digest: string; result?: DeployResult } | { error:
 
 /**
  * The steps of a plan that a person has to agree to. An approval is for these and the change's digest. The plan's id
- * would not do, because it differs after scaling, and after a build on another leader.
+ * would not do, because it differs after scaling, and after a build on another leader. A restart that keeps all data is
+ * what a push asks for.
  */
-export function listConcerns(plan: ChangePlanJson): string[] {
+export function listConcerns(plan: ChangePlanJson, isFirst = false): string[] {
   return plan.Changes.flatMap((change) => [
-    ...(needsConsent({ ...plan, Changes: [change] }) ? [`${change.Action} ${change.Kind} ${change.Name}`] : []),
-    ...(change.StartsEmpty ? [`start ${change.Name} with an empty volume`] : []),
+    ...(change.Action === 'remove' ? [`removes the ${change.Kind} ${change.Name}`] : []),
+    ...(change.RisksData ? [`puts data of ${change.Name} at risk`] : []),
+    ...(change.StartsEmpty && !isFirst ? [`starts ${change.Name} with an empty volume`] : []),
   ])
 }
 
 /** Undefined if the plan may be applied without asking. */
 export function deferForApproval(plan: ChangePlanJson, stack: string, order: DeployOrder): DeployResult | undefined {
-  const concerns = listConcerns(plan)
+  const concerns = listConcerns(plan, order.isFirst)
   if (concerns.every((concern) => order.approved.includes(concern))) return undefined
-  return { state: 'waiting', message: planLines(plan, `${stack}_`).join('\n'), planId: plan.Id, concerns }
+  const lines = [...planLines(plan, `${stack}_`), `It waits because it ${concerns.join(', and ')}.`]
+  return { state: 'waiting', message: lines.join('\n'), planId: plan.Id, concerns }
 }

@@ -23316,6 +23316,9 @@ export namespace skep {
             /** PlannedChange startsEmpty. */
             startsEmpty?: (boolean|null);
 
+            /** PlannedChange risksData. */
+            risksData?: (boolean|null);
+
             /**
              * Creates a new PlannedChange instance using the specified properties.
              * @param [properties] Properties to set
@@ -23392,6 +23395,9 @@ export namespace skep {
 
                 /** PlannedChange startsEmpty */
                 startsEmpty?: (boolean|null);
+
+                /** PlannedChange risksData */
+                risksData?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

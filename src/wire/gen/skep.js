@@ -35672,6 +35672,7 @@ export const skep = $root.skep = (() => {
             PlannedChange.prototype.warnings = $util.emptyArray;
             PlannedChange.prototype.afterCanary = null;
             PlannedChange.prototype.startsEmpty = null;
+            PlannedChange.prototype.risksData = null;
 
             let $oneOfFields;
 
@@ -35684,6 +35685,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(PlannedChange.prototype, "_startsEmpty", {
                 get: $util.oneOfGetter($oneOfFields = ["startsEmpty"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(PlannedChange.prototype, "_risksData", {
+                get: $util.oneOfGetter($oneOfFields = ["risksData"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -35730,6 +35737,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(112).uint64(message.afterCanary);
                 if (message.startsEmpty != null)
                     writer.uint32(120).bool(message.startsEmpty);
+                if (message.risksData != null)
+                    writer.uint32(128).bool(message.risksData);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -35890,6 +35899,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.startsEmpty = reader.bool();
                             message._startsEmpty = "startsEmpty";
+                            continue;
+                        }
+                    case 16: {
+                            if (wireType !== 0)
+                                break;
+                            message.risksData = reader.bool();
+                            message._risksData = "risksData";
                             continue;
                         }
                     }

@@ -3,8 +3,11 @@ import { invalid, unavailable } from '#base/errors.js'
 import { sourceFaults } from '#manager/monitoring/problems/source-faults.js'
 import { sourceLoop } from '#manager/sources/source-loop.js'
 import type { Actor } from '#model/access/actor.js'
+import type { MountSpec } from '#model/containers/container-spec.js'
+import type { ServiceSpec } from '#model/service.js'
 import type { SourceChange } from '#model/stacks/source-requests.js'
 import { gitFollower } from '#model/stacks/stack-source.js'
+import type { ContainerStatus } from '#model/task.js'
 import { FakeGitHost, type Step } from '#test/support/sources/fake-git-host.js'
 import { refused } from '../control/fixture.js'
 import { member, startShop } from '../stacks/fixture.js'
@@ -105,6 +108,53 @@ describe('the loop that follows git repositories', () => {
     assert.equal(shop.store.view().index, index)
   })
 
+  it('asks once for stacks with a deploy key each, but not for one whose key is refused', async () => {
+    await using shop = await startFollowing()
+    const ssh = 'git@git.example.com:team.git'
+    shop.git.push(ssh, 'empty', () => [])
+    for (const stack of ['a', 'b', 'c']) await shop.follow({ stack, url: ssh, hostKeys: ['ssh-ed25519 AAAAkey'] })
+    const countLooks = async (): Promise<number> => {
+      shop.git.steps.length = 0
+      await shop.wait(1)
+      return shop.git.steps.filter((step) => step === `look ${ssh}`).length
+    }
+    assert.equal(await countLooks(), 1)
+    shop.git.refusedKeys.add((await shop.control.getSource('b', admin)).deployKey)
+    for (let minute = 0; minute < 30 && shop.faults().length === 0; minute++) await shop.wait(1)
+    assert.deepEqual([await countLooks(), shop.faults()], [2, ['source-unreadable b']])
+    shop.git.refusedKeys.clear()
+    await shop.wait(1)
+    assert.deepEqual([await countLooks(), shop.faults()], [1, []])
+  })
+
+  it('restarts a service that keeps its volume, and waits if it would leave its data behind', async () => {
+    await using shop = await startFollowing()
+    const added = [{ kind: 'volume', value: 'uploads' } as const]
+    await shop.control.changeGrants({ stack: 'shop', added, removed: [] }, admin)
+    let commits = 1
+    const deploy = async (image: string, target: string, over: Partial<ServiceSpec> = {}): Promise<string> => {
+      const mounts = target === '' ? [] : [{ type: 'volume', source: 'uploads', target, readOnly: false } as MountSpec]
+      shop.git.push(url, `c${++commits}`, () => [member('web', image, over, { mounts })])
+      await shop.sync()
+      return (await shop.source()).summary.state
+    }
+    assert.deepEqual([await deploy('web:2', '/data'), await deploy('web:3', '/data')], ['up to date', 'up to date'])
+    const states = [
+      await deploy('web:4', ''),
+      await deploy('web:4', '/elsewhere'),
+      await deploy('web:3', '/data', { mode: { kind: 'replicated', replicas: 0 } }),
+    ]
+    assert.deepEqual([new Set(states), shop.running('web')], [new Set(['waiting for approval']), ['web:3']])
+    assert.match((await shop.source()).message, /puts data of shop_web at risk/)
+    await shop.store.update((tx) => {
+      for (const task of shop.manager.running(shop.service('web').id)) {
+        const container = { ...task.status.container, imageVolume: '/var/lib/db' } as ContainerStatus
+        tx.update('task', { ...task, status: { ...task.status, container } })
+      }
+    })
+    assert.equal(await deploy('web:5', '/data'), 'waiting for approval')
+  })
+
   it('reports a repository that stays unreadable, and goes on asking it', async () => {
     await using shop = await startFollowing()
     shop.git.before = () => Promise.reject(unavailable('no route to host'))
@@ -163,7 +213,10 @@ describe('the loop that follows git repositories', () => {
     shop.push('c3', 'web:1')
     await shop.sync()
     const { planId, message } = await shop.source()
-    assert.deepEqual([shop.faults(), message], [['commit-waits shop'], 'worker: removed (stops 1 task)'])
+    assert.deepEqual(
+      [shop.faults(), message],
+      [['commit-waits shop'], 'worker: removed (stops 1 task)\nIt waits because it removes the service shop_worker.'],
+    )
     const approval = { stack: 'shop', force: false, approvedPlan: planId }
     await refused('forbidden', 'only users', shop.control.syncSource(approval, gitFollower('shop')))
     shop.push('c4', 'web:4')
