@@ -13,10 +13,14 @@ import { askProxy, waitForRoute } from '../../support/http/http-lab.js'
 import { addLabUser, type LabUser } from '../../support/hosts/lab-users.js'
 import { valueMark, writeMarkedStack } from '../../support/api/marked-stacks.js'
 import { agentOf, askAs, callAs, relayAs, type UserAnswer } from '../../support/api/user-requests.js'
+import { forgeToken, LabForge } from '../../support/sources/lab-forge.js'
 import { converged, printLogs, startSwarm } from '../../lab/swarm.js'
 
 /** The other stack. It begins with the name of the users' own, which must not make it theirs. */
 const other = 'shopmarked'
+/** Is only in a variable of a stack that follows a repository, which not even an admin may read. */
+const variableMark = 'a-variable-of-the-source'
+const sourceMarks = [forgeToken, variableMark]
 const permissionDenied = 7
 /** No object has this name, and no registry is asked for it. */
 const invalidName = '-NONE-'
@@ -33,6 +37,7 @@ describe('the roles of users', function () {
   let leader: LabHost
   let follower: LabHost
   let users: Record<'viewer' | 'viewerOfAll' | 'deployer' | 'admin', LabUser>
+  let forge: LabForge
   let own: Refs
   let foreign: Refs
   const agents = new Map<string, Agent>()
@@ -117,12 +122,15 @@ describe('the roles of users', function () {
     await leader.skep('stack', 'grant', 'shop', '--allow', `skep.backup.to=${leader.folder}/*`)
     for (const stack of ['shop', other]) await leader.skep('volume', 'backup', `${stack}_kept`)
     await leader.docker('create', '--name', `${other}-plain`, '-l', 'com.docker.stack.namespace=shop', 'busybox')
+    forge = await LabForge.start(leader)
+    for (const stack of ['pr-follows', other]) await forge.follow(leader, stack, 'absent', `--env=A=${variableMark}`)
   })
   afterEach(async function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab, 10)
   })
   after(async () => {
     for (const agent of agents.values()) agent.destroy()
+    forge?.[Symbol.dispose]()
     await lab?.close()
   })
 
@@ -252,6 +260,7 @@ describe('the roles of users', function () {
       const hidden = [
         'SWMTKN',
         'PRIVATE KEY',
+        ...sourceMarks,
         ...values,
         ...(name === 'viewerOfAll' ? [] : [other, ...Object.values(foreign)]),
       ]
@@ -282,6 +291,8 @@ describe('the roles of users', function () {
             const told = await expect({ volumes: own['backedUp'] ?? '' }, /200/)
             if (!/"ID":"[0-9a-f]{64}"/.test(told)) wrong.push(`${host.name} ${route} has no backup: ${told}`)
           } else if (isPlainRead) await expect(own, isMissing ? /404/ : /200/)
+          // It has no body, and the stack has no hold.
+          else if (route === 'DELETE /skep/v1/stacks/:name/hold') await expect(own, /204/)
           else await expect(check === 'push' || check === 'stack' ? own : {}, /400|404/)
           if (!(kind in foreign)) continue
           if (name === 'viewerOfAll') {
@@ -297,6 +308,33 @@ describe('the roles of users', function () {
       await Promise.all([leader, follower].map(checkRoutes))
       assert.deepEqual(wrong, [])
     })
+
+  it("let a deployer steer an own stack's source through both managers, and show nobody its credentials", async () => {
+    const steps: [string, number, object?][] = [
+      ['GET source', 200],
+      ['POST source', 200, { Branch: 'next' }],
+      ['POST source', 403, { URL: forge.silentUrl }],
+      ['POST sync', 200],
+      ['POST approve', 409],
+      ['PUT hold', 204, { Reason: 'a reason' }],
+      ['DELETE hold', 204],
+    ]
+    const answers: string[] = []
+    const expect = async (host: LabHost, step: string, wanted: number, json?: object): Promise<void> => {
+      const [line, body] = [step.replace(' ', ' /skep/v1/stacks/pr-follows/'), JSON.stringify(json)]
+      assert.equal((await askAs(users.viewer, host, line, { body })).status, 403, line)
+      const { status, text } = await askAs(users.deployer, host, line, { body })
+      assert.equal(status, wanted, `${line}: ${text}`)
+      answers.push(text)
+    }
+    for (const host of [leader, follower]) for (const step of steps) await expect(host, ...step)
+    for (const path of ['stacks', 'stacks/:name', 'stacks/:name/source', 'watch', 'problems', 'doctor'])
+      answers.push((await ask(users.admin, follower, `GET /skep/v1/${path}`, foreign)).text)
+    answers.push(await leader.skep('audit'), await leader.skep('events', '--since=1h', '--until=0s'))
+    answers.push(...lab.hosts.map(({ logPath }) => readFileSync(logPath, 'utf8')))
+    for (const mark of sourceMarks) assert.ok(!answers.join().includes(mark), mark)
+    await expect(follower, 'DELETE source', 204)
+  })
 
   it('refuse selections, plans and changes that name the other stack, and tell nothing more of it', async () => {
     const task = { ContainerSpec: { Image: 'busybox' } }

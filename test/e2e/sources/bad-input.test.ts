@@ -1,8 +1,13 @@
 import { strict as assert } from 'node:assert'
 import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
 import { chownSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import { connect, type AddressInfo, type Socket } from 'node:net'
 import { join } from 'node:path'
+import { pipeline } from 'node:stream'
 import { TreeFetcher, treeLimits } from '#daemon/sources/fetch-tree.js'
+import { runGit } from '#daemon/sources/git.js'
 import { runInSandbox, sandboxUid } from '#daemon/sources/sandbox.js'
 import type { ProblemsJson } from '#model/monitoring/problem-json.js'
 import type { StackJson } from '#model/stacks/stack-history.js'
@@ -105,6 +110,7 @@ describe('a followed repository with bad input', function () {
       [/it is \$\{KEY\}/, withWeb({ image: undefined, build: { ...build, args: ['KEY'] } })],
       [/no ssh agent/, withWeb({ image: undefined, build: { ...build, ssh: ['default'] } })],
       [/logo is in Git LFS/, { ...withWeb({}, { configs: { logo: { file: 'logo' } } }), logo: pointer }],
+      [/mounts \.\/data of the repository/, withWeb({ volumes: ['./data:/data'] })],
       [/Compose file is empty/, { 'compose.yaml': '' }],
     ]
     for (const [reason, files] of rows) await assertRefused(reason, () => forge.push('app', files))
@@ -190,6 +196,32 @@ describe('a followed repository with bad input', function () {
       const lines = end.stdout.replace(/ \/lib64/, '').split('\n')
       const paths = '/bin /dev /home /lib /sbin /system /usr /dev/null /dev/urandom'
       assert.deepEqual(lines, [`${sandboxUid}`, `${sandboxUid}`, paths, 'a', ''])
+    })
+
+    it("goes through the daemon's proxy, but not to this host", async () => {
+      const direct = await forge.serveOnLoopback('app')
+      const { port } = new URL(direct.url)
+      const tunnels: string[] = []
+      const proxy = createServer().on('connect', ({ url, headers }, client: Socket) => {
+        if (!headers['proxy-authorization']) {
+          client
+            .on('error', () => undefined)
+            .end('HTTP/1.1 407 Log in\r\nProxy-Authenticate: Basic realm="lab"\r\nConnection: close\r\n\r\n')
+          return
+        }
+        tunnels.push(`${url} ${headers['proxy-authorization']}`)
+        client.write('HTTP/1.1 200 OK\r\n\r\n')
+        pipeline(client, connect(Number(port), '127.0.0.1'), client, () => undefined)
+      })
+      await once(proxy.listen(0, '127.0.0.1'), 'listening')
+      using _closing = { [Symbol.dispose]: () => void proxy.close() }
+      const httpsProxy = `ann:secret@127.0.0.1:${(proxy.address() as AddressInfo).port}`
+      const deps = { mountPoint, proxies: { httpProxy: '', httpsProxy, noProxy: '' } }
+      for (const url of [direct.url, `https://forge.test:${port}/app`]) {
+        const end = await runGit(deps, { ...direct, url }, { args: ['ls-remote', url], url }, signal)
+        assert.match(end.stdout, /refs\/heads\/main/, end.stderr)
+      }
+      assert.deepEqual(new Set(tunnels), new Set([`forge.test:${port} Basic ${btoa('ann:secret')}`]))
     })
 
     it('ends a download at the limit', async () => {

@@ -1,11 +1,13 @@
 import { strict as assert } from 'node:assert'
-import { readdirSync, readFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { StackJson } from '#model/stacks/stack-history.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { converged, printLogs, startSwarm } from '../../lab/swarm.js'
 import { eventually } from '../../support/eventually.js'
+import { busyboxArchive } from '../../support/images/busybox-image.js'
+import { startLabRegistry, type LabRegistry } from '../../support/registries/lab-registry.js'
 import { forgeToken, LabForge, quickService } from '../../support/sources/lab-forge.js'
 
 describe('the main path of following a git repository', function () {
@@ -13,6 +15,7 @@ describe('the main path of following a git repository', function () {
   let lab: Lab
   let host: LabHost
   let forge: LabForge
+  let registry: LabRegistry | undefined
 
   const password = 'a-password-of-the-shop'
   const web = quickService({ image: undefined, build: 'web', environment: ['PASSWORD=${PASSWORD}'] })
@@ -22,7 +25,7 @@ describe('the main path of following a git repository', function () {
     (await host.getJson<StackJson>('/skep/v1/stacks/shop')).Revisions.map(({ Commit }) => Commit)
 
   before(async () => {
-    lab = await startSwarm({ hosts: 1, managers: 1 })
+    lab = await startSwarm({ hosts: 1, managers: 1, flags: ['--insecure-registry', '0.0.0.0/0'] })
     host = lab.host(1)
     forge = await LabForge.start(host)
   })
@@ -30,6 +33,7 @@ describe('the main path of following a git repository', function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab, 15)
   })
   after(async () => {
+    registry?.stop()
     forge?.[Symbol.dispose]()
     await lab?.close()
   })
@@ -78,6 +82,30 @@ describe('the main path of following a git repository', function () {
     await converged(host, 'shop_db', 1)
   })
 
+  it('gives a service with a volume a private image without approval, and deploys a new login', async () => {
+    registry = await startLabRegistry(host, join(lab.folder, 'registry'), { needsLogin: true })
+    const [image, config] = [`${registry.address}/db:1`, join(lab.folder, 'config')]
+    const auths = { [registry.address]: { auth: btoa('ann:secret') } }
+    mkdirSync(config)
+    writeFileSync(join(config, 'config.json'), JSON.stringify({ auths }))
+    writeFileSync(join(config, 'db.tar'), await busyboxArchive([{ name: image, command: ['true'] }]))
+    await host.docker('load', '-i', join(config, 'db.tar'))
+    for (const verb of ['push', 'rmi']) await host.docker('--config', config, verb, image)
+    const setLogin = (all: object): Promise<string> =>
+      host.skep('stack', 'follow', '-q', 'shop', `--env=DOCKER_AUTH_CONFIG=${JSON.stringify({ auths: all })}`)
+    const countDeployments = async (): Promise<number> => (await host.skep('audit')).split('stack deploy').length
+    await setLogin({})
+    const before = await countDeployments()
+    await setLogin(auths)
+    assert.equal(await countDeployments(), before + 1)
+    await host.skep('exec', 'shop_db.1', 'touch', '/data/rows')
+    const services = { web, db: quickService({ image, volumes: ['data:/data'] }) }
+    await forge.push('team', { 'shop/compose.yaml': { services, volumes: { data: {} } } })
+    await sync()
+    assert.match(await host.skep('service', 'ps', '--no-trunc', 'shop_db'), /db:1@sha256.* Running +Running/)
+    assert.equal(await host.skep('exec', 'shop_db.1', 'ls', '/data'), 'rows')
+  })
+
   it('shows no credential, keeps no checkout, and ends with the stack', async () => {
     const shown = [
       await host.skep('stack', 'source', 'shop'),
@@ -85,8 +113,9 @@ describe('the main path of following a git repository', function () {
       (await host.api('GET', '/skep/v1/stacks/shop/source')).body,
       readFileSync(host.logPath, 'utf8'),
     ].join()
-    assert.match(shown, /Variables: +PASSWORD\n/)
-    for (const secret of [forgeToken, password, 'PRIVATE KEY']) assert.ok(!shown.includes(secret), secret)
+    assert.match(shown, /Variables: +DOCKER_AUTH_CONFIG, PASSWORD\n/)
+    for (const secret of [forgeToken, password, btoa('ann:secret'), 'PRIVATE KEY'])
+      assert.ok(!shown.includes(secret), secret)
     await eventually('no checkout is left', () => readdirSync(join(host.dataRoot, 'checkouts')).length === 0)
     await host.skep('stack', 'rm', 'shop')
     await assert.rejects(sync(), /stack shop follows no repository/)

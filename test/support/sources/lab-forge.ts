@@ -18,6 +18,8 @@ export type Files = Record<string, string | { link: string } | object | null>
 
 /** Git's own servers on a host of the lab: `git http-backend` behind TLS with a token, and sshd. */
 export class LabForge implements Disposable {
+  /** How often it was asked for the branches of a repository over HTTPS. */
+  questions = 0
   private readonly servers: Server[] = []
   private readonly connections = new Set<Socket>()
 
@@ -33,7 +35,7 @@ export class LabForge implements Disposable {
       ...['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-subj', '/CN=forge'],
       ...[
         '-addext',
-        `subjectAltName=IP:${host.ipv4},IP:127.0.0.1`,
+        `subjectAltName=IP:${host.ipv4},IP:127.0.0.1,DNS:forge.test`,
         '-keyout',
         forge.at('key.pem'),
         '-out',
@@ -59,7 +61,12 @@ export class LabForge implements Disposable {
   }
 
   /** Runs `skep stack follow` with the token and the certificate. */
-  follow(manager: LabHost, stack: string, repository: string, ...flags: string[]): ReturnType<LabHost['runSkep']> {
+  follow(
+    manager: Pick<LabHost, 'runSkep' | 'socketPath'>,
+    stack: string,
+    repository: string,
+    ...flags: string[]
+  ): ReturnType<LabHost['runSkep']> {
     const access = ['--cacert', this.at('cert.pem'), '--password-stdin']
     const words = ['stack', 'follow', '-q', stack, this.urlOf(repository), ...access, ...flags]
     return manager.runSkep(['-H', `unix://${manager.socketPath}`, ...words], { input: forgeToken })
@@ -135,6 +142,7 @@ exec setpriv --reuid 65534 --inh-caps +dac_override --ambient-caps +dac_override
 
   private createHttpsServer(): Server {
     const web = serveRepositories(this.folder, (header) => header === `Basic ${btoa(`git:${forgeToken}`)}`)
+    web.on('request', ({ url = '' }) => (this.questions += Number(url.includes('/info/refs'))))
     const tls = { key: readFileSync(this.at('key.pem')), cert: readFileSync(this.at('cert.pem')) }
     return createTlsServer(tls, (connection) => web.emit('connection', connection))
   }
