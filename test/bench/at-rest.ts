@@ -75,7 +75,7 @@ async function runServices(leader: MeasuredEngine, count: number): Promise<void>
   await eventually('all services run', areRunning, { timeoutMs: 600_000, everyMs: 2_000 })
 }
 
-async function readCommitIndex({ host }: MeasuredEngine): Promise<number> {
+export async function readCommitIndex({ host }: Pick<MeasuredEngine, 'host'>): Promise<number> {
   const index = /^swarm_raft_commit_index (\d+)$/m.exec((await host.api('GET', '/metrics')).body)?.[1]
   if (index === undefined) throw new Error('the metrics of the leader have no commit index')
   return Number(index)

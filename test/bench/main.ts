@@ -18,6 +18,7 @@ import { busyboxArchive } from '../support/images/busybox-image.js'
 import { earlierReleases, isEarlierRelease } from '../support/releases/earlier-release.js'
 import { benchAnyNode } from './any-node.js'
 import { benchAtRest } from './at-rest.js'
+import { benchFollowing } from './following.js'
 import { benchAutoscale } from './autoscale.js'
 import { benchBackup } from './backup.js'
 import type { Bench, BenchContext } from './bench.js'
@@ -119,6 +120,7 @@ const otherBenches: Readonly<Record<string, Bench>> = {
   usage: benchUsage,
   'at-rest': (context) =>
     benchAtRest(context, resolve(values.daemon), isEarlierRelease(values.peer) ? values.peer : undefined),
+  following: (context) => benchFollowing(context, resolve(values.daemon)),
   'idle-services': benchIdleServices,
   writes: (context) =>
     values.peer === 'etcd' ? benchReplicated(context) : benchWrites(context, [resolve(values.daemon)]),
