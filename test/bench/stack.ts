@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { TaskJson } from '../lab/swarm.js'
+import { withTimeout } from '#base/clock.js'
+import { systemClock } from '#sys/system-clock.js'
 import { Lab } from '../lab/lab.js'
 import { busyboxArchive, type ImageRecipe } from '../support/images/busybox-image.js'
 import { eventually } from '../support/eventually.js'
@@ -10,6 +11,7 @@ import { DockerEngine } from './docker-engine.js'
 import { cpuMs, getJson, type MeasuredEngine } from './measured-engine.js'
 import type { Figure } from './report.js'
 import { startSwarm } from './rollout.js'
+import { RunningContainers } from './running-containers.js'
 import { SkepEngine } from './skep-engine.js'
 import { serviceNames, stackFile, taskCount, type Balancing } from './stack-file.js'
 import { summarise } from './statistics.js'
@@ -62,7 +64,8 @@ export async function benchStack(context: BenchContext, deps: { daemon: string; 
       for (const [name, side] of sides) {
         // That time is mostly the services' `monitor`, which does not vary.
         if (side.waits && round > 1) continue
-        const taken = [await deploy(lab, side, 1), await deploy(lab, side, 2)]
+        using running = await RunningContainers.watch(side.engines)
+        const taken = [await deploy(lab, side, 1, running), await deploy(lab, side, 2, running)]
         const times = taken.map(({ tookMs }) => `${Math.round(tookMs)} ms`).join(', ')
         context.say(`stack: round ${round} of ${rounds}, ${name}: ${times}`)
         samples.get(name)?.push(taken)
@@ -108,21 +111,22 @@ function runClient({ name, host }: MeasuredEngine, ...args: string[]): Promise<s
   return name === 'skep' ? host.skep(...args) : host.docker(...args)
 }
 
-async function deploy(lab: Lab, { engines, balancing, waits }: Side, version: number): Promise<Sample> {
+async function deploy(
+  lab: Lab,
+  { engines, balancing, waits }: Side,
+  version: number,
+  running: RunningContainers,
+): Promise<Sample> {
   const [manager] = engines
   const image = imageOf(lab, version)
   const file = join(lab.folder, 'stack.json')
   writeFileSync(join(lab.folder, 'settings'), 'colour=blue\n')
   writeFileSync(file, JSON.stringify(stackFile(image, balancing, './settings')))
-  const runsOnlyNewVersion = async (): Promise<boolean> => {
-    const tasks = await getJson<TaskJson[]>(manager, '/v1.41/tasks')
-    const running = tasks.filter(({ Status }) => Status.State === 'running')
-    return running.length === taskCount && running.every(({ Spec }) => Spec.ContainerSpec.Image.split('@')[0] === image)
-  }
   const pids = engines.flatMap((engine) => engine.daemonPids())
   const [startMs, startCpuMs] = [performance.now(), cpuMs(pids)]
   await runClient(manager, 'stack', 'deploy', '-c', file, ...(waits ? ['--detach=false'] : []), stack)
-  await eventually(`${manager.name}: all tasks run ${image}`, runsOnlyNewVersion, polling)
+  const tooLate = (): Error => new Error(`${manager.name}: not all tasks run ${image}`)
+  await withTimeout(systemClock, polling.timeoutMs, running.whenAllRun(taskCount, image), tooLate)
   const sample = { tookMs: performance.now() - startMs, cpuMs: cpuMs(pids) - startCpuMs }
   await checkNames(engines, version)
   return sample
