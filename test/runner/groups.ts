@@ -13,7 +13,7 @@ interface Seconds {
 }
 /** A file that takes more is long. Of the suites without a limit, only the main paths are short. */
 const shortMax: Record<string, Seconds> = {
-  unit: { wall: 30, cpu: 6 },
+  unit: { wall: 30, cpu: 5.4 },
   sim: { wall: 90, cpu: 25 },
   conformance: { wall: 30, cpu: 6 },
 }
