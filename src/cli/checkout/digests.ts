@@ -19,6 +19,8 @@ export interface BuildInputs {
 
 /** github.com/git-lfs/git-lfs, docs/spec.md */
 const lfsPointer = /^version https:\/\/git-lfs\.github\.com\/spec\/v1\noid /
+/** github.com/AGWA/git-crypt, `clean` in commands.cpp */
+const gitCryptMark = '\0GITCRYPT\0'
 
 /** For the services that have `build`, each after its bases. All of them need their image's name. */
 export async function digestBuilds(file: StackFile, stack: string): Promise<Map<string, BuildInputs>> {
@@ -81,6 +83,8 @@ async function digestFile(path: string): Promise<string> {
   for await (const chunk of createReadStream(path) as AsyncIterable<Buffer>) {
     if (isFirst && lfsPointer.test(chunk.toString('latin1', 0, 100)))
       throw invalid(`${path} is in Git LFS, which the swarm does not fetch. Commit the file itself, or deploy from CI`)
+    if (isFirst && chunk.toString('latin1', 0, gitCryptMark.length) === gitCryptMark)
+      throw invalid(`${path} is encrypted with git-crypt, and the swarm has no key. Use a variable, or deploy from CI`)
     isFirst = false
     hash.update(chunk)
   }

@@ -31,7 +31,7 @@ export const follow = verb({
     'The swarm looks for new commits each minute, and deploys as "stack deploy --build --prune" does, if the rendered stack or the input of a build has changed. It has the rights of a deployer of the stack. A change waits for "skep stack approve" if it removes something, leaves data behind, or starts an empty volume after the first deployment.',
     'For a stack that follows already, it changes what is given and keeps the rest. A new URL drops the credentials.',
     'The variable DOCKER_AUTH_CONFIG gives the logins for private images, as {"auths": …} in config.json.',
-    'A commit may have 1 GiB, 100,000 files and 20 submodules, and its builds may take an hour. Submodules on other hosts, and a URL that a deployer gives, need the grant "--allow Download=HOST". Git LFS and build.ssh are not supported.',
+    'A commit may have 1 GiB, 100,000 files and 20 submodules, and its builds may take an hour. Submodules on other hosts, and a URL that a deployer gives, need the grant "--allow Download=HOST". Git LFS, git-crypt and build.ssh are not supported.',
     exitCodes,
   ].join('\n\n'),
   usage: 'STACK [URL]',
