@@ -241,6 +241,8 @@ describe('execs on the real kernel', function () {
     await eventually('it has read and written', () => readFileSync(`/proc/${pid}/cmdline`, 'utf8').startsWith('sleep'))
     const identityOf = (path: string): string => `${statSync(path).dev}:${statSync(path).ino}`
     for (const fd of [0, 1, 2]) assert.notEqual(identityOf(`/proc/${pid}/fd/${fd}`), identityOf('/dev/null'), `${fd}`)
+    // Some programs read a pipe instead of their usual input.
+    assert.equal(statSync(`/proc/${pid}/fd/0`).rdev, statSync('/dev/null').rdev)
     await engine.remove(id, { force: true, volumes: true, link: false })
   })
 

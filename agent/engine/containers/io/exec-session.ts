@@ -13,6 +13,8 @@ export class ExecSession {
   /** Resolves when the process runs, or could not be started. */
   readonly begun: Promise<void>
   markBegun: () => void = () => undefined
+  /** Whether the engine runs it again and again, as a check. */
+  isCheck = false
   /** With a terminal. */
   hub: AttachHub | undefined
   /** Without a terminal: the runtime with its pipes. */

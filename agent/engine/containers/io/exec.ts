@@ -27,7 +27,7 @@ import { runningLinkEnvironment } from '../net/links.js'
 import { OutputQueue } from './output-queue.js'
 import { readInRoot } from '../files/rootfs-path.js'
 import type { TerminalSize } from '../types.js'
-import { openEmptyInput, openOwnNull } from './unattached-streams.js'
+import { openEmptyInput, openOwnNull, type OwnDescriptor } from './unattached-streams.js'
 
 /** The number of ended execs that can still be inspected, for each container. */
 const endedExecsMax = 64
@@ -166,13 +166,16 @@ async function startOnTerminal(
 function spawnRuntime(
   context: EngineContext,
   container: Container,
-  { id, request }: ExecSession,
+  { id, request, isCheck }: ExecSession,
   detached: boolean,
 ): SpawnedProcess {
   const runtime = runtimeOf(context, container)
   const isOutputUnread = detached || !request.AttachStdout
-  using input = detached || !request.AttachStdin ? openEmptyInput() : undefined
-  using output = isOutputUnread ? openOwnNull(join(context.paths.container(container.id), `null-${id}`)) : undefined
+  const nullPath = join(context.paths.container(container.id), `null-${id}`)
+  // A device for each check would write to the disk of a host at rest.
+  const openInput = (): OwnDescriptor => (isCheck ? undefined : openOwnNull(nullPath, 'r')) ?? openEmptyInput()
+  using input = detached || !request.AttachStdin ? openInput() : undefined
+  using output = isOutputUnread ? openOwnNull(nullPath, 'w') : undefined
   const descriptors = [input?.fd ?? 'input', output?.fd ?? 'output', 'output'] as const
   const spawn = (): SpawnedProcess => runtime.exec(container.id, context.paths.exec(container.id, id), descriptors)
   // Runtimes set the score only for a container's first process.

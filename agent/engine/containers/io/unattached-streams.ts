@@ -25,13 +25,13 @@ export function openEmptyInput(): OwnDescriptor {
 
 /**
  * A null device that no other process has, made at `path` for a moment. Unlike a pipe, it takes output after the daemon
- * has ended. Undefined where devices cannot be made or opened, as without root.
+ * has ended, and programs such as ripgrep do not take it for piped input. Undefined where devices cannot be made or opened, as without root.
  */
-export function openOwnNull(path: string): OwnDescriptor | undefined {
+export function openOwnNull(path: string, mode: 'r' | 'w'): OwnDescriptor | undefined {
   try {
     makeNode(path, NodeKind.character, 0o666, nullDevice)
     try {
-      return own(openSync(path, 'w'))
+      return own(openSync(path, mode))
     } finally {
       unlinkSync(path)
     }

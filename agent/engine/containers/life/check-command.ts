@@ -38,6 +38,7 @@ export class CheckCommand {
     command: string[],
   ) {
     this.session = createExec(context, container, { Cmd: command, AttachStdout: true, AttachStderr: true })
+    this.session.isCheck = true
   }
 
   /** Does not kill the runtime before it has started the program, which would continue and keep the pipes open. */
