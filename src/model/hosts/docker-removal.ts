@@ -27,6 +27,8 @@ export interface StoredInDocker {
   /** Their names. */
   Containers: string[]
   HasSwarm: boolean
+  /** Absent if containerd's store has them, which only a running Docker can read. */
+  Images?: { Id: string; RepoTags: string[]; RepoDigests: string[] }[]
 }
 
 export interface HostPath {

@@ -175,12 +175,22 @@ describe('leaving Docker on hosts whose only runtime is its runc', function () {
 
   it('examines the directory of a Docker that is stopped, and says if it finds none', async () => {
     await swarms.docker('swarm', 'leave', '--force')
+    await swarms.loadIntoDocker([{ name: 'built:1', command: ['true'] }], [1])
     await swarms.engine(1).end()
+    const hasContainerdStore = existsSync(join(docker.dataRoot, 'rootfs'))
+    assert.match(
+      await check(1, '--docker-root', docker.dataRoot),
+      hasContainerdStore ? /unknown +Only a running Docker can list/ : /lost +The image built:1 is in no registry/,
+    )
+    await host.skep('load', '-i', join(swarms.lab.folder, 'images.tar'))
     assert.match(
       await check(1, '--docker-root', join(host.folder, 'none')),
       /unknown +Docker is stopped, and has no dir/,
     )
-    assert.match(await check(0, '--docker-root', docker.dataRoot), /Docker is stopped\. Its volumes and containers in/)
+    assert.match(
+      await check(hasContainerdStore ? 1 : 0, '--docker-root', docker.dataRoot),
+      /Docker is stopped\. Its volumes and containers in/,
+    )
     writeFileSync(join(folderOf('data'), 'rows'), 'a late row')
     assert.match(
       await check(1, '--docker-root', docker.dataRoot),

@@ -17,9 +17,9 @@ export function checkLeftInDocker(
 ): void {
   if (survey.docker) {
     checkContainers(survey, verdict)
-    checkImages(survey, verdict)
     checkPluginVolumes(survey, verdict)
   } else checkWithoutDockerd(survey, verdict)
+  checkImages(survey, verdict)
   checkVolumes(survey, entries, skepsVolumes, verdict)
 }
 
@@ -40,10 +40,10 @@ function checkContainers({ contents, docker }: HostSurvey, { breaks, lost, unkno
 }
 
 /** With containerd's image store, a built image has a digest like a pulled one, so all others get a note. */
-function checkImages({ docker, skep }: HostSurvey, { lost, note }: Verdict): void {
+function checkImages({ docker, facts, skep }: HostSurvey, { lost, note }: Verdict): void {
   const known = new Set(skep.images.flatMap(({ Id, RepoTags, RepoDigests }) => [Id, RepoTags, RepoDigests].flat()))
   const others: string[] = []
-  for (const { Id: id, RepoTags: tags, RepoDigests: digests } of docker?.images ?? []) {
+  for (const { Id: id, RepoTags: tags, RepoDigests: digests } of docker?.images ?? facts.Stored?.Images ?? []) {
     const name = tags?.find((tag) => tag !== '<none>:<none>')
     if (name === undefined || [id, tags, digests].flat().some((one) => one && known.has(one))) continue
     if (digests?.length) others.push(name)
@@ -69,7 +69,10 @@ function checkWithoutDockerd({ host, facts, contents }: HostSurvey, { lost, unkn
   else if (!stored) note.push(`Docker is not installed, and ${root} does not exist.`)
   else {
     const state = dockerd === 'installed' ? 'stopped' : 'not installed'
-    note.push(`Docker is ${state}. Its volumes and containers in ${root} were examined, but not its images.`)
+    const ofImages = stored.Images ? ', and its images too' : ', but not its images'
+    note.push(`Docker is ${state}. Its volumes and containers in ${root} were examined${ofImages}.`)
+    if (!stored.Images && dockerd === 'installed')
+      unknown.push('Only a running Docker can list its images, of which some may be in no registry. Start Docker.')
     const containers = stored.Containers.filter((name) => !name.endsWith(movedSuffix)).sort()
     if (containers.length > 0)
       lost.push(`Docker has the containers ${listSome(containers, 10)}. Start Docker, and move or remove them.`)

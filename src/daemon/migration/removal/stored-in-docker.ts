@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { readdir } from 'node:fs/promises'
+import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { errnoOf, invalid } from '#base/errors.js'
 import { findLastChange } from '#engine/volume/last-change.js'
@@ -34,7 +34,27 @@ export async function readStored(
     const name = await readField(join(root, 'containers', id, 'config.v2.json'), 'Name')
     Containers.push(name?.replace(/^\//, '') || id.slice(0, 12))
   }
-  return { Volumes, Containers, HasSwarm: existsSync(join(root, 'swarm/docker-state.json')) }
+  const Images = await readImages(root)
+  return { Volumes, Containers, HasSwarm: existsSync(join(root, 'swarm/docker-state.json')), ...(Images && { Images }) }
+}
+
+/** Each storage driver lists the names of its images in a file: see reference/store.go in moby. */
+async function readImages(root: string): Promise<StoredInDocker['Images']> {
+  const names = new Map<string, string[]>()
+  const drivers = (await listIfPresent(join(root, 'image'))) ?? []
+  const paths = drivers.map((driver) => join(root, 'image', driver, 'repositories.json')).filter(existsSync)
+  // Only a Docker with containerd's store has `rootfs`. It may have kept the file from before.
+  if (paths.length === 0 || existsSync(join(root, 'rootfs'))) return undefined
+  for (const path of paths) {
+    const stored = JSON.parse(await readFile(path, 'utf8')) as { Repositories?: Record<string, Record<string, string>> }
+    for (const [name, id] of Object.values(stored.Repositories ?? {}).flatMap((one) => Object.entries(one)))
+      names.set(id, [...(names.get(id) ?? []), name])
+  }
+  return [...names].map(([Id, all]) => ({
+    Id,
+    RepoTags: all.filter((name) => !name.includes('@')),
+    RepoDigests: all.filter((name) => name.includes('@')),
+  }))
 }
 
 /** Throws if the directory exists and cannot be read. */
