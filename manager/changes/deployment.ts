@@ -5,6 +5,7 @@ import type { ServiceSpec } from '#model/service.js'
 import { checkStackName, stackLabel } from '#model/stacks/stack.js'
 import type { ChangeDeps } from '../control/deps.js'
 import { surveyVolumes, type VolumeSurvey } from '../control/empty-volumes.js'
+import { withInheritedVolumes } from '../control/inherited-volumes.js'
 import { runSteps } from '../store/steps.js'
 import { planRollback } from './rollback.js'
 
@@ -26,7 +27,10 @@ export async function prepareDeployment(deps: ChangeDeps, given: ChangeRequest):
     ({ request } = await runSteps(planRollback(view, stack, rollbackTo, deps.images), deps.clock, () =>
       deps.store.nextTurn(),
     ))
-  else if (stack !== undefined) request = withStackLabels(given, stack)
+  else if (stack !== undefined) {
+    request = withStackLabels(given, stack)
+    request = { ...request, services: await withInheritedVolumes(deps, request.services) }
+  }
   const created = request.services
     .filter(({ name }) => !view.byName('service', name))
     .map((spec) => ({ id: deps.ids.objectId() as ServiceId, spec }))

@@ -8,6 +8,7 @@ import { listPrimaryPeers } from '../orchestrator/rules/primary-peers.js'
 import type { Task } from '#model/task.js'
 import type { ControlDeps } from './deps.js'
 import { surveyVolumes, type VolumeSurvey } from './empty-volumes.js'
+import { withInheritedVolumes } from './inherited-volumes.js'
 import { recordPresentVolumes } from './present-volumes.js'
 import { proceedWithoutMembers, withClusterWarnings } from '../activities/clusters/requests.js'
 import { runNow } from '../activities/schedules/runs.js'
@@ -39,8 +40,9 @@ export class ServiceControl {
     return resolve(this.deps.store.view(), 'service', ref)
   }
 
-  async create(spec: ServiceSpec, actor: Actor = unknownActor, deployed: string[] = []): Promise<WrittenService> {
+  async create(given: ServiceSpec, actor: Actor = unknownActor, deployed: string[] = []): Promise<WrittenService> {
     const { ids } = this.deps
+    const [spec = given] = deployed.length > 0 ? await withInheritedVolumes(this.deps, [given]) : []
     const id = ids.objectId() as ServiceId
     const survey = await surveyVolumes(this.deps, [{ id, spec }])
     const file = fileOfDeployed(spec, deployed)
@@ -56,11 +58,12 @@ export class ServiceControl {
   async update(
     ref: string,
     version: number,
-    spec: ServiceSpec,
+    given: ServiceSpec,
     rollback: boolean,
     actor: Actor = unknownActor,
     deployed: string[] = [],
   ): Promise<WrittenService> {
+    const [spec = given] = deployed.length > 0 ? await withInheritedVolumes(this.deps, [given]) : []
     const { id, spec: present, previousSpec = spec } = this.get(ref)
     const survey = await surveyVolumes(this.deps, [{ id, spec: rollback ? previousSpec : spec }])
     const file = fileOfDeployed(spec, deployed)

@@ -60,7 +60,7 @@ import { DaemonMetrics } from './metrics/daemon-metrics.js'
 import { parseMetricsAddress, serveMetrics } from './metrics/server.js'
 import { DockerReader } from './migration/docker-reader.js'
 import { NodeMigration } from './migration/node-migration.js'
-import { Takeovers } from './projects/takeovers.js'
+import { findInheritedPath, Takeovers } from './projects/takeovers.js'
 import { WriterGuard } from './projects/writer-guard.js'
 import { reload } from './reload.js'
 import { linkDockerSocket } from './rootless/docker-socket.js'
@@ -162,7 +162,7 @@ export async function startDaemon(
       files: parts.engine.context.files,
       docker,
       findHold: (containerId) => opened.takeovers?.findHold(containerId),
-      log,
+      clock,
     })
     parts.engine.context.dataGuard = writerGuard
     const moments = new VolumeMoments({
@@ -269,6 +269,7 @@ export async function startDaemon(
     agent.answers.set(questions.filledVolumes, () => listFilledVolumes(parts))
     agent.answers.set(questions.volumeDriver, (name) => findVolumeDriver(parts.volumes, name))
     agent.answers.set(questions.volumeKinds, (names) => names.map((name) => volumeKindOf(parts.volumes, name)))
+    agent.answers.set(questions.inheritedPath, ({ volume, stack }) => findInheritedPath(parts.volumes, volume, stack))
     agent.answers.set(questions.otherWriters, (services) => writerGuard.warnOfServices(services))
     agent.answers.set(questions.namedImage, (name) => findNamedImage(parts.images.store, name))
     const keptImages = new KeptImages({
@@ -333,6 +334,7 @@ export async function startDaemon(
     migration.recover()
     const doctor = new Doctor({
       migration,
+      writerGuard,
       audit,
       config,
       parts,

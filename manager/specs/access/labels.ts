@@ -4,6 +4,7 @@ import type { Carrier } from '#model/settings/setting.js'
 import { findSetting } from '#model/settings/settings.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { buildInputsLabel } from '#model/stacks/stack-source.js'
+import { projectLabel } from '#model/stacks/takeover.js'
 import { backupRepository, backupSecret } from './references.js'
 import { routesRule } from './route-rules.js'
 import { checkedAbove, closed, open, quoted, type Rule } from './rules.js'
@@ -50,6 +51,8 @@ export function labelsOn(carrier?: Carrier): Rule<Record<string, string>> {
   return (labels, context) =>
     Object.entries(labels).flatMap(([label, text]) => {
       if (label === stackLabel) return text === context.stack ? [] : `each label ${stackLabel} must be ${context.stack}`
+      // It marks the mounts that a stack has inherited from its project.
+      if (label === projectLabel && carrier === 'volume' && text === context.stack) return []
       if (!reserved.test(label) || label === buildInputsLabel) return []
       const setting = findSetting(label)
       if (setting && setting.on !== carrier) return `the label ${setting.label} belongs on a ${setting.on}`

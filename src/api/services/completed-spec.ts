@@ -9,7 +9,7 @@ import { withIsolationOf } from './isolation.js'
 import { withKeptDigest } from './kept-digest.js'
 import { volumeOptionWarnings } from './volume-options.js'
 
-export type CompletionDeps = Pick<ApiDeps, 'images' | 'serviceImages' | 'swarm' | 'clock'>
+export type CompletionDeps = Pick<ApiDeps, 'images' | 'serviceImages' | 'swarm' | 'volumes' | 'clock'>
 
 /**
  * The spec that the managers get for the one that a client has sent, with warnings and notices for the client. Plans and

@@ -13,10 +13,12 @@ import {
 import { deepEqual } from '#model/schema/equality.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { loginFor } from '#model/images/registry-login.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import { inheritedPathLabel } from '#model/stacks/takeover.js'
 import type { ApiDeps } from '../backends.js'
 import { serviceLogin } from '../registry-auth.js'
 
-type Deps = Pick<ApiDeps, 'images' | 'swarm' | 'clock'>
+type Deps = Pick<ApiDeps, 'images' | 'swarm' | 'volumes' | 'clock'>
 
 /** A warning is not worth a long wait. Doctor names the volume once a task has started. */
 const lookUpTimeoutMs = 3_000
@@ -36,10 +38,21 @@ export async function imageVolumeWarnings(
   const declared = await findDeclaredPaths(deps, container, stored).catch(() => [])
   const uncovered = findUncoveredPaths(declared, targetsOf(container))
   const known = stored && !repeats && uncovered.length > 0 ? await findKnownGaps(deps, stored, container, declared) : []
-  return uncovered
-    .filter((path) => !known.includes(path))
+  const gaps = uncovered.filter((path) => !known.includes(path))
+  const inherited = gaps.length > 0 ? await findInheritedPaths(deps, spec).catch((): string[] => []) : []
+  return gaps
+    .filter((path) => !inherited.includes(path))
     .slice(0, imageVolumesMax)
     .map((path) => `${describeUncoveredVolume(spec.name, path.slice(0, imageVolumePathMax))}: ${uncoveredVolumeRemedy}`)
+}
+
+/** The managers mount what a stack has inherited from its project on this host, although the file has no such mount. */
+async function findInheritedPaths({ volumes, clock }: Deps, { labels }: ServiceSpec): Promise<string[]> {
+  const stack = labels[stackLabel]
+  if (stack === undefined) return []
+  const listing = volumes.list({ usage: false })
+  const all = await withTimeout(clock, lookUpTimeoutMs, listing, () => new Error('a volume plugin does not answer'))
+  return all.flatMap(({ Labels }) => (Labels?.[stackLabel] === stack && Labels[inheritedPathLabel]) || [])
 }
 
 /** The paths that the stored service leaves uncovered. `declared` are those of the image that `next` has. */

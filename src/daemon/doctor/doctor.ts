@@ -61,6 +61,7 @@ interface DoctorDeps {
   proxy: Pick<NodeProxy, 'problem' | 'isRunning'>
   disk: Pick<DiskHealth, 'check'>
   migration: { listFindings(): Promise<Finding[]> }
+  writerGuard: { listFindings(): Promise<Finding[]> }
   users: { readonly portFailure: string | undefined }
   clock: Clock
 }
@@ -198,6 +199,7 @@ export class Doctor {
       ...memoryFindings(parts.engine.all(), clock.nowMs()),
       ...(await lossFindings(parts.volumes)),
       ...(await this.deps.migration.listFindings()),
+      ...(await this.deps.writerGuard.listFindings()),
       // A host without volumes or without btrfs-progs has nothing to report.
       ...(await snapshotFindings(parts.volumes).catch(() => [])),
       ...supersededFindings(parts.volumes.listLabels()),

@@ -11,6 +11,7 @@ import type { SystemInfo } from '#model/engine-api/system.js'
 import type { Volume } from '#model/engine-api/volume.js'
 import type { DockerContainer, DockerContents } from '#model/hosts/docker-contents.js'
 import { listDockerds, readDataRoot } from '#node/beside-docker/dockerd.js'
+import { isDockerEnabled, readStoredContainers } from '#node/beside-docker/stored-containers.js'
 import { readHostJournal, readMigrationRecord } from '#node/migration-record.js'
 
 interface DockerReaderDeps {
@@ -25,9 +26,11 @@ interface DockerReaderDeps {
 type Get = <T>(path: string) => Promise<T>
 
 const timeoutMs = 5_000
+/** A container's start waits for this, and a manager's question for not much longer. */
+const shortTimeoutMs = 1_500
 const inspectionsAtOnce = 8
 
-/** Tells what Docker runs and holds on this host. It never starts dockerd, and a host without Docker pays one `stat`. */
+/** Tells what Docker runs and holds on this host. It never starts dockerd, and a host without Docker pays a look for three files. */
 export class DockerReader {
   private readonly root: string
 
@@ -37,22 +40,33 @@ export class DockerReader {
 
   /** Never rejects. By default the socket is the one of the last migration, or the usual one. */
   read(socket?: string): Promise<DockerContents> {
-    return this.ask(socket, async (get, signal) => ({
+    return this.ask(socket, timeoutMs, async (get, signal) => ({
       ...(await readData(get, signal, () => true)),
       ...(await readSwarm(get)),
     }))
   }
 
-  /** As `read`, but with fewer requests: it has only the wanted containers, and no swarm. */
-  readSome(isWanted: (container: ContainerSummary) => boolean): Promise<DockerContents> {
-    return this.ask(undefined, (get, signal) => readData(get, signal, isWanted))
+  /**
+   * As `read`, but with only the wanted containers, and no swarm. Unless dockerd answers, its files tell which of them
+   * run or are about to.
+   */
+  async readSome(isWanted: (container: ContainerSummary) => boolean): Promise<DockerContents> {
+    const contents = await this.ask(undefined, shortTimeoutMs, (get, signal) => readData(get, signal, isWanted))
+    if (contents.State === 'running') return contents
+    const willStart = (): boolean => contents.State === 'silent' || isDockerEnabled(this.root)
+    const stored = await readStoredContainers(this.root, await this.findDataRoot(), willStart)
+    return { ...contents, ...stored, Containers: stored.Containers.filter(isWanted) }
   }
 
   /** Where Docker would keep a local volume of this name, also while dockerd is stopped. */
   async locateVolume(name: string): Promise<string> {
+    return join(this.root, await this.findDataRoot(), 'volumes', name, '_data')
+  }
+
+  private findDataRoot(): Promise<string> {
     const { root } = this
     const [dockerd = { root, args: [] }] = this.isDockers(this.usualSocket) ? listDockerds(root) : []
-    return join(root, await readDataRoot(dockerd), 'volumes', name, '_data')
+    return readDataRoot(dockerd)
   }
 
   private get usualSocket(): string {
@@ -67,12 +81,13 @@ export class DockerReader {
 
   private async ask(
     socket = this.usualSocket,
+    limitMs: number,
     read: (get: Get, signal: AbortSignal) => Promise<Omit<DockerContents, 'State'>>,
   ): Promise<DockerContents> {
     const stopped: DockerContents = { State: 'stopped', Containers: [], Volumes: [] }
     // While dockerd is stopped, systemd listens on its socket, and would start it for the first connection.
     if (!this.isDockers(socket) || listDockerds(this.root).length === 0) return stopped
-    using limit = new TimeLimit(this.deps.clock, timeoutMs, () => unavailable('Docker does not answer'))
+    using limit = new TimeLimit(this.deps.clock, limitMs, () => unavailable('Docker does not answer'))
     const { signal } = limit
     const { http } = new Client({ host: `unix://${socket}` })
     try {

@@ -4,9 +4,10 @@ import { conflict, invalid, messageOf, unavailable } from '#base/errors.js'
 import type { Bucket } from '#base/key-value.js'
 import type { Logger } from '#base/log.js'
 import { anonymousLabel, type VolumeStore } from '#engine/volume/volume-store.js'
+import { cleanPath } from '#model/data/task-data.js'
 import { projectOfContainer } from '#model/hosts/moved-containers.js'
 import { stackLabel } from '#model/stacks/stack.js'
-import type { TakeoverEnd, TakeoverRequest } from '#model/stacks/takeover.js'
+import { inheritedPathLabel, isAnonymousName, type TakeoverEnd, type TakeoverRequest } from '#model/stacks/takeover.js'
 import { readProject, restoreProject, type ProjectSnapshot, type RestoreDeps } from './restore-project.js'
 
 interface TakeoversDeps extends RestoreDeps {
@@ -141,11 +142,21 @@ export class Takeovers implements TakeoversBackend {
 
   private async removeProject(stack: string, request: TakeoverRequest): Promise<string[]> {
     const { engine, volumes } = this.deps
+    const containers = engine.all().filter(({ id }) => request.Containers.includes(id))
+    const mounts = containers.flatMap(({ record }) => record.mounts)
     // A prune would remove an anonymous volume as soon as no container has it.
-    for (const name of request.Volumes.filter((one) => volumes.has(one)))
-      await volumes.changeLabels(name, ({ [anonymousLabel]: _, ...labels }) => ({ [stackLabel]: stack, ...labels }))
-    for (const { id } of engine.all().filter((one) => request.Containers.includes(one.id)))
-      await engine.remove(id, { force: true, volumes: false, link: false })
+    for (const name of request.Volumes.filter((one) => volumes.has(one))) {
+      const mount = isAnonymousName(name) ? mounts.find((one) => one.name === name) : undefined
+      const own = { [stackLabel]: stack, ...(mount && { [inheritedPathLabel]: cleanPath(mount.destination) }) }
+      await volumes.changeLabels(name, ({ [anonymousLabel]: _, ...labels }) => ({ ...own, ...labels }))
+    }
+    for (const { id } of containers) await engine.remove(id, { force: true, volumes: false, link: false })
     return []
   }
+}
+
+/** See the question `inheritedPath`. */
+export function findInheritedPath(volumes: VolumeStore, volume: string, stack: string): string {
+  const labels = volumes.listLabels().get(volume)
+  return labels?.[stackLabel] === stack ? (labels[inheritedPathLabel] ?? '') : ''
 }

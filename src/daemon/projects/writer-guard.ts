@@ -1,5 +1,5 @@
+import type { Clock } from '#base/clock.js'
 import { conflict } from '#base/errors.js'
-import type { Logger } from '#base/log.js'
 import type { Container } from '#engine/containers/container.js'
 import type { ContainerRecord } from '#engine/containers/container-record.js'
 import type { DataGuard } from '#engine/containers/context.js'
@@ -21,10 +21,14 @@ import {
   type OtherWriter,
   type WrittenMount,
 } from '#model/data/data-writer.js'
+import type { ContainerSummary } from '#model/engine-api/container.js'
 import { serviceNameLabel } from '#model/hosts/migration.js'
 import { projectOfContainer } from '#model/hosts/moved-containers.js'
+import type { Finding } from '#model/monitoring/doctor-report.js'
+import { problemCodes } from '#model/monitoring/problem-codes.js'
 import { serviceSettings } from '#model/settings/service-settings.js'
 import { valueOf } from '#model/settings/setting.js'
+import { problem, withCode } from '../doctor/finding.js'
 import type { DockerReader } from '../migration/docker-reader.js'
 
 interface WriterGuardDeps {
@@ -34,8 +38,11 @@ interface WriterGuardDeps {
   docker: Pick<DockerReader, 'readSome' | 'locateVolume'>
   /** Why the container has to stay stopped, whatever its data. */
   findHold(containerId: string): string | undefined
-  log: Logger
+  clock: Clock
 }
+
+/** How long it holds that Docker runs no copy of a running container. The node examines itself more often. */
+const recheckMs = 60_000
 
 /** Another writer on one of our mounts. `container` is set if it runs on skep's engine. */
 interface Sharing {
@@ -49,6 +56,8 @@ interface Sharing {
  * project. It also keeps a project off the data of tasks. Any other sharing gets at most a warning.
  */
 export class WriterGuard implements DataGuard {
+  private recheckAtMs = 0
+
   constructor(private readonly deps: WriterGuardDeps) {}
 
   async checkStart({ id, name, record }: Container): Promise<void> {
@@ -59,7 +68,7 @@ export class WriterGuard implements DataGuard {
       isTask(record) ? isOfProject(other) : isOfProject(record) && isTask(other)
     const [found] = await this.findSharing(await this.writerOf(record), isRival, { onlyDamaging: true })
     if (!found) return
-    const hint = isTask(record) ? `. If both are meant to write there, set ${sharesVolumes.label}=true` : ''
+    const hint = `. If both are meant to write there, set the label ${sharesVolumes.label}=true`
     throw conflict(`cannot start container ${name}: ${describeDamage(found.other, found.mount)}${hint}`)
   }
 
@@ -70,12 +79,35 @@ export class WriterGuard implements DataGuard {
     const project = projectOfContainer(record.config.Labels)
     const isOtherProject = (other: ContainerRecord): boolean =>
       isOfProject(other) && projectOfContainer(other.config.Labels) !== project
-    const found = await this.findSharing(writer, isOtherProject)
+    const found = isSharing(record) ? [] : await this.findSharing(writer, isOtherProject)
     return [
       // The start says why it is refused.
       ...found.filter(({ other, isDamaging }) => other.container || !isDamaging).map(describeWarning),
       ...(await this.warnOfEmptyVolumes(writer)),
     ]
+  }
+
+  /** Nothing keeps Docker from starting a copy after skep has started its own. */
+  async listFindings(): Promise<Finding[]> {
+    const { engine, docker, clock } = this.deps
+    if (clock.monotonicMs() < this.recheckAtMs) return []
+    const running = engine.all().filter(({ isUp, record }) => isUp && !isSharing(record) && record.mounts.length > 0)
+    if (running.length === 0) return []
+    const contents = await docker.readSome((one) => one.State === 'running' && writerOfSummary(one).mounts.length > 0)
+    const inDocker = listDockerWriters(contents)
+    const findings: Finding[] = []
+    for (const container of inDocker.length > 0 ? running : []) {
+      const { name, record } = container
+      const [found] = await this.findSharing(await this.writerOf(record), () => false, { onlyDamaging: true, inDocker })
+      // A migration may have stopped it for Docker's meanwhile.
+      if (!found || !container.isUp) continue
+      const { check, remedy } = problemCodes['two-writers']
+      const own = record.config.Labels?.[serviceNameLabel] ?? name
+      const message = `${describeSharing(found.other, found.mount)}, and so does ${own}. That damages the data.`
+      findings.push(withCode('two-writers', problem(check, message, remedy), name))
+    }
+    if (findings.length === 0) this.recheckAtMs = clock.monotonicMs() + recheckMs
+    return findings
   }
 
   /** What a deployment should say of each service that may run on this node. */
@@ -103,7 +135,11 @@ export class WriterGuard implements DataGuard {
     { onlyDamaging = false, inDocker }: { onlyDamaging?: boolean; inDocker?: OtherWriter[] } = {},
   ): Promise<Sharing[]> {
     if (writer.mounts.length === 0) return []
-    const others: Sharing['other'][] = [...(inDocker ?? (await this.listDockerWriters()))]
+    // Docker is asked for the details of each container that counts.
+    const counts = (other: DataWriter): boolean =>
+      !onlyDamaging ||
+      writer.mounts.some((mount) => other.mounts.some((theirs) => isSameProgram(writer, mount, other, theirs)))
+    const others: Sharing['other'][] = [...(inDocker ?? (await this.listDockerWriters(counts)))]
     const rivals = this.deps.engine.all().filter(({ record }) => isRival(record) && !isSharing(record))
     others.push(...(await Promise.all(rivals.map((one) => this.otherWriterOf(one)))))
     const found: Sharing[] = []
@@ -118,11 +154,12 @@ export class WriterGuard implements DataGuard {
     return found.filter(({ other: { container } }) => !container || container.isUp || container.record.state.starting)
   }
 
-  private async listDockerWriters(): Promise<OtherWriter[]> {
-    const contents = await this.deps.docker.readSome((one) => writerOfSummary(one).mounts.length > 0)
-    // A Docker that hangs must not stop skep's containers too.
-    if (contents.State === 'silent') this.deps.log.warn('cannot ask Docker whether it writes to the same data')
-    return listDockerWriters(contents)
+  private async listDockerWriters(counts: (writer: DataWriter) => boolean = () => true): Promise<OtherWriter[]> {
+    const isWanted = (container: ContainerSummary): boolean => {
+      const writer = writerOfSummary(container)
+      return writer.mounts.length > 0 && counts(writer)
+    }
+    return listDockerWriters(await this.deps.docker.readSome(isWanted))
   }
 
   /** Only a suspect pair is worth following links, which may mean a wait for a file server. */
@@ -196,8 +233,7 @@ const { sharesVolumes } = serviceSettings
 const isTask = ({ config }: ContainerRecord): boolean => config.Labels?.[serviceNameLabel] !== undefined
 const isOfProject = (record: ContainerRecord): boolean =>
   !isTask(record) && projectOfContainer(record.config.Labels) !== undefined
-const isSharing = (record: ContainerRecord): boolean =>
-  isTask(record) && valueOf(sharesVolumes, record.config.Labels ?? {}) === true
+const isSharing = (record: ContainerRecord): boolean => valueOf(sharesVolumes, record.config.Labels ?? {}) === true
 
 const describeWarning = ({ other, mount }: Sharing): string =>
   `${describeSharing(other, mount)} too. If that is a database, two writers damage it`

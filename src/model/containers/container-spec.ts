@@ -125,7 +125,7 @@ const tmpfsOptions: Kind<string[], string[][]> = {
   toJson: (given) => given.map((option) => option.split(/=(.*)/s).slice(0, 2)),
 }
 
-const mountSpec = message('MountSpec', {
+export const mountSpec = message('MountSpec', {
   type: field(1, 'Type', wordOf('bind', 'cluster', 'image', 'npipe', 'tmpfs', 'volume'), {
     always: true,
     missing: 'volume',

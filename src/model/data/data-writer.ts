@@ -40,6 +40,10 @@ const harmlessTarget = /^(?!\/var\/lib\/).*\/(logs?|tmp|run|sockets?)(\/|$)|^\/v
 const stateTarget = /^\/(var\/lib|bitnami)\/|\/(data|db|pgdata)$/
 /** Whatever the image is called, it is a database server if it has this directory. */
 const databaseTarget = /^\/var\/lib\/(postgresql|mysql|redis)(\/|$)|^\/data\/db$/
+/** Web roots and settings, which any number of copies share, whatever the directories in them are called. */
+const sharedTarget = /^\/(var\/www|srv\/(www|http)|usr\/share|usr\/local\/apache2|etc\/(nginx|apache2|php|ssl))(\/|$)/
+/** These images have no program of their own, and serve to copy or examine the data of others. */
+const toolImages = ['alpine', 'bash', 'busybox', 'debian', 'ubuntu']
 
 /** See `DataWriter.service`. */
 export function serviceOf(labels: Labels): string {
@@ -67,7 +71,9 @@ export function placeOfVolume({ Name = '', Driver = '', Options }: Partial<Volum
  * share directories on purpose, and so do two databases with a directory for their dumps.
  */
 export function isSameProgram(one: DataWriter, ours: WrittenMount, other: DataWriter, theirs: WrittenMount): boolean {
+  if ([ours, theirs].every(({ target }) => sharedTarget.test(target))) return false
   if (one.service !== '' && one.service === other.service) return true
+  if ([one, other].some((writer) => toolImages.includes(programOf(writer)))) return false
   if ([ours, theirs].every(({ target }) => databaseTarget.test(target))) return true
   return programOf(one) === programOf(other) && [ours, theirs].every(({ target }) => stateTarget.test(target))
 }
@@ -80,12 +86,19 @@ export function isSamePlace(a: WrittenMount, b: WrittenMount): boolean {
 }
 
 /** Docker's containers that write to the host now, or will after its next boot. */
-export function listDockerWriters({ Containers: containers, Volumes: volumes }: DockerContents): OtherWriter[] {
+export function listDockerWriters(contents: DockerContents): OtherWriter[] {
+  const { Containers: containers, Volumes: volumes } = contents
   return containers
     .filter((one) => isRunning(one) || startsAtBoot(one))
     .map((container) => {
       const name = nameOfContainer(container)
       const writer = writerOfSummary(container, volumes)
+      if (contents.State !== 'running' && container.State !== 'running')
+        return {
+          ...writer,
+          title: `Docker's container ${name}, which starts again with dockerd,`,
+          remedy: 'Start Docker and move or remove it, or run "systemctl disable --now docker docker.socket"',
+        }
       if (!isRunning(container))
         return {
           ...writer,
@@ -93,8 +106,14 @@ export function listDockerWriters({ Containers: containers, Volumes: volumes }: 
           remedy: `Run "docker update --restart no ${name}" first`,
         }
       const project = projectOfContainer(container.Labels)
+      const move =
+        contents.State === 'running' ? 'Move' : 'It runs although dockerd does not answer. Start Docker, and move'
       const command = project === undefined ? 'skep migrate' : `skep migrate compose ${project}`
-      return { ...writer, title: `Docker's container ${name}`, remedy: `Move it with "${command}", or remove it first` }
+      return {
+        ...writer,
+        title: `Docker's container ${name}`,
+        remedy: `${move} it with "${command}", or remove it first`,
+      }
     })
 }
 

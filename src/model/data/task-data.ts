@@ -132,7 +132,7 @@ function imageVolumesOf(status: ContainerStatus | undefined): string[] {
 }
 
 /** The absolute path without dots and extra slashes. */
-function cleanPath(path: string): string {
+export function cleanPath(path: string): string {
   const parts: string[] = []
   for (const part of path.split('/')) {
     if (part === '..') parts.pop()

@@ -501,6 +501,12 @@ export const problemCodes = {
     meaning: 'The move of a stack between Docker and skep was interrupted.',
     remedy: 'Repeat the command, or run "skep migrate back STACK".',
   },
+  'two-writers': {
+    section: 'host',
+    check: 'data',
+    meaning: "Docker runs a copy of one of skep's containers on the same directory.",
+    remedy: "Stop both, remove Docker's container, and check the data before you start skep's again.",
+  },
   'runs-in-both-swarms': {
     section: 'host',
     check: 'migration',

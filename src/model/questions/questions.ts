@@ -120,6 +120,14 @@ export const questions = {
     body: plainText,
     answer: json(orNull(data.volumeDriver, null)),
   }),
+  /** Where the stack has mounted this anonymous volume of its former project. Empty for any other volume. */
+  inheritedPath: question({
+    kind: 'inherited-path',
+    since: '0.4.0',
+    timeoutMs: 10_000,
+    body: json(complete<{ volume: string; stack: string }>({ volume: text, stack: text })),
+    answer: json(text, 8192),
+  }),
   /** For each service, warnings about containers of Docker or of projects that have its data. */
   otherWriters: question({
     kind: 'other-writers',

@@ -16,6 +16,7 @@ import { rebootLabel } from '../hosts/reboot.js'
 import type { Service } from '../service.js'
 import { awaitedLabel } from '../services/sleep.js'
 import { buildInputsLabel } from '../stacks/stack-source.js'
+import { inheritedPathLabel } from '../stacks/takeover.js'
 
 /** The labels of the job that runs a service's `pre_start`. */
 export const PreStartLabel = {
@@ -79,6 +80,7 @@ export const ownLabels: readonly DeclaredLabel[] = [
     '0.4.0',
     'the time whose [writes it lacks](volumes.md#lost-data), until you confirm that',
   ),
+  own(inheritedPathLabel, 'volume', '0.4.0', 'where a stack mounts this anonymous volume of its former project'),
   own(keptAsideLabel, 'volume', '0.2.0', "an [old copy](volumes.md#old-copies)'s original name"),
   own(keptUntilLabel, 'volume', '0.2.0', 'when an old copy is deleted'),
   own(supersededLabel, 'volume', '0.2.0', 'time of the snapshot that replaced an old copy'),

@@ -1,4 +1,16 @@
 import { complete, listOf, text } from '../schema/json-check.js'
+import { stackLabel } from './stack.js'
+
+export const projectLabel = 'com.docker.compose.project'
+/** On an anonymous volume that a stack has inherited from its project: the path in the container. */
+export const inheritedPathLabel = 'skep.inherited-path'
+
+export const isAnonymousName = (volume: string): boolean => /^[0-9a-f]{64}$/.test(volume)
+
+/** The labels in the mount of such a volume, by which later deployments know it. */
+export function labelsOfInherited(stack: string): Record<string, string> {
+  return { [stackLabel]: stack, [projectLabel]: stack }
+}
 
 /** What `skep stack deploy` is about to change on a host, to put a stack in the place of the project of that name. */
 export interface TakeoverRequest {

@@ -30,6 +30,7 @@ describe('a stack that replaces a project', function () {
     check = 'wget -qO- localhost/named/starts',
     bind = './files',
     port = '8081',
+    db = 'blog-db-1',
   } = {}): void {
     const common = 'stop_signal: SIGKILL, deploy: {update_config: {monitor: 2s}}'
     writeFileSync(
@@ -43,7 +44,7 @@ services:
     volumes: ["data:/named", /unnamed, "${bind}:/files"], restart: always, ${common}}
   web: {
     image: busybox,
-    command: [sh, -c, 'wget -qO- blog-db-1/named/starts >/index.html && ${beforeWeb} && exec httpd -f -h /'],
+    command: [sh, -c, 'wget -qO- ${db}/named/starts >/index.html && ${beforeWeb} && exec httpd -f -h /'],
     depends_on: {db: {condition: service_healthy}},
     ports: ["${port}:80"], networks: [default, edge], restart: "no", ${common}}
 networks: {edge: {external: true}}
@@ -162,6 +163,21 @@ volumes: {data: {}}
     assert.equal(await host.skep('volume', 'ls', '-q', '--filter', 'label=com.docker.volume.anonymous'), '')
     const again = await deploy('--plan')
     assert.equal(again.stdout, 'Nothing to do.\n')
+  })
+
+  it('finds the anonymous volumes again after the stack was removed', async () => {
+    await host.skep('stack', 'rm', '--detach=false', 'blog')
+    await eventually('its network is gone', async () => !(await host.skep('network', 'ls')).includes('blog_default'))
+    writeFile({ db: 'db' })
+    const { code, stderr } = await deploy('--detach=false')
+    assert.equal(code, 0, stderr)
+    assert.doesNotMatch(stderr, /no mount of blog_db covers/)
+    const task = await host.skep('ps', '-q', '--filter', 'name=blog_db')
+    for (const path of ['/image', '/unnamed'])
+      assert.equal(
+        await host.skep('exec', task, 'cat', `${path}/starts`),
+        readFileSync(pathOf('files/starts'), 'utf8').trim(),
+      )
   })
 
   it('keeps the project from starting beside the stack', async () => {

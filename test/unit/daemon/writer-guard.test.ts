@@ -3,8 +3,7 @@ import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { nullLogger } from '#base/log.js'
+import { dirname, join } from 'node:path'
 import { DockerReader } from '#daemon/migration/docker-reader.js'
 import { WriterGuard } from '#daemon/projects/writer-guard.js'
 import type { Container } from '#engine/containers/container.js'
@@ -23,6 +22,7 @@ interface Side {
   isReadOnly?: boolean
   state?: string
   restart?: string
+  labels?: Record<string, string>
 }
 
 describe("the guard of data that Docker's containers have", () => {
@@ -49,26 +49,32 @@ describe("the guard of data that Docker's containers have", () => {
     return url === '/volumes' ? { Volumes: null } : { HostConfig: { RestartPolicy: { Name: restart } } }
   }
 
-  /** Returns the refusal of the container's start, or else the warnings of its creation. */
-  async function judge(docker: Side, own: Side, ownHosts: string[] = []): Promise<string> {
+  function guardOf(docker: Side, own: Side, ownHosts: string[] = []): { guard: WriterGuard; container: Container } {
     inDocker = docker
     const { image = 'app', source = 'data', volume, target = '/data', isReadOnly } = own
     const folder = (name: string): string => join(root, 'own', name)
     const guard = new WriterGuard({
-      engine: { all: () => [] },
+      engine: { all: () => [container] },
       volumes: { has: () => true, isPlainFolder: () => true, folder, inspect: () => assert.fail() },
       files: userFilesHere,
       docker: new DockerReader({ db: new MemoryKeyValue(), ownHosts, clock, root }),
       findHold: () => undefined,
-      log: nullLogger,
+      clock,
     })
     const place = volume ? { type: 'volume', name: volume } : { type: 'bind', source: join(root, source) }
     const mounts = [{ ...place, destination: target, readWrite: !isReadOnly }]
     const container = {
       id: 'b',
       name: 'new',
-      record: { imageRef: image, config: { Labels: labelsOf(own) }, mounts },
+      isUp: true,
+      record: { imageRef: image, config: { Labels: { ...labelsOf(own), ...own.labels } }, mounts },
     } as Container
+    return { guard, container }
+  }
+
+  /** Returns the refusal of the container's start, or else the warnings of its creation. */
+  async function judge(docker: Side, own: Side, ownHosts: string[] = []): Promise<string> {
+    const { guard, container } = guardOf(docker, own, ownHosts)
     return guard.checkStart(container).then(async () => (await guard.warnOfCreation(container)).join('\n'), String)
   }
 
@@ -115,6 +121,9 @@ describe("the guard of data that Docker's containers have", () => {
     ['allows sockets', { ...db, target: '/run/php' }, { ...db, target: '/run/php' }, /^$/],
     ['allows a file', { ...db, source: 'app.conf' }, { ...db, source: 'app.conf' }, /^$/],
     ['only warns of two programs', { image: 'sonarr' }, { image: 'radarr' }, warned],
+    ['only warns of a web root', { ...db, target: '/var/www/data' }, { ...db, target: '/var/www/data' }, warned],
+    ['only warns of a tool', { target: postgres }, { image: 'alpine:3', target: postgres }, warned],
+    ['allows what is meant to share', db, { ...db, labels: { 'skep.shares-volumes': 'true' } }, /^$/],
     ['only warns of a directory for dumps', { target: '/backups' }, { target: '/backups' }, warned],
   ]
   for (const [title, docker, own, expected] of cases)
@@ -141,5 +150,62 @@ describe("the guard of data that Docker's containers have", () => {
   it('does not wait for a Docker that hangs', async () => {
     answers = false
     assert.equal(await judge(db, db), '')
+  })
+
+  it('reports a copy that Docker has started second, and asks Docker once a minute until then', async () => {
+    const { guard } = guardOf({ ...db, state: 'exited', restart: 'always' }, db)
+    assert.deepEqual(await guard.listFindings(), [])
+    inDocker = db
+    assert.deepEqual(await guard.listFindings(), [])
+    await clock.advance(60_000)
+    const [finding] = await guard.listFindings()
+    assert.match(`${finding?.Code} ${finding?.Message}`, /^two-writers Docker's container old writes .* so does new/)
+    inDocker = { ...db, state: 'exited' }
+    assert.deepEqual(await guard.listFindings(), [])
+  })
+
+  describe('while dockerd does not answer', () => {
+    const id = 'c'.repeat(64)
+    const stopDockerd = (): void => rmSync(join(root, 'proc/7'), { recursive: true })
+    function write(path: string, content: unknown): void {
+      mkdirSync(dirname(join(root, path)), { recursive: true })
+      writeFileSync(join(root, path), JSON.stringify(content))
+    }
+    function store(restart: string, changes: object = {}): void {
+      write(`var/lib/docker/containers/${id}/hostconfig.json`, { RestartPolicy: { Name: restart } })
+      write(`var/lib/docker/containers/${id}/config.v2.json`, {
+        Name: '/old',
+        Config: { Image: 'app', Labels: labelsOf(db) },
+        State: { Running: true, Pid: 9 },
+        MountPoints: { '/data': { Type: 'bind', Source: join(root, 'data'), Destination: '/data', RW: true } },
+        HasBeenStartedBefore: true,
+        ...changes,
+      })
+    }
+
+    it('refuses a copy of what still runs', async () => {
+      store('no')
+      write('var/lib/docker/containers/damaged/config.v2.json', null)
+      write('proc/9/cgroup', `0::/system.slice/docker-${id}.scope`)
+      answers = false
+      assert.match(await judge(db, db), /second writer.*It runs although dockerd does not answer/)
+      stopDockerd()
+      assert.match(await judge(db, db), refused)
+      write('proc/9/cgroup', '0::/user.slice')
+      assert.equal(await judge(db, db), '')
+    })
+
+    it('refuses a copy of what Docker is going to start, unless Docker is disabled', async () => {
+      stopDockerd()
+      store('unless-stopped')
+      assert.equal(await judge(db, db), '')
+      write('etc/systemd/system/multi-user.target.wants/docker.service', '')
+      assert.match(await judge(db, db), /old, which starts again with dockerd.*systemctl disable/)
+      store('unless-stopped', { HasBeenManuallyStopped: true })
+      assert.equal(await judge(db, db), '')
+      store('always')
+      symlinkSync('/dev/null', join(root, 'etc/systemd/system/docker.service'))
+      assert.equal(await judge(db, db), '')
+    })
   })
 })

@@ -69,6 +69,7 @@ const released: Record<keyof typeof questions, [kind: string, body: string, answ
   ],
   emptyRestore: ['empty-restore', '{"id":"r","volumes":[{"name":"data","labels":{}}]}', '[{"Name":"data"}]'],
   repositoryPlace: ['repository-place', '"/backups"', '"share"'],
+  inheritedPath: ['inherited-path', '{"volume":"a","stack":"blog"}', '"/data"'],
   otherWriters: [
     'other-writers',
     '[{"image":"db","service":"blog/db","mounts":[{"place":"","target":"/data","volume":"blog_db"}]}]',

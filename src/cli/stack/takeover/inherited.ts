@@ -2,10 +2,8 @@
 import { posix } from 'node:path'
 import type { Mount } from '#model/engine-api/container.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
-import { stackLabel } from '#model/stacks/stack.js'
-import { labelOf } from '../../compose/names.js'
+import { isAnonymousName, labelsOfInherited, projectLabel } from '#model/stacks/takeover.js'
 
-export const isAnonymousName = (volume: string): boolean => /^[0-9a-f]{64}$/.test(volume)
 export const cleanPath = (path: string): string => posix.resolve('/', path)
 
 /** Mounts a volume of the project by its name, unless the file has something lasting or a tmpfs at that path. */
@@ -13,7 +11,7 @@ export function inheritVolume(spec: ServiceSpec, stack: string, volume: string, 
   const container = spec.TaskTemplate?.ContainerSpec
   const written = container?.Mounts?.find(({ Target = '' }) => cleanPath(Target) === target)
   if (!container || (written && (written.Type !== 'volume' || written.Source))) return false
-  const Labels = { [stackLabel]: stack, [labelOf.project]: stack }
+  const Labels = labelsOfInherited(stack)
   const mount: Mount = { ...written, Type: 'volume', Target: target, Source: volume }
   container.Mounts = [
     ...(container.Mounts ?? []).filter((one) => one !== written),
@@ -37,9 +35,12 @@ export function keepInherited(spec: ServiceSpec, { TaskTemplate: before }: Servi
   inheritNames(spec, before?.Networks?.flatMap(({ Aliases = [] }) => Aliases) ?? [])
   return (before?.ContainerSpec?.Mounts ?? []).flatMap(
     ({ Source: volume = '', Target: target = '', VolumeOptions }) => {
-      const stack = VolumeOptions?.Labels?.[labelOf.project]
-      if (stack === undefined || !isAnonymousName(volume) || inheritVolume(spec, stack, volume, target)) return []
+      const stack = VolumeOptions?.Labels?.[projectLabel]
+      if (stack === undefined || !isAnonymousName(volume)) return []
       if (spec.TaskTemplate?.ContainerSpec?.Mounts?.some(({ Source }) => Source === volume)) return []
+      if ((spec.Mode?.Replicated?.Replicas ?? 1) > 1)
+        return `The tasks of ${spec.Name} start with an empty ${target}, because replicas cannot keep anonymous volumes. Its data so far stays in the volume ${volume}`
+      if (inheritVolume(spec, stack, volume, target)) return []
       return `${spec.Name} gets another mount at ${target}. Its data so far stays in the volume ${volume}: to go on with it, give the file's volume that name`
     },
   )

@@ -7,10 +7,11 @@ import type { Network } from '#model/engine-api/network.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { nameOfContainer } from '#model/hosts/docker-contents.js'
 import { shortName, stackLabel } from '#model/stacks/stack.js'
+import { isAnonymousName } from '#model/stacks/takeover.js'
 import type { ProjectContainer } from '../../compose/observed.js'
 import type { StackFile } from '../load.js'
 import type { PreparedStack } from '../prepare.js'
-import { cleanPath, inheritNames, inheritVolume, isAnonymousName } from './inherited.js'
+import { cleanPath, inheritNames, inheritVolume } from './inherited.js'
 import { isOn, proxiesOf, type ReplacedProject } from './project.js'
 
 /** How a stack takes a project's place. */
@@ -99,7 +100,7 @@ function inheritData(
         )
       else if (isAnonymous && inheritVolume(spec, stack, volume, target))
         notes.push(
-          `${key} keeps its anonymous volume at ${target}, also in later deployments. To back it up, or to find it after "stack rm", give a volume of the file the name ${volume}`,
+          `${key} keeps its anonymous volume at ${target}, also in later deployments. To back it up, give a volume of the file the name ${volume}`,
         )
       else
         errors.push(
