@@ -64,7 +64,11 @@ describe('moving from a Docker swarm of three hosts', function () {
     await swarms.engine(n).start()
     await lab.host(n).startDaemon()
     await swarms.waitForNodes()
-    await eventually('the plan reaches all hosts', () => migrate(0, ['plan', 'shop']), waiting)
+    const hasAllHosts = async (): Promise<boolean> => {
+      const printed = await migrate(1, ['plan', 'shop'])
+      return /state +unfinished/.test(printed) && !/^ +cannot /m.test(printed)
+    }
+    await eventually('the plan reaches all hosts', hasAllHosts, waiting)
   }
 
   before(async function () {

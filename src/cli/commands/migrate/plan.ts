@@ -25,7 +25,7 @@ export const plan = verb({
   name: 'plan',
   summary: 'Show what would be migrated, without changing anything',
   details:
-    'NAME is a stack or service, or a Compose project or container on the host of this daemon. Without a name it shows all stacks, or all projects if Docker has no swarm. Exits with 1 if one cannot be migrated.',
+    'NAME is a stack or service, or a Compose project or container on the host of this daemon. Without a name it shows all stacks, or all projects if Docker has no swarm. Exits with 1 if one cannot be migrated, or its migration is unfinished.',
   usage: '[NAME...]',
   maxArgs: Infinity,
   flags: { from, 'skip-anonymous-volumes': skipAnonymousVolumes },
@@ -52,7 +52,7 @@ export const plan = verb({
             `${name} was started in Docker again: "skep migrate ${swarms.isLocal ? 'compose' : 'stack'}" stops it`,
         )
         const cannot = entry.Phase === 'in-skep' ? findLeftBehind(surveys, entry) : []
-        hasFaults ||= cannot.length > 0
+        hasFaults ||= entry.Phase !== 'in-skep' || cannot.length > 0
         stdout.write(describeRows(group.names.join(', '), { state: [state], note, cannot }))
         continue
       }
