@@ -26,7 +26,7 @@ type Spec = Service['Spec']
 
 const nowhere = 'node.id==moved-to-skep'
 /** On a service in Docker: how to undo what the migration has changed in its spec. */
-const undoLabel = 'skep.migration.undo'
+export const undoLabel = 'skep.migration.undo'
 /** A rolling update would wait for its first new task for ever. */
 const allAtOnce = { Parallelism: 0, Order: 'stop-first', FailureAction: 'continue' } as const
 /** On a node of Docker that is paused for a moment. */

@@ -1,6 +1,6 @@
 import { conflict } from '#base/errors.js'
 import { refusedChanges } from '#model/stacks/change-plan.js'
-import { isUp, listOwnContainers } from './containers/containers.js'
+import { isUp, listOwnContainers, listSuccessors } from './containers/containers.js'
 import { checkContainersServing } from './containers/health.js'
 import { pauseOnly } from './docker-services.js'
 import { describeSettings } from './docker-settings.js'
@@ -81,7 +81,9 @@ async function keepInSkep(swarms: Swarms, entry: Entry): Promise<void> {
   const { stdout } = swarms.context
   const names = entry.Names.join(', ')
   const [inDocker, inSkep] = await Promise.all([listOwn(swarms, 'docker', entry), listOwn(swarms, 'skep', entry)])
-  const isInSkep = inSkep.length > 0 || (await listOwnContainers(swarms, 'skep', entry)).length > 0
+  const isInSkep = [inSkep, await listOwnContainers(swarms, 'skep', entry), await listSuccessors(swarms, entry)].some(
+    ({ length }) => length > 0,
+  )
   if (!isInSkep && (inDocker.length > 0 || (await listOwnContainers(swarms, 'docker', entry)).some(isUp)))
     throw conflict(
       `${names} has moved to skep and was removed there: deploy it again, or run "skep migrate back ${entry.Names.join(' ')}"`,

@@ -85,6 +85,7 @@ export async function planReturn(swarms: Swarms, stored: Entry, options: ReturnO
   if (options.discardsChanges) plan.notes.push(...losses)
   else plan.faults.push(...losses.map((loss) => `${loss}: to accept that, use --force`))
   plan.faults.push(...own.faults)
+  plan.notes.push(...own.notes)
   const all = [...services, ...inDocker.filter(({ Spec }) => !services.some((one) => one.Spec.Name === Spec.Name))]
   const places = all.flatMap((service) => findPresentPlaces(swarms, skep, service, stored))
   entry.Services = all.map(({ Spec }) => Spec.Name)

@@ -9,6 +9,7 @@ import { listCarriedMounts } from './carried-mounts.js'
 import { checkContainersUnchanged, createContainersInSkep, removeNetworksFromDocker } from './containers/handover.js'
 import { startContainers } from './containers/health.js'
 import { copyContainerImages } from './containers/images.js'
+import { createPlaceholders } from './containers/networks.js'
 import { isStopped, originalSpec, stopInDocker } from './docker-services.js'
 import { checkPorts, waitUntilHealthy } from './health.js'
 import type { Swarms } from './hosts.js'
@@ -101,8 +102,8 @@ export async function moveToSkep(
     await moveToDocker(swarms, journal, way, options.timeoutMs)
     return false
   }
-  // Neither is a reason to take a healthy stack back.
-  for (const step of [warnOfUnused, removeHolders])
+  // None of these is a reason to take a healthy stack back.
+  for (const step of [warnOfUnused, removeHolders, createPlaceholders])
     await step(swarms, entry).catch((thrown: unknown) => stderr.write(`Warning: ${messageOf(thrown)}\n`))
   entry.Sites = []
   await journal.write(entry, 'in-skep')

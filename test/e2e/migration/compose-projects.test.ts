@@ -73,12 +73,18 @@ services:
     volumes: ["rows:/data:ro", "./out:/out"]
 volumes: {rows: {external: true, name: blog_data}}
 `
+const notesFile = `
+name: notes
+services: {db: {image: "rows:1", volumes: ["data:/data"]}}
+volumes: {data: {}}
+`
 
 describe('Compose projects and a plain proxy that move from Docker on a host without a swarm', function () {
   this.timeout(400_000)
   let swarms: TwoSwarms
   let skep: LabHost, docker: LabHost
   let composeOne: string
+  let env: NodeJS.ProcessEnv
   const stored: string[] = []
   const folderOf = (project: string): string => join(swarms.lab.folder, project)
   const fileOf = (project: string): string => join(folderOf(project), 'compose.yml')
@@ -134,7 +140,9 @@ describe('Compose projects and a plain proxy that move from Docker on a host wit
     writeFileSync(fileOf('blog'), blogFile('first'))
     writeFileSync(fileOf('stats'), statsFile)
     writeFileSync(join(folderOf('stats'), 'Dockerfile'), 'FROM rows:1\nENV ROLE=reader\n')
-    const env = { PATH: process.env['PATH'], DOCKER_HOST: `unix://${docker.socketPath}`, DOCKER_BUILDKIT: '0' }
+    env = { PATH: process.env['PATH'], DOCKER_HOST: `unix://${docker.socketPath}`, DOCKER_BUILDKIT: '0' }
+    // Docker 29 refuses the version that Compose 1 derives from the file.
+    env['COMPOSE_API_VERSION'] = 'auto'
     await docker.runOk(dockerCompose, ['-f', fileOf('blog'), 'up', '-d'], { env })
     await docker.runOk(composeOne, ['-f', fileOf('stats'), 'up', '-d'], { env })
     await inDocker(
@@ -174,6 +182,7 @@ describe('Compose projects and a plain proxy that move from Docker on a host wit
 
   it('moves them as they run, without their files', async () => {
     const hostname = await inDocker('exec blog-db-1 hostname')
+    await inDocker('exec blog-db-1 touch /draft')
     renameSync(fileOf('blog'), `${fileOf('blog')}.gone`)
     assert.match(await migrateUnderWriter('compose', ...all), /Moved blog, proxy, stats to skep after a pause/)
     renameSync(`${fileOf('blog')}.gone`, fileOf('blog'))
@@ -190,6 +199,15 @@ describe('Compose projects and a plain proxy that move from Docker on a host wit
     assert.equal(await inSkep('ps -aq'), before)
   })
 
+  it('lets a forgotten "docker compose up" fail', async () => {
+    await inDocker('network prune -f')
+    assert.notEqual((await docker.run(dockerCompose, ['-f', fileOf('blog'), 'up', '-d'], { env })).code, 0)
+    assert.notEqual((await docker.run(composeOne, ['-f', fileOf('stats'), 'up', '-d'], { env })).code, 0)
+    const { stderr } = await docker.tryDocker(...words('run --rm --network blog_default rows:1 true'))
+    assert.match(stderr, /configuration-only network/)
+    assert.deepEqual(await listRunning(docker), [])
+  })
+
   it('starts them only in skep after a reboot', async () => {
     syncDisks(swarms)
     await reboot()
@@ -200,7 +218,9 @@ describe('Compose projects and a plain proxy that move from Docker on a host wit
 
   it('returns them with what they have written since, also after Docker has pruned its networks', async () => {
     await inDocker('network prune -f')
-    assert.match(await migrateUnderWriter('back', ...all), /Returned blog, proxy, stats to Docker after a pause/)
+    await inSkep('exec blog-db-1 rm /draft')
+    const printed = await migrateUnderWriter('back', ...all)
+    assert.match(printed, /blog-db-1 has deleted \/draft in skep.*Returned blog, proxy, stats to Docker after a pause/s)
     await checkServedBy(docker)
     const policies = await inDocker('inspect -f {{.HostConfig.RestartPolicy}} blog-db-1 stats_reader_1')
     assert.equal(policies, '{always 0}\n{on-failure 3}')
@@ -214,6 +234,7 @@ describe('Compose projects and a plain proxy that move from Docker on a host wit
     child.kill('SIGKILL')
     await ended
     await reboot()
+    assert.match(await swarms.migrate(1, 'plan', ...all), /unfinished/)
     assert.match((await skep.trySkep('doctor')).stdout, /migration of blog proxy stats was interrupted/)
     await swarms.migrate(0, 'compose', ...all)
     await checkServedBy(skep)
@@ -244,5 +265,30 @@ describe('Compose projects and a plain proxy that move from Docker on a host wit
     await swarms.migrate(0, 'back', 'gate', 'site')
     assert.deepEqual(await listRunning(skep), running)
     await eventually('the site answers from Docker', isUp, waiting)
+  })
+
+  it('returns a project that has become a stack, once that is removed', async () => {
+    const file = join(swarms.lab.folder, 'notes.yml')
+    writeFileSync(file, notesFile)
+    await docker.runOk(dockerCompose, ['-f', file, 'up', '-d'], { env })
+    await inDocker('run -d --name door --network notes_default -p 8082:80 rows:1 nc -ll -p 80 -e nc db 80')
+    const add = (row: string): Promise<unknown> =>
+      eventually(
+        `the site stores ${row}`,
+        async () => (await swarms.lab.outside.http(`http://${skep.ipv4}:8082/cgi-bin/add?${row}`)).body === 'stored',
+        waiting,
+      )
+    await swarms.migrate(0, 'compose', 'door', 'notes')
+    await inSkep(`stack deploy --yes -c ${file} notes`)
+    await add('stack')
+    await inSkep('service scale notes_db=0')
+    assert.match(await swarms.migrate(1, 'back', '--force', 'door', 'notes'), /notes has become a stack/)
+    assert.match((await skep.trySkep('stack', 'rm', 'notes')).stderr, /notes_default is in use/)
+    assert.match(await swarms.migrate(1, 'back', 'door', 'notes'), /notes-db-1 is gone from skep.*--force/)
+    await swarms.migrate(0, 'back', '--force', 'door', 'notes')
+    await add('docker')
+    assert.doesNotMatch(await inSkep('network ls'), /notes_default/)
+    for (const path of ['/data/rows', '/cache/rows'])
+      assert.equal(await inDocker(`exec notes-db-1 uniq ${path}`), 'stack\ndocker')
   })
 })

@@ -1,15 +1,17 @@
 import { strict as assert } from 'node:assert'
 import { listDifferences } from '#cli/compose/moved-container.js'
 import type { Container } from '#cli/migrate/containers/containers.js'
-import { selectFiles } from '#cli/migrate/containers/files.js'
+import { findOwnFiles, findRevived, selectFiles } from '#cli/migrate/containers/files.js'
 import { orderOf } from '#cli/migrate/containers/health.js'
+import { removeNetworks } from '#cli/migrate/containers/networks.js'
 import { containerRequest } from '#cli/migrate/containers/request.js'
 import type { Host, Swarms } from '#cli/migrate/hosts.js'
-import type { Journal } from '#cli/migrate/journal.js'
+import type { Entry, Journal } from '#cli/migrate/journal.js'
 import { listGroups } from '#cli/migrate/selection.js'
 import type { Survey } from '#cli/migrate/survey.js'
+import type { EngineApi } from '#client/engine.js'
 import { migrationFindings } from '#daemon/doctor/migration-findings.js'
-import type { ContainerInspectResponse, MountPoint } from '#model/engine-api/container.js'
+import type { ContainerInspectResponse, FilesystemChange, MountPoint } from '#model/engine-api/container.js'
 import type { CreateRequest } from '#model/engine-api/create.js'
 import { unitOfContainer, withoutOldHash } from '#model/hosts/moved-containers.js'
 
@@ -144,20 +146,54 @@ describe('the request for a container that comes from Docker', () => {
 })
 
 describe("a container's own files", () => {
+  const kinds = { C: 0, A: 1, D: 2 }
+  const changesOf = (...lines: string[]): FilesystemChange[] =>
+    lines.map((line) => ({ Kind: kinds[line[0] as 'C'], Path: line.slice(2) }))
+
   it('are copied without any mount, and a directory with many changes at once', () => {
-    const kinds = { C: 0, A: 1, D: 2 }
     const lines = [
       ...['C /etc', 'C /etc/passwd', 'D /etc/motd', 'A /new', 'A /new/file'],
-      ...['A /srv', 'A /srv/data', 'A /srv/key', 'C /tmp'],
+      ...['A /srv', 'A /srv/data', 'A /srv/key', 'C /tmp', 'D /tmp/old'],
       ...Array.from({ length: 30 }, (_, n) => `A /tmp/${n}`),
     ]
-    const changes = lines.map((line) => ({ Kind: kinds[line[0] as 'C'], Path: line.slice(2) }))
-    const { copied, deleted } = selectFiles(changes, ['/srv/data'])
+    const { copied, deleted } = selectFiles(changesOf(...lines), ['/srv/data'])
     assert.deepEqual(
       copied.map(({ path, isWhole }) => `${path} ${isWhole}`),
       ['/etc/passwd false', '/new true', '/srv/key true', '/tmp true'],
     )
-    assert.deepEqual(deleted, ['/etc/motd'])
+    assert.deepEqual(deleted, ['/etc/motd', '/tmp/old'])
+  })
+
+  it('do not include a mount below a link', async () => {
+    const containers = {
+      changes: () => changesOf('C /usr', 'C /usr/lib', 'A /usr/lib/modules', 'A /key'),
+      statPath: (_: string, path: string) => Promise.resolve({ linkTarget: path === '/lib' ? '/usr/lib' : '' }),
+    }
+    const one = container('vpn', { Mounts: [{ Type: 'bind', Destination: '/lib/modules' }] })
+    const { copied } = await findOwnFiles({ containers } as unknown as EngineApi, one)
+    assert.deepEqual(copied, [{ path: '/key', isWhole: true }])
+  })
+
+  it('are named if the return brings them back', () => {
+    const inDocker = changesOf('A /queue', 'A /queue/1', 'A /queue/1/mail', 'A /queue/2', 'A /data', 'D /first')
+    const inSkep = changesOf('A /queue', 'A /queue/2', 'D /first', 'D /setup')
+    assert.deepEqual(findRevived(inDocker, inSkep, selectFiles(inDocker, ['/data'])), ['/queue/1', '/setup'])
+  })
+})
+
+describe("a project's network that is gone already", () => {
+  it('is not taken for another one whose id begins with its name', async () => {
+    const removed: string[] = []
+    const networks = {
+      list: () => [
+        { Id: 'db12', Name: 'other' },
+        { Id: 'f00d', Name: 'front' },
+      ],
+      remove: (ref: string) => Promise.resolve(removed.push(ref)),
+    }
+    const entry = { Networks: ['db', 'front'].map((Name) => ({ Host: host.id, Network: { Name } })) } as Entry
+    await removeNetworks({ ...host, docker: { networks } } as unknown as Host, 'docker', entry)
+    assert.deepEqual(removed, ['f00d'])
   })
 })
 

@@ -6,6 +6,7 @@ import { isRunning, nameOfContainer } from '#model/hosts/docker-contents.js'
 import { holderLabel, serviceNameLabel, type Side } from '#model/hosts/migration.js'
 import type { Entry, MovedContainer } from '#model/hosts/migration-entry.js'
 import { ownNameOf, projectOfContainer, unitOfContainer } from '#model/hosts/moved-containers.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import { labelOf } from '../../compose/names.js'
 import { parseDependencies } from '../../compose/observed.js'
 import { onEach, type Host, type Swarms } from '../hosts.js'
@@ -84,18 +85,32 @@ export async function listOwnContainers(swarms: Swarms, side: Side, entry: Entry
   return (await onEachHost(swarms, side, entry, (containers) => Promise.resolve(containers))).flat()
 }
 
+/** The stacks that have taken the place of a host's projects in skep. Their tasks may be on any node, or on none. */
+export async function listSuccessors({ skep }: Swarms, { IsLocal, Names }: Entry): Promise<string[]> {
+  if (!IsLocal || !(await skep.system.info()).Swarm?.ControlAvailable) return []
+  const stacks = (await skep.services.list()).map(({ Spec }) => Spec?.Labels?.[stackLabel])
+  return Names.filter((name) => stacks.includes(name))
+}
+
 /** By the name, so that it also finds the record of a container in skep, and of one that Docker has created again. */
 export function findRecord({ Containers = [] }: Entry, { host, name }: Container): MovedContainer | undefined {
   return Containers.find(({ Host, Name }) => Host === host.id && Name === name)
 }
 
 /** Names the containers that have to run again on a host, and that Docker has lost. */
-export function findLost({ id }: Host, { Containers = [] }: Entry, inDocker: readonly Container[]): string[] {
+export function findLost(
+  { id }: Host,
+  { Containers = [], Networks = [] }: Entry,
+  inDocker: readonly Container[],
+): string[] {
+  const networks = Networks.flatMap(({ Host, Network }) => (Host === id ? (Network.Name ?? []) : []))
+  const first =
+    networks.length === 0 ? '' : `. If that refuses a network, run "docker network rm ${networks.join(' ')}" first`
   return Containers.filter(
     ({ Host, Name, IsRunning }) => Host === id && IsRunning && !inDocker.some(({ name }) => name === Name),
   ).map(
     ({ Name }) =>
-      `Docker no longer has the container ${Name}: create it there without starting it, as "docker compose create" does`,
+      `Docker no longer has the container ${Name}: create it there without starting it, as "docker compose create" does${first}`,
   )
 }
 

@@ -1,10 +1,11 @@
 /** The containers' part in the phases of a migration. Each function can be repeated after an interruption. */
-import { conflict } from '#base/errors.js'
+import { conflict, messageOf } from '#base/errors.js'
 import type { Side } from '#model/hosts/migration.js'
 import type { Entry } from '#model/hosts/migration-entry.js'
 import { dockerIdLabel, movedSuffix } from '#model/hosts/moved-containers.js'
 import { labelOf } from '../../compose/names.js'
 import { inOrder, reverseDependencies } from '../../compose/order.js'
+import { waitUntil } from '../../wait-until.js'
 import { onEach, type Swarms } from '../hosts.js'
 import { findImage } from '../images.js'
 import {
@@ -23,6 +24,8 @@ import { orderOf } from './health.js'
 import { imageNameOf } from './images.js'
 import { createNetworks, reconnectInDocker, removeNetworks } from './networks.js'
 import { containerRequest } from './request.js'
+
+const detachMaxMs = 5_000
 
 const isRecorded = (entry: Entry, one: Container): boolean => findRecord(entry, one)?.Id === one.id
 
@@ -121,7 +124,12 @@ export async function removeContainersFromSkep(swarms: Swarms, entry: Entry): Pr
         await copyOwnFiles({ api: skep, id: one.id }, { api: docker, id: original }, await findOwnFiles(skep, one))
       await skep.containers.remove(one.id)
     }
-    await removeNetworks(host, 'skep', entry)
+    await removeNetworks(host, 'skep', entry, ({ Scope }) => Scope !== 'swarm')
+    // A stack has replaced the bridges by these. The managers hear of a container's end a moment later.
+    const removeOverlays = (): Promise<string[]> => removeNetworks(host, 'skep', entry).then(() => [])
+    await waitUntil(swarms.context, detachMaxMs, removeOverlays).catch((thrown: unknown) =>
+      swarms.context.stderr.write(`Warning: skep keeps a network: ${messageOf(thrown)}\n`),
+    )
   })
 }
 

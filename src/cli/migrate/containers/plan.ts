@@ -31,7 +31,7 @@ import {
 import { findOwnFiles } from './files.js'
 import { describeTrouble } from './health.js'
 import { imageNameOf } from './images.js'
-import { definitionOf } from './networks.js'
+import { definitionOf, isPlaceholder } from './networks.js'
 import { containerRequest } from './request.js'
 
 /** No image has this id. */
@@ -102,7 +102,7 @@ export async function planContainers(
     if (plan.names.includes(unitOfContainer(name, summary.Labels)) || containers.some((one) => one.name === name))
       plan.faults.push(`${host.name}: skep has a container ${name} already: remove it with "skep rm"`)
   }
-  const networks = await host.docker.networks.list()
+  const networks = (await host.docker.networks.list()).filter((one) => !isPlaceholder(one))
   if (swarms.isLocal) plan.faults.push(...findTiesToSwarm(containers, networks, docker.containers.get(host.id) ?? []))
   const own = await planNetworks(host, info, networks, docker, plan)
   const gone = begun?.Networks?.filter(

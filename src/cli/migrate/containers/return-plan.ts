@@ -1,4 +1,5 @@
 /** The containers' part in the plan of a return to Docker. */
+import { listSome } from '#base/list-some.js'
 import { isRunning, nameOfContainer } from '#model/hosts/docker-contents.js'
 import { serviceNameLabel } from '#model/hosts/migration.js'
 import type { Entry } from '#model/hosts/migration-entry.js'
@@ -14,12 +15,14 @@ import {
   isUp,
   labelsOf,
   listContainers,
+  listSuccessors,
   networkNamesOf,
   onEachHost,
   volumeNamesOf,
   type Container,
 } from './containers.js'
-import { networksOn } from './networks.js'
+import { findOwnFiles, findRevived } from './files.js'
+import { isPlaceholder, networksOn } from './networks.js'
 import { listWritten } from './sharing.js'
 
 export interface ContainerReturn {
@@ -30,10 +33,15 @@ export interface ContainerReturn {
   faults: string[]
   /** What the user may accept. */
   losses: string[]
+  notes: string[]
 }
 
 export async function planContainerReturn(swarms: Swarms, entry: Entry, skep: Survey): Promise<ContainerReturn> {
-  const plan: ContainerReturn = { containers: [], volumes: [], faults: [], losses: [] }
+  const plan: ContainerReturn = { containers: [], volumes: [], faults: [], losses: [], notes: [] }
+  const describeStack = (name: string): string =>
+    `${name} has become a stack: run "skep stack rm ${name}" first. It keeps the volumes, and may fail to remove a network, which the return then does`
+  // A move that has failed returns also if an unrelated stack has the project's name.
+  if (entry.Phase === 'in-skep') plan.faults.push(...(await listSuccessors(swarms, entry)).map(describeStack))
   await onEachHost(swarms, 'skep', entry, async (inSkep, host) => {
     const inDocker = await listContainers(host, 'docker', entry.Names)
     const names = [...inSkep, ...inDocker].flatMap(volumeNamesOf)
@@ -42,6 +50,8 @@ export async function planContainerReturn(swarms: Swarms, entry: Entry, skep: Su
     plan.volumes.push(...volumes.map((volume) => ({ name: volume.Name ?? '', volume, host, isCurrent: true })))
     compare(host, entry, inDocker, inSkep, plan)
     plan.faults.push(...findLost(host, entry, inDocker), ...(await findMissingNetworks(host, entry, inDocker)))
+    if (entry.Phase === 'in-skep' && !entry.KeepsDockersData)
+      plan.notes.push(...(await describeDeleted(inDocker, inSkep)))
     const copied = volumes.filter(isPlain).map(({ Name }) => Name)
     const written = inDocker.flatMap(({ details }) => listWritten(details.Mounts))
     for (const other of await host.skep.containers.list({ all: true })) {
@@ -49,8 +59,7 @@ export async function planContainerReturn(swarms: Swarms, entry: Entry, skep: Su
       if (inSkep.some((one) => one.id === id) || entry.Services.includes(labels?.[serviceNameLabel] ?? '')) continue
       const stack = labels?.[stackLabel] ?? ''
       if (entry.IsLocal && entry.Names.includes(stack)) {
-        if (isRunning(other))
-          plan.faults.push(`${stack} has become a stack: run "skep stack rm ${stack}" first. Its volumes are kept`)
+        if (isRunning(other)) plan.faults.push(describeStack(stack))
         continue
       }
       const subject = `${host.name}: skep's container ${nameOfContainer(other)}`
@@ -84,7 +93,9 @@ function compare(
   inSkep: readonly Container[],
   { faults, losses }: ContainerReturn,
 ): void {
-  for (const { Name: name, Id: id } of entry.Containers?.filter(({ Host }) => Host === host.id) ?? []) {
+  for (const { Name: name, Id: id, IsRunning } of entry.Containers?.filter(({ Host }) => Host === host.id) ?? []) {
+    if (IsRunning && entry.Phase === 'in-skep' && !inSkep.some((other) => other.name === name))
+      losses.push(`${name} is gone from skep, and Docker would run what it had on the new data`)
     const [one, second] = inDocker.filter((other) => other.name === name)
     if (second) faults.push(`Docker has both ${name} and ${name}${movedSuffix}: remove one`)
     else if (one && one.id !== id) {
@@ -97,8 +108,24 @@ function compare(
     losses.push(`${name} was added or replaced in skep, and Docker would run what it had on the new data`)
 }
 
+async function describeDeleted(inDocker: readonly Container[], inSkep: readonly Container[]): Promise<string[]> {
+  const notes: string[] = []
+  for (const one of inSkep) {
+    const { name, id, host, details } = one
+    const original = inDocker.find((other) => other.id === labelsOf(one)[dockerIdLabel])
+    if (!original || details.State?.Status === 'created') continue
+    const [before, now] = await Promise.all([
+      host.docker.containers.changes(original.id),
+      host.skep.containers.changes(id),
+    ])
+    const paths = findRevived(before, now, await findOwnFiles(host.docker, original))
+    if (paths.length > 0) notes.push(`${name} has deleted ${listSome(paths)} in skep, and has them again in Docker`)
+  }
+  return notes
+}
+
 async function findMissingNetworks(host: Host, entry: Entry, inDocker: readonly Container[]): Promise<string[]> {
-  const present = await host.docker.networks.list()
+  const present = (await host.docker.networks.list()).filter((one) => !isPlaceholder(one))
   const isMissing = (name?: string): boolean => !present.some(({ Name }) => Name === name)
   const returning = networksOn(host, entry).filter(({ Name }) => isMissing(Name))
   const displaced = returning.flatMap((network) => {
