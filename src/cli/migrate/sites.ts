@@ -2,11 +2,13 @@
 import { kindOf, messageOf } from '#base/errors.js'
 import { listSome } from '#base/list-some.js'
 import type { ContainerSummary } from '#model/engine-api/container.js'
-import type { Side } from '#model/hosts/migration.js'
+import { nameOfContainer } from '#model/hosts/docker-contents.js'
+import { serviceNameLabel, type Side } from '#model/hosts/migration.js'
 import { acceptsConnections, noAnswer, probesMax, type Site, type SiteProbe } from '#model/hosts/migration-sites.js'
+import { unitOfContainer } from '#model/hosts/moved-containers.js'
 import { waitUntil } from '../wait-until.js'
-import { onEach, type Member, type Swarms } from './hosts.js'
-import type { Service } from './services.js'
+import { onEach, type Host, type Member, type Swarms } from './hosts.js'
+import { unitOf, type Service } from './services.js'
 import { listServices } from './survey.js'
 import { healthTimeoutMs } from './time-limits.js'
 import { printObstacles } from './wait.js'
@@ -28,26 +30,41 @@ const sitesMax = 1_000
 const waitMinMs = 30_000
 
 /**
- * The sites that answer before a pause in which `moving` leave `side`. They include all of Docker's, because one that
- * stays there may depend on what moves.
+ * The sites that answer before a pause in which `units` leave `side`, and `moving` are their services in skep. The sites
+ * include all of Docker's, because one that stays there may depend on what moves.
  */
-export async function findSites(swarms: Swarms, side: Side, moving: readonly Service[]): Promise<Site[]> {
-  const services = [...(swarms.isLocal ? [] : await listServices(swarms, 'docker')), ...moving]
-  const containers = await onEach(swarms.hosts, async ({ docker, skep }) => [
-    ...(await docker.containers.list()),
-    ...(side === 'skep' ? await skep.containers.list() : []),
-  ])
+export async function findSites(
+  swarms: Swarms,
+  side: Side,
+  moving: readonly Service[],
+  units: readonly string[],
+): Promise<Site[]> {
+  const ofDocker = await listServices(swarms, 'docker')
+  const services = [...ofDocker, ...moving]
+  const inDocker = await onEach(swarms.hosts, ({ docker }) => docker.containers.list())
+  const inSkep = await onEach(side === 'skep' ? swarms.hosts : [], ({ skep }) => skep.containers.list())
+  const containers = inDocker.map((own, at) => [...own, ...(inSkep[at] ?? [])])
+  const staying = ofDocker.filter((service) => !units.includes(unitOf(service)))
   const labels = [...services.map(({ Spec }) => Spec.Labels), ...containers.flat().map(({ Labels }) => Labels)]
   const names = findHostNames(labels)
   const found = await onEach(swarms.hosts, async (host) => {
-    const own = containers[swarms.hosts.indexOf(host)] ?? []
+    const index = swarms.hosts.indexOf(host)
+    const own = containers[index] ?? []
+    const sources = listSources(staying, inDocker[index] ?? [], units)
     const probes = listProbes(host.node.Status?.Addr ?? '', services, own, names).slice(0, probesMax)
     const answers = await probe(host, probes).catch((thrown: unknown) => {
       if (kindOf(thrown) !== 'invalid') throw thrown
       swarms.context.stderr.write(`Warning: skepd on ${host.name} is too old to check that its sites keep answering\n`)
       return []
     })
-    return probes.map((one, at) => ({ ...one, Host: host.id, Answer: answers[at] ?? noAnswer }))
+    return probes.map((one, at) => ({
+      ...one,
+      Host: host.id,
+      Answer: answers[at] ?? noAnswer,
+      Sources: sources
+        .filter((source) => source.ports.includes(one.Port) || source.names.includes(one.Name))
+        .map(({ id }) => id),
+    }))
   })
   return found
     .flat()
@@ -66,9 +83,18 @@ export async function waitForSites(
     const found = await onEach(swarms.hosts, async (host) => {
       const own = waiting.filter(({ Host }) => Host === host.id)
       const answers = await probe(host, own)
-      return own.map((site, at) => ({ site, host, answer: answers[at] ?? noAnswer }))
+      const failing = own
+        .map((site, at) => ({ site, host, answer: answers[at] ?? noAnswer }))
+        .filter(({ site, answer }) => !isAsGood(answer, site.Answer))
+      const wanted = failing.some(({ site }) => site.Sources?.length) ? await listWanted(swarms, host) : []
+      const isOwed = ({ Sources = [] }: Site): boolean => Sources.every((id) => wanted.includes(id))
+      for (const { site, answer } of failing.filter((one) => !isOwed(one.site)))
+        swarms.context.stderr.write(
+          `Note: ${describe(site, host, answer)}, because somebody has stopped or removed it in Docker\n`,
+        )
+      return failing.filter(({ site }) => isOwed(site))
     })
-    const down = found.flat().filter(({ site, answer }) => !isAsGood(answer, site.Answer))
+    const down = found.flat()
     waiting = down.map(({ site }) => site)
     return down.length === 0 ? [] : [listSome(down.map(({ site, host, answer }) => describe(site, host, answer)))]
   }
@@ -80,6 +106,43 @@ export async function waitForSites(
     if (kindOf(thrown) !== 'deadline') throw thrown
     return `${messageOf(thrown)}. If a program only starts slowly, give it a longer --timeout`
   }
+}
+
+/** What stays in Docker, with its published ports and host names. A task counts as its service. */
+function listSources(
+  staying: readonly Service[],
+  containers: readonly ContainerSummary[],
+  units: readonly string[],
+): { id: string; ports: (number | undefined)[]; names: string[] }[] {
+  const plain = containers.filter(
+    (one) => !one.Labels?.[serviceNameLabel] && !units.includes(unitOfContainer(nameOfContainer(one), one.Labels)),
+  )
+  return [
+    ...staying.map(({ ID: id, Spec, Endpoint }) => ({
+      id,
+      ports: (Endpoint?.Ports ?? []).map(({ PublishedPort }) => PublishedPort),
+      names: findHostNames([Spec.Labels]),
+    })),
+    ...plain.map(({ Id: id = '', Ports, Labels }) => ({
+      id,
+      ports: (Ports ?? []).map(({ PublicPort }) => PublicPort),
+      names: findHostNames([Labels]),
+    })),
+  ]
+}
+
+/** The ids of Docker's services and containers that are meant to run. One that has crashed is among them. */
+async function listWanted(swarms: Swarms, { docker }: Host): Promise<(string | undefined)[]> {
+  const [services, containers] = await Promise.all([
+    listServices(swarms, 'docker'),
+    docker.containers.list({ all: true }),
+  ])
+  // `docker stop` ends a container with 0, or by SIGTERM or SIGKILL.
+  const isStopped = ({ Status = '' }: ContainerSummary): boolean => /^Exited \((?:0|137|143)\)/.test(Status)
+  return [
+    ...services.filter(({ Spec }) => Spec.Mode?.Replicated?.Replicas !== 0).map(({ ID }) => ID),
+    ...containers.filter((one) => !isStopped(one)).map(({ Id }) => Id),
+  ]
 }
 
 /** The names in the labels of Traefik and caddy-docker-proxy. A proxy answers 404 for a site that it has lost. */

@@ -124,7 +124,7 @@ async function leaveSkep(swarms: Swarms, journal: Journal, { entry }: ReturnPlan
       const named = entry.Volumes[host.id]?.filter((name) => formerNamesOf(entry, host)[name] === undefined)
       return host.run({ Kind: 'examine', Side: 'skep', Volumes: named ?? [] })
     })
-  if (wasServing) entry.Sites = await findSites(swarms, 'skep', services)
+  if (wasServing) entry.Sites = await findSites(swarms, 'skep', services, entry.Names)
   if (!entry.KeepsDockersData && entry.Phase !== 'leaving-skep') await holdAnonymous(swarms, entry, 'skep')
   await journal.write(entry, 'leaving-skep')
   const pausedAtMs = clock.monotonicMs()

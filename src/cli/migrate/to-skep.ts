@@ -60,7 +60,7 @@ export async function moveToSkep(
     if (entry.Phase !== 'starting-in-skep') {
       await copyAhead(swarms, plan, skep)
       // Sites that an interrupted command has taken down are in the entry.
-      if (plan.isServing) entry.Sites = await findSites(swarms, 'docker', [])
+      if (plan.isServing) entry.Sites = await findSites(swarms, 'docker', [], entry.Names)
       await checkUnchanged(swarms, plan)
       await holdAnonymous(swarms, entry, 'docker')
       await journal.write(entry, 'leaving-docker')

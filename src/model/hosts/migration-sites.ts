@@ -1,5 +1,5 @@
 /** What clients reach at the published ports of a host. A migration compares it before and after the pause. */
-import { complete, count, oneOf, text } from '../schema/json-check.js'
+import { complete, count, listOf, maybe, oneOf, text } from '../schema/json-check.js'
 
 export interface SiteProbe {
   /** One of the host's own addresses. Any other stands for its loopback address. */
@@ -15,6 +15,8 @@ export interface Site extends SiteProbe {
   Host: string
   /** Before the pause: an HTTP status, or `acceptsConnections`. */
   Answer: number
+  /** The ids of Docker's services and containers that provide it, and do not take part in the migration. */
+  Sources?: string[]
 }
 
 export const noAnswer = 0
@@ -24,4 +26,4 @@ export const probesMax = 100
 
 const probeFields = { Address: text, Port: count, Protocol: oneOf('tcp', 'http', 'https'), Name: text }
 export const siteProbe = complete<SiteProbe>(probeFields)
-export const site = complete<Site>({ ...probeFields, Host: text, Answer: count })
+export const site = complete<Site>({ ...probeFields, Host: text, Answer: count, Sources: maybe(listOf(text)) })

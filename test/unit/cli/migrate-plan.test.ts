@@ -21,7 +21,7 @@ import { findRunning } from '#cli/migrate/wait.js'
 import { checkWorkload } from '#cli/migrate/workload-checks.js'
 import { pinImage } from '#client/service-images.js'
 import { probeSites } from '#daemon/migration/site-probe.js'
-import type { HealthConfig } from '#model/engine-api/container.js'
+import type { ContainerSummary, HealthConfig } from '#model/engine-api/container.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import type { Entry } from '#model/hosts/migration-entry.js'
 import type { SiteProbe } from '#model/hosts/migration-sites.js'
@@ -207,6 +207,7 @@ describe('the anonymous volumes of a moving service', () => {
 describe('the sites of a migration', () => {
   let statuses: Record<string, number>
   let isDatabaseUp: boolean
+  let inDocker: ContainerSummary[]
   const proxy = createServer(({ headers }, response) => response.writeHead(statuses[headers.host ?? ''] ?? 404).end())
   // Like Docker's userland proxy, it accepts connections also without a container.
   const database = createTcpServer((socket) => (isDatabaseUp ? socket.end('hello') : socket.end()))
@@ -215,20 +216,21 @@ describe('the sites of a migration', () => {
   before(() => Promise.all([proxy, database].map((server) => once(server.listen(0, '127.0.0.1'), 'listening'))))
   after(() => [proxy, database].forEach((server) => server.close()))
 
-  async function findLostAfter(change: () => void): Promise<string | undefined> {
+  async function findLostAfter(change: () => void, units = ['shop']): Promise<string | undefined> {
     ;[statuses, isDatabaseUp] = [{ 'shop.test': 200, 'broken.test': 502 }, true]
     const Labels = { 'traefik.http.routers.a.rule': 'Host(`shop.test`) || Host(`broken.test`)' }
-    const Ports = [80, 5432].map((port) => ({ PublicPort: port, PrivatePort: port, Type: 'tcp' }))
+    const Ports = [80, 5432].map((port) => ({ PublicPort: port, PrivatePort: port, Type: 'tcp' as const }))
+    inDocker = [{ Id: 'c1', Names: ['/shop'], Labels, Ports }]
     const toServer = (site: SiteProbe): SiteProbe => ({ ...site, Port: portOf(site.Port === 80 ? proxy : database) })
     const host = {
       id: 'n1',
       name: 'h1',
       node: {},
-      docker: { containers: { list: () => [{ Labels, Ports }] } },
+      docker: { containers: { list: () => inDocker } },
       run: async ({ Sites }: { Sites: SiteProbe[] }) => ({ Answers: await probeSites(Sites.map(toServer), signal) }),
     }
     const swarms = { context: quickContext(), isLocal: true, hosts: [host] } as unknown as Swarms
-    const sites = await findSites(swarms, 'docker', [])
+    const sites = await findSites(swarms, 'docker', [], units)
     change()
     const run = async (step: { Sites: SiteProbe[] }) => ({
       Answers: step.Sites.map((one) => answers.get(one.Name + one.Port)),
@@ -246,6 +248,18 @@ describe('the sites of a migration', () => {
       /s, http:\/\/shop.test at port 80 of h1 answers with 404 instead of 200\./,
     )
     assert.match((await findLostAfter(() => (isDatabaseUp = false))) ?? '', /s, port 5432 of h1 no longer answers\./)
+  })
+
+  it('may end if they stay in Docker and somebody stops them there, but not if they crash', async () => {
+    const endAs = (Status?: string) => (): void => {
+      ;[statuses, isDatabaseUp, inDocker] = [{}, false, Status === undefined ? [] : [{ Id: 'c1', Status }]]
+    }
+    for (const status of [undefined, 'Exited (0) 1 second ago']) {
+      assert.equal(await findLostAfter(endAs(status), ['other']), undefined)
+      assert.match((await findLostAfter(endAs(status), ['shop'])) ?? '', /no longer answers/)
+    }
+    for (const status of ['Exited (1) 1 second ago', 'Restarting (0) 1 second ago', 'Up 2 days'])
+      assert.match((await findLostAfter(endAs(status), ['other'])) ?? '', /no longer answers/)
   })
 
   it('fail a repeated command if a service that has moved earlier is down', async () => {
