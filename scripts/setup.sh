@@ -120,6 +120,8 @@ if [ $with_long = 1 ]; then
 fi
 if [ $with_host = 1 ]; then
   need qemu-system-x86 qemu-system-x86_64
+  need qemu-system-arm qemu-system-aarch64
+  need kmod /sbin/depmod
   need qemu-utils qemu-img
   need mmdebstrap mmdebstrap
   need debian-archive-keyring '/usr/share/keyrings/debian-archive-keyring.*'

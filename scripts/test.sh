@@ -5,6 +5,6 @@ export INIT_CWD=${INIT_CWD:-$PWD}
 cd "$(dirname "$0")/.."
 needs=(--test)
 case " $* " in *' all '* | *' long '* | *' haproxy-'* | *[\ /]e2e[\ /]*) needs+=(--long) ;; esac
-case " $* " in *[\ /]host[\ /]*) needs+=(--host) ;; esac
+case " $* " in *[\ /]host[\ /]* | *[\ /]arm64[\ /]*) needs+=(--host) ;; esac
 bash scripts/setup.sh "${needs[@]}" || exit 1
 exec node --import tsx test/runner/main.ts "$@"

@@ -4,7 +4,7 @@ import { execOk } from '#sys/exec.js'
 import { readIfPresent } from '#sys/files.js'
 import { busyboxArchive } from '../support/images/busybox-image.js'
 import { earlierSource, type EarlierRelease } from '../support/releases/earlier-release.js'
-import { diskFolder, writeFilesDisk, type Guest } from './guest.js'
+import { diskFolder, writeFilesDisk, type Architecture, type Guest } from './guest.js'
 
 const root = join(import.meta.dirname, '../..')
 const files = join(diskFolder, 'files')
@@ -12,13 +12,14 @@ export const imagesArchive = join(files, 'images.tar')
 
 /** Makes the disk with Debian, unless there is one from the same scripts and packages. The guest has to be off. */
 export async function ensureSystemDisk(guest: Guest): Promise<void> {
+  const { folder, scripts } = guest.machine
   const describe = `find disk.sh files -type f -exec sha256sum {} + | sort && node ../../scripts/host-programs.mjs debian`
-  const recipe = await execOk('sh', ['-c', describe], { cwd: import.meta.dirname })
-  const recipeFile = join(diskFolder, 'recipe')
+  const recipe = await execOk('sh', ['-c', describe], { cwd: scripts })
+  const recipeFile = join(folder, 'recipe')
   if (readIfPresent(recipeFile) === recipe) return
   rmSync(recipeFile, { force: true })
   guest.removeDisk()
-  await execOk('bash', [join(import.meta.dirname, 'disk.sh'), diskFolder])
+  await execOk('bash', [join(scripts, 'disk.sh'), folder])
   writeFileSync(recipeFile, recipe)
 }
 
@@ -31,14 +32,19 @@ export async function earlierPackage(release: EarlierRelease): Promise<string> {
   return path
 }
 
+/** Makes the project's package, and returns its path. */
+export async function makePackage(architecture: Architecture): Promise<string> {
+  const env = { ...process.env, SKEP_DEB_COMPRESSION: 'none' }
+  await execOk(process.execPath, [join(root, 'scripts/package.mjs'), '--deb', architecture], { env })
+  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }
+  return join(root, `dist/packages/skep_${version}_${architecture}.deb`)
+}
+
 /**
  * The project's package, the same with a lower version, and an image, on a disk for the guests, which reach no network.
  */
 export async function makeFilesDisk(): Promise<void> {
-  const env = { ...process.env, SKEP_DEB_COMPRESSION: 'none' }
-  await execOk(process.execPath, [join(root, 'scripts/package.mjs'), '--deb', 'amd64'], { env })
-  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }
-  const current = join(root, `dist/packages/skep_${version}_amd64.deb`)
+  const current = await makePackage('amd64')
   rmSync(files, { recursive: true, force: true })
   mkdirSync(files)
   copyFileSync(current, join(files, 'skep.deb'))

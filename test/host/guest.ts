@@ -12,7 +12,27 @@ export const diskFolder = process.env['SKEP_HOST_DISK'] ?? join(import.meta.dirn
 /** An address outside of the guests, which answers "outside" on port 80. */
 export const outside = '10.0.2.100'
 
-const filesDisk = join(diskFolder, 'files.img')
+/** What differs between the architectures. `scripts` is the directory of its disk.sh. */
+const machines = {
+  amd64: {
+    folder: diskFolder,
+    scripts: import.meta.dirname,
+    emulator: 'qemu-system-x86_64',
+    board: ['-machine', 'pc', '-cpu', 'max'],
+    serialPort: 'ttyS0',
+  },
+  arm64: {
+    folder: join(diskFolder, 'arm64'),
+    scripts: join(import.meta.dirname, '../arm64'),
+    emulator: 'qemu-system-aarch64',
+    // Later processors authenticate pointers, which is very slow to emulate.
+    board: ['-machine', 'virt', '-cpu', 'cortex-a57'],
+    serialPort: 'ttyAMA0',
+  },
+}
+export type Architecture = keyof typeof machines
+
+const filesDiskName = 'files.img'
 /** Always the same, because saved states know the size. */
 const filesDiskBytes = 400e6
 const skep = join(import.meta.dirname, '../../dist/skep')
@@ -29,7 +49,8 @@ export function waitFor<T>(what: string, check: () => Promise<T | undefined | fa
 }
 
 /** Writes the files of a folder to a disk of all guests. The guests mount it at /mnt when they start. */
-export async function writeFilesDisk(folder: string): Promise<void> {
+export async function writeFilesDisk(folder: string, architecture: Architecture = 'amd64'): Promise<void> {
+  const filesDisk = join(machines[architecture].folder, filesDiskName)
   rmSync(filesDisk, { force: true })
   writeFileSync(filesDisk, '')
   truncateSync(filesDisk, filesDiskBytes)
@@ -40,9 +61,19 @@ export async function writeFilesDisk(folder: string): Promise<void> {
 export class Guest {
   private tunnel: ChildProcess | undefined
   private readonly login: readonly string[]
+  readonly machine: (typeof machines)[Architecture]
 
-  constructor(readonly number: 1 | 2) {
-    this.login = ['-i', join(diskFolder, 'key'), '-p', String(this.sshPort), ...sshOptions, 'root@127.0.0.1']
+  constructor(
+    readonly number: 1 | 2,
+    architecture: Architecture = 'amd64',
+  ) {
+    this.machine = machines[architecture]
+    this.login = ['-i', join(this.folder, 'key'), '-p', String(this.sshPort), ...sshOptions, 'root@127.0.0.1']
+  }
+
+  /** The directory of its disks. */
+  get folder(): string {
+    return this.machine.folder
   }
 
   get name(): string {
@@ -82,8 +113,8 @@ export class Guest {
   /** Starts the machine with its disk as it is. Resolves when it accepts commands. */
   async power(options: readonly string[] = []): Promise<void> {
     const log = openSync(this.path('qemu'), 'w')
-    const machine = spawn('nice', ['qemu-system-x86_64', ...this.machineOptions(), ...options], {
-      cwd: diskFolder,
+    const machine = spawn('nice', [this.machine.emulator, ...this.machineOptions(), ...options], {
+      cwd: this.folder,
       detached: true,
       stdio: ['ignore', log, log],
     })
@@ -202,12 +233,12 @@ export class Guest {
   }
 
   private path(kind: string): string {
-    return join(diskFolder, `guest${this.number}.${kind}`)
+    return join(this.folder, `guest${this.number}.${kind}`)
   }
 
   private machineOptions(): string[] {
     const kernel = [
-      ...['root=/dev/vda', 'rw', 'console=ttyS0', `systemd.hostname=${this.name}`],
+      ...['root=/dev/vda', 'rw', `console=${this.machine.serialPort}`, `systemd.hostname=${this.name}`],
       // Many servers have an interface of this name.
       'net.ifnames=0',
       // Turn off features that cost an emulated processor much time.
@@ -217,14 +248,15 @@ export class Guest {
       (pair) => `hostfwd=tcp:127.0.0.1:${pair}`,
     )
     const network = ['user', 'id=net', 'restrict=on', ...ports, `guestfwd=tcp:${outside}:80-cmd:echo outside`]
-    const wire = join(diskFolder, 'wire')
+    const wire = join(this.folder, 'wire')
     return [
-      ...['-machine', 'pc', '-cpu', 'max', '-smp', '1', '-m', '2G', '-nodefaults', '-display', 'none'],
+      ...this.machine.board,
+      ...['-smp', '1', '-m', '2G', '-nodefaults', '-display', 'none'],
       // The guest's clock follows what it has computed, so that a busy computer causes no time-outs in it.
       ...['-accel', 'tcg,tb-size=512', '-icount', 'shift=1,sleep=on,align=off', '-rtc', 'clock=vm'],
       ...['-kernel', 'vmlinuz', '-initrd', 'initrd', '-append', kernel.join(' ')],
       ...['-drive', `file=${this.path('qcow2')},if=virtio,format=qcow2,cache=unsafe`],
-      ...['-drive', `file=${filesDisk},if=virtio,format=raw,readonly=on`],
+      ...['-drive', `file=${join(this.folder, filesDiskName)},if=virtio,format=raw,readonly=on`],
       ...['-netdev', network.join(','), '-device', 'virtio-net-pci,netdev=net,romfile='],
       ...['-device', 'virtio-rng-pci'],
       // A wire to the other guest.

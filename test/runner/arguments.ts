@@ -8,7 +8,7 @@ Groups:
   quick   Types, lint, format and the lightest unit tests
   short   The default: all but the longest unit tests and simulations, and the main path of each feature
   long    What short leaves out
-  all     Every suite but host
+  all     Every suite but host and arm64
 Suites: ${knownNames.join(' ')}
 
   --parallel N       Run N files at once

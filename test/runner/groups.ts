@@ -31,7 +31,9 @@ function isShort(job: Job): boolean {
 const isQuick = (job: Job): boolean =>
   'suite' in job ? job.suite.name === 'unit' && fits(job, quickMax) && !runsAlone(job) : isShort(job)
 
-const listAll = (): Job[] => knownNames.filter((name) => name !== 'host').flatMap(listJobs)
+/** These run machines in QEMU, and only when they are named. */
+const emulated = ['host', 'arm64']
+const listAll = (): Job[] => knownNames.filter((name) => !emulated.includes(name)).flatMap(listJobs)
 
 export const groups = {
   quick: (): Job[] => listAll().filter(isQuick),

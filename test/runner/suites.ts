@@ -83,6 +83,7 @@ const suites: Suite[] = [
   },
   { name: 'e2e', paths: ['test/e2e'], timeoutMs: 600_000, usualSeconds: 120, needsRoot: true, env: withCurrentDocker },
   { name: 'host', paths: ['test/host'], timeoutMs: 60_000, usualSeconds: 1800, needsRoot: true, isOneJob: true },
+  { name: 'arm64', paths: ['test/arm64'], timeoutMs: 60_000, usualSeconds: 600, needsRoot: true, isOneJob: true },
 ]
 
 const checks: CheckJob[] = [

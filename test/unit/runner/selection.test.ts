@@ -15,9 +15,9 @@ describe('the choice of tests', () => {
     assert.deepEqual(names([...short, ...long]), names(all))
   })
 
-  it('has every test file in "all", except those of the suite host', () => {
+  it('has every test file in "all", except those that need QEMU', () => {
     const files = readdirSync(join(root, 'test'), { recursive: true, encoding: 'utf8' })
-      .filter((path) => path.endsWith('.test.ts') && !path.startsWith('host/'))
+      .filter((path) => path.endsWith('.test.ts') && !/^(host|arm64)\//.test(path))
       .map((path) => `test/${path}`)
     assert.deepEqual(new Set(all.flatMap((job) => ('files' in job ? job.files : []))), new Set(files))
   })
