@@ -53,6 +53,8 @@ const auditArchitectures: Readonly<Record<string, number>> = {
 }
 /** x32 programs have the architecture of x86-64 and this bit in the number of each call. */
 const x32Bit = 0x4000_0000
+/** 32-bit ARM has private calls from this number on, such as set_tls (`__ARM_NR_BASE` of its asm/unistd.h). */
+const armPrivateFirst = 0xf_0000
 /** Only on x86-64. The kernel inserts this call into a traced program, which ends if it is refused. */
 const uretprobe = { architecture: 'SCMP_ARCH_X86_64', name: 'uretprobe', call: 335 }
 
@@ -86,13 +88,14 @@ export function newerSyscallsStub(profile: OciSeccomp, isKnown: (name: string) =
     const number = auditArchitectures[architecture]
     if (number === undefined) continue
     const isTraced = architecture === uretprobe.architecture && allowed.has(uretprobe.name) && !isKnown(uretprobe.name)
+    const otherRangeFirst = architecture === 'SCMP_ARCH_ARM' ? armPrivateFirst : x32Bit
     const block: Instruction[] = [
       [Code.load, 0, 0, callOffset],
       ...[...calls, ...(isTraced ? [uretprobe.call] : [])].flatMap((call): Instruction[] => [
         [Code.jumpEqual, 0, 1, call],
         [Code.return, 0, 0, allow],
       ]),
-      [Code.jumpGreaterEqual, 2, 0, x32Bit],
+      [Code.jumpGreaterEqual, 2, 0, otherRangeFirst],
       [Code.jumpGreater, 0, 1, last],
       [Code.return, 0, 0, absent],
     ]

@@ -125,6 +125,17 @@ describe('a compiled filter of system calls', () => {
     assert.equal(newerSyscallsStub({ defaultAction: 'SCMP_ACT_ALLOW', syscalls: [] }, isKnown).length, 0)
   })
 
+  it("leaves 32-bit ARM's private calls to the profile, since its programs cannot start without set_tls", async () => {
+    const program = await compileSeccomp(defaultSeccomp(defaultCapabilities, 'arm64') as OciSeccomp)
+    const on = (architecture: number, call: number): number => runFilter(program, { architecture, call })
+    const [cacheflush, usr26, setTls] = [0xf0002, 0xf0003, 0xf0005]
+    assert.deepEqual(
+      [cacheflush, setTls, usr26, 9999].map((call) => on(arm, call)),
+      [allowed, allowed, refused, absent],
+    )
+    assert.equal(on(arm64, setTls), absent)
+  })
+
   it('is left to the runtime if libseccomp refuses the profile', async () => {
     const { architectures = [] } = profile
     const compile = (rule: OciSeccomp['syscalls'][number]): Promise<Buffer> =>
