@@ -4,7 +4,7 @@ set -uo pipefail
 export INIT_CWD=${INIT_CWD:-$PWD}
 cd "$(dirname "$0")/.."
 needs=(--test)
-case " $* " in *' all '* | *' long '* | *' haproxy-'* | *[\ /]e2e[\ /]*) needs+=(--long) ;; esac
+case " $* " in *' all '* | *' long '* | *' haproxy-'* | *' lowest-versions '* | *[\ /]e2e[\ /]*) needs+=(--long) ;; esac
 case " $* " in *[\ /]host[\ /]* | *[\ /]arm64[\ /]*) needs+=(--host) ;; esac
 bash scripts/setup.sh "${needs[@]}" || exit 1
 exec node --import tsx test/runner/main.ts "$@"
