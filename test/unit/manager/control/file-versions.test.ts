@@ -55,6 +55,7 @@ describe('versions of configs and secrets', () => {
       { ...spec, mode: { kind: 'replicated', replicas: 2 } },
       false,
     )
+    await manager.quiet()
     const changed = control.updateConfig('site', first.meta.version, content('two'), all)
     await manager.quiet()
     manager.raft.release()

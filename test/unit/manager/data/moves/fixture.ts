@@ -173,6 +173,7 @@ export class MoveFixture implements AsyncDisposable {
 
   private async askNode(nodeId: string, kind: string, question: unknown): Promise<unknown> {
     if (kind === questions.volumeCopies.kind) return { copies: this.heldCopies.get(nodeId) ?? [] }
+    if (kind === questions.otherWriters.kind) return []
     if (kind === questions.volumeKinds.kind)
       return (question as string[]).map((name) => (this.shares.has(`${nodeId} ${name}`) ? 'mounted' : 'missing'))
     const step = question as MoveStep | StandbyStep
