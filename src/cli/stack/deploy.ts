@@ -15,7 +15,7 @@ import { reviewChanges, showsPlan, type ReviewOptions } from './review.js'
 import { findProject } from './takeover/project.js'
 import { Takeover } from './takeover/take-over.js'
 
-export interface DeployOptions extends Omit<ImageOptions, 'needsApproval' | 'ifPlan' | 'replaces'>, ReviewOptions {
+export interface DeployOptions extends Omit<ImageOptions, 'needsApproval' | 'ifPlan' | 'findProject'>, ReviewOptions {
   prune: boolean
   /** For the history, if the file is not in a work tree of git. */
   commit?: string
@@ -45,10 +45,9 @@ export async function deployStack(
   const needsApproval = showsPlan(context, options) || options.ifPlan !== undefined
   // The end of a lifetime must not take a project's data along.
   const mayTakeOver = options.takeover && options.lifetime === undefined
-  const project = mayTakeOver ? await findProject(context.api, stack, file) : undefined
-  const replaces = project && { replaces: { networks: project.bridges.map(({ Name = '' }) => Name) } }
-  const prepared = await prepareStack(context, stack, file, { ...options, needsApproval, ...replaces })
-  const takeover = project && new Takeover(context, project, prepared, file)
+  const search = mayTakeOver ? { findProject: () => findProject(context.api, stack, file) } : {}
+  const prepared = await prepareStack(context, stack, file, { ...options, needsApproval, ...search })
+  const takeover = prepared.project && new Takeover(context, prepared.project, prepared, file)
   const changes = changesOf(prepared, options)
   // Older managers plan the removal of a service only if it is named.
   const planned = { ...(takeover?.toPlan(changes) ?? changes), RemovedServices: options.prune ? prepared.leftOut : [] }

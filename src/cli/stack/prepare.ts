@@ -24,6 +24,7 @@ import { findFormerRouteOwners } from './routes.js'
 import { inStartOrder } from './service-order.js'
 import { serviceSpec } from './service.js'
 import { keepInherited } from './takeover/inherited.js'
+import type { ReplacedProject } from './takeover/project.js'
 
 export interface ImageOptions {
   resolveImage: 'always' | 'changed' | 'never'
@@ -34,12 +35,13 @@ export interface ImageOptions {
   needsApproval?: boolean
   /** The id of the plan that the user has seen, perhaps with builds. */
   ifPlan?: string | undefined
-  /** Set if the stack replaces a project: the host's bridges that become networks of the swarm. */
-  replaces?: { networks: readonly string[] }
+  /** Looks for a project that the stack replaces. It is called only for a file without mistakes. */
+  findProject?: () => Promise<ReplacedProject | undefined>
 }
 
 /** A Compose file as the objects of a stack. */
 export interface PreparedStack {
+  project?: ReplacedProject
   stack: string
   secrets: StackData
   configs: StackData
@@ -74,7 +76,9 @@ export async function prepareStack(
   const file = withImageNames(written, stack)
   const services = Object.entries(file.services)
   const converted = convertFile(file, stack)
-  await refuseMissingNetworks(context, converted.networks, options.replaces?.networks ?? [])
+  const project = await options.findProject?.()
+  // Its bridges become networks of the swarm.
+  await refuseMissingNetworks(context, converted.networks, project?.bridges.map(({ Name = '' }) => Name) ?? [])
   const names = services.map(([key]) => scopedName(stack, key))
   for (const warning of await checkPresentObjects(context, stack, converted.networks.own, names))
     context.stderr.write(warning)
@@ -110,9 +114,9 @@ export async function prepareStack(
   )
   const targets = specs.map((spec): Target => ({ spec, present: there.get(spec.Name ?? ''), unpinned: [] }))
   const sources = new Map(Object.entries(written.services).map(([key, service]) => [scopedName(stack, key), service]))
-  await settleImages(context, targets, sources, plannedBuilds, options)
+  await settleImages(context, targets, sources, plannedBuilds, { ...options, replaces: project !== undefined })
   const leftOut = [...there.keys()].filter((name) => !names.includes(name))
-  return { stack, ...objects, targets, leftOut, plannedBuilds }
+  return { stack, ...objects, targets, leftOut, plannedBuilds, ...(project && { project }) }
 }
 
 function convertFile(
@@ -183,7 +187,7 @@ async function settleImages(
   targets: readonly Target[],
   sources: ReadonlyMap<string, Service>,
   planned: readonly PlannedBuild[],
-  { build, resolveImage, withRegistryAuth, replaces }: ImageOptions,
+  { build, resolveImage, withRegistryAuth, replaces }: ImageOptions & { replaces: boolean },
 ): Promise<void> {
   const toPin: Target[] = []
   const newBuilds: ServiceSpec[] = []
