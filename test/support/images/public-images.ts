@@ -23,12 +23,12 @@ function publicBusybox(name: string): ImageRecipe {
   return { name, command: ['sh'] }
 }
 
-function publicRedis(name: string): ImageRecipe {
+export function publicRedis(name: string): ImageRecipe {
   const files = filesWithLibraries(['/usr/bin/redis-server', '/usr/bin/redis-cli'])
   return { name, command: ['redis-server', '--protected-mode', 'no'], workingDir: '/data', volumes: ['/data'], files }
 }
 
-async function publicNginx(name: string): Promise<ImageRecipe> {
+export async function publicNginx(name: string): Promise<ImageRecipe> {
   const { healthcheck: _none, ...nginx } = await nginxImage(name, '1')
   const configuration = String(nginx.files?.['/etc/nginx/nginx.conf']?.content)
     .replace('access_log off;', 'access_log /dev/stdout;')
@@ -45,19 +45,25 @@ async function publicNginx(name: string): Promise<ImageRecipe> {
   }
 }
 
+const mirrorOf = (lab: Lab): string => `${lab.outside.ipv4}:5000`
+
+/** The flags with which skepd or dockerd pulls from the lab's mirror. */
+export function mirrorFlags(lab: Lab): string[] {
+  return ['--registry-mirror', `http://${mirrorOf(lab)}`, '--insecure-registry', mirrorOf(lab)]
+}
+
 /**
  * Starts the lab's daemons with a mirror of Docker Hub that has the images that `text` names. The mirror runs on the
  * lab's outside machine, and ends with the lab. No host has an image afterwards.
  */
 export async function startWithPublicImages(lab: Lab, text: string): Promise<void> {
-  const mirror = `${lab.outside.ipv4}:5000`
+  const mirror = mirrorOf(lab)
   const settings = join(lab.outside.folder, 'registry.yml')
   const storage = { filesystem: { rootdirectory: join(lab.outside.folder, 'registry') } }
   writeFileSync(settings, JSON.stringify({ version: '0.1', storage, http: { addr: mirror } }))
   lab.outside.spawn(registryProgram ?? 'docker-registry', ['serve', settings], { stdio: 'ignore' }).unref()
 
-  const flags = ['--registry-mirror', `http://${mirror}`, '--insecure-registry', mirror]
-  await Promise.all(lab.hosts.map((host) => host.startDaemon(flags)))
+  await Promise.all(lab.hosts.map((host) => host.startDaemon(mirrorFlags(lab))))
   await eventually('the mirror answers', () => lab.outside.http(`http://${mirror}/v2/`))
 
   const images: ImageRecipe[] = []

@@ -34,7 +34,7 @@ const repositoryPath = /(?<=(--to|--from|skep\.backup\.\w+)[\s:='"]+)\/\S+/g
 const renameHost =
   'name=$(uname -n); case $name in h?) echo "host${name#h}" >/proc/sys/kernel/hostname; esac; exec "$@"'
 
-/** Three hosts on which a test follows a page of the manual, as its reader would. */
+/** The hosts on which a test follows a page of the manual, as its reader would. */
 export class PageLab {
   /** The token and address of the last join command that was printed. A reader pastes these. */
   private joinArguments = ''
@@ -48,8 +48,8 @@ export class PageLab {
   }
 
   /** The caller starts the daemons, and closes the lab. */
-  static async create(): Promise<PageLab> {
-    return new PageLab(await Lab.create({ hosts: 3, daemon: ['sh', '-c', renameHost, 'sh', ...builtDaemon] }))
+  static async create({ hosts = 3, daemon = builtDaemon } = {}): Promise<PageLab> {
+    return new PageLab(await Lab.create({ hosts, daemon: ['sh', '-c', renameHost, 'sh', ...daemon] }))
   }
 
   /** Lets the commands after `laptop$` log in to the hosts, which have skep already. */
