@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events'
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { TimeLimit, type Clock } from '#base/clock.js'
@@ -106,6 +107,8 @@ async function readData(
   isWanted: (container: ContainerSummary) => boolean,
 ): Promise<Pick<DockerContents, 'Containers' | 'Volumes'>> {
   const slots = new Semaphore(inspectionsAtOnce)
+  // Each container that waits for a slot listens to the signal.
+  setMaxListeners(0, signal)
   const withPolicy = async (container: ContainerSummary): Promise<DockerContainer[]> => {
     try {
       const { HostConfig: config } = await get<ContainerInspectResponse>(`/containers/${container.Id}/json`)
