@@ -22,6 +22,9 @@ export function asideName(name: string, moveId: string): string {
   return `${name.slice(0, 230)}.old-${moveId.slice(0, 12)}`
 }
 
+/** Whether `asideName` has made this name. */
+export const isAsideName = (name: string): boolean => /\.old-[0-9a-z]{12}$/.test(name)
+
 /** Names the old copy that the restore with this id has left, if there is one. */
 export function describeRestored(
   volumes: { has(name: string): boolean },

@@ -1,6 +1,7 @@
 /** What only Docker has on a host. */
 import { humanSize } from '#base/byte-size.js'
 import { listSome } from '#base/list-some.js'
+import { isAsideName } from '#model/data/kept-volume.js'
 import { isRunning, nameOfContainer } from '#model/hosts/docker-contents.js'
 import { serviceNameLabel } from '#model/hosts/migration.js'
 import type { Entry } from '#model/hosts/migration-entry.js'
@@ -98,9 +99,10 @@ function checkVolumes(
       takenAtMs.set(name, Math.max(takenAtMs.get(name) ?? 0, entry.TakenAtMs[id] ?? 0))
   for (const { Name: name, Bytes: bytes, ChangedAtMs: changedAtMs } of facts.Stored?.Volumes ?? []) {
     const copiedAtMs = takenAtMs.get(name)
+    const unmoved = isAsideName(name) ? 'is an old copy, from before a "migrate back"' : 'has not moved to skep'
     const fault =
       copiedAtMs === undefined
-        ? 'has not moved to skep'
+        ? unmoved
         : changedAtMs > copiedAtMs
           ? 'was written after its move to skep'
           : !skepsVolumes.has(name) && 'has moved, but skep no longer has it'
