@@ -4,6 +4,7 @@ import { describeForeignObject, stackLabel } from '#model/stacks/stack.js'
 import { isSizeRequest } from '#model/networks/subnet.js'
 import type { NetworkCreate } from '#client/networks.js'
 import type { Network } from '#model/engine-api/network.js'
+import { labelOf } from '../compose/names.js'
 import type { Context } from '../context.js'
 
 /**
@@ -33,7 +34,9 @@ export async function checkPresentObjects(
   ]
   if (foreign.length > 0) throw conflict(`${foreign.join('\n')}\n${nothingChanged}`)
   return present.flatMap((network) => {
-    const differences = settingsThatDiffer(network, wanted.get(network.Name ?? '') ?? {})
+    // A takeover makes a project's network attachable for its other containers, without a word in the file.
+    const inherited = network.Labels?.[labelOf.project] === stack && { Attachable: true }
+    const differences = settingsThatDiffer(network, { ...inherited, ...wanted.get(network.Name ?? '') })
     if (differences.length === 0) return []
     return `network ${network.Name ?? ''} is not updated, although its settings in the file differ (${differences.join(', ')}). To change them, rename the network in the file, or remove the stack first\n`
   })

@@ -8,6 +8,7 @@ import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { nameOfContainer } from '#model/hosts/docker-contents.js'
 import { shortName, stackLabel } from '#model/stacks/stack.js'
 import { isAnonymousName } from '#model/stacks/takeover.js'
+import { labelOf } from '../../compose/names.js'
 import type { ProjectContainer } from '../../compose/observed.js'
 import type { StackFile } from '../load.js'
 import type { PreparedStack } from '../prepare.js'
@@ -115,7 +116,9 @@ function replacementOf(bridge: Network, project: ReplacedProject, { networks }: 
   const { Name: name = '', Labels: labels, Internal: isInternal = false, EnableIPv6: hasIpv6 = false } = bridge
   const others = [...project.neighbours, ...project.leftOver.map(({ summary }) => summary)]
   const own = networks.own.find(({ Name }) => Name === name)
-  if (own) return others.some((one) => isOn(one, name)) ? { ...own, Attachable: true } : own
+  if (own && !others.some((one) => isOn(one, name))) return own
+  // The label tells later deployments why the network differs from the file.
+  if (own) return { ...own, Attachable: true, Labels: { ...own.Labels, [labelOf.project]: project.name } }
   const hasFixedAddress = ({ NetworkSettings: settings }: ContainerSummary): boolean =>
     Object.values(settings?.Networks?.[name]?.IPAMConfig ?? {}).some(Boolean)
   // Otherwise the swarm chooses: another node may use the bridge's subnet for a bridge of its own.
@@ -186,8 +189,12 @@ function describeDifferences(project: ReplacedProject, specs: readonly ServiceSp
     ),
     ...note(
       "the stack starts with this host's image, and the next deployment takes the registry's newest of that tag",
-      ({ TaskTemplate }, key) =>
-        TaskTemplate?.ContainerSpec?.Image?.includes('@') && !file.services[key]?.image?.includes('@'),
+      ({ TaskTemplate: { ContainerSpec: container } = {} }, key) => {
+        const { image, build } = file.services[key] ?? {}
+        // An image that `skep migrate` has copied has no digest, like one that was built here.
+        const isCopied = container?.Skep?.FixedImage !== undefined && !build
+        return !image?.includes('@') && (isCopied || container?.Image?.includes('@'))
+      },
     ),
   ]
 }
