@@ -36,7 +36,7 @@ export async function boot(swarms: TwoSwarms, hosts: readonly number[], first: S
 }
 
 /** As `boot`, for hosts that are in no swarm. */
-export async function powerOn(swarms: TwoSwarms, hosts: readonly number[], first: Side): Promise<void> {
+export async function powerOn(swarms: TwoSwarms, hosts: readonly number[], first: Side | 'only-skep'): Promise<void> {
   await Promise.all(
     hosts.map(async (n) => {
       const host = swarms.lab.host(n)

@@ -1,0 +1,6 @@
+version: "3"
+services:
+  gitea:
+    networks: [default, edge]
+networks:
+  edge: {external: true}

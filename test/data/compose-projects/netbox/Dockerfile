@@ -1,0 +1,3 @@
+FROM netbox-base
+ARG BRANCH
+ENV BRANCH=$BRANCH
