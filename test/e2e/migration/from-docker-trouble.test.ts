@@ -174,7 +174,7 @@ describe('trouble during a move from Docker, with three managers in each swarm',
     const id = await swarms.docker('info', '-f', '{{.Swarm.NodeID}}')
     const flags = ['-e', 'NODE={{.Node.ID}}', '--endpoint-mode', 'dnsrr', '-p', 'mode=host,published=8080,target=80']
     await createService('site', 'shell:1', `[ $NODE != ${id} ] || httpd`, ...flags)
-    const printed = await swarms.migrate(1, 'stack', '--timeout', '1s', 'site')
+    const printed = await swarms.migrate(1, 'stack', '--timeout', '30s', 'site')
     assert.match(printed, /port 8080 of h1 no longer answers.*Returned site to Docker/s)
     await swarms.docker('service', 'rm', 'site')
   })
