@@ -284,7 +284,10 @@ describe('a moment of volumes', function () {
       const { onProcess } = engine.context
       const seen: { isGuard: boolean; wasFrozen: boolean }[] = []
       engine.context.onProcess = async (pid) => {
-        const command = await readFile(`/proc/${pid}/cmdline`, 'utf8')
+        // The kernel lets the parent go on before it has set up the new program's arguments.
+        const readCommand = async (): Promise<string | undefined> =>
+          (await readFile(`/proc/${pid}/cmdline`, 'utf8')) || undefined
+        const command = await eventually('it has a command line', readCommand)
         seen.push({ isGuard: command.includes('skep-thaw'), wasFrozen: isFrozen('db') })
       }
       try {
