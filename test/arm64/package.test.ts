@@ -94,6 +94,14 @@ describe('the package for arm64', function () {
     assert.equal(await guest.skep('run', '--rm', '--network=none', platform, 'small', 'echo', 'hello'), 'hello')
   })
 
+  it('keeps the task and its route while skepd restarts', async () => {
+    const task = await waitForHealthyTask()
+    const pid = await guest.inspect(task, '.State.Pid')
+    await guest.output('systemctl restart skepd')
+    assert.equal(await fetchRoute(), 'aarch64\n')
+    assert.equal(await guest.inspect(await waitForHealthyTask(), '.State.Pid'), pid)
+  })
+
   it('has nothing on its host that "skep doctor" warns of', async () => {
     const { code, stdout } = await guest.run('skep doctor --format=json')
     assert.equal(code, 0, stdout)
@@ -104,13 +112,5 @@ describe('the package for arm64', function () {
       findings.filter(({ Level }) => Level !== 'ok'),
       [],
     )
-  })
-
-  it('keeps the task and its route while skepd restarts', async () => {
-    const task = await waitForHealthyTask()
-    const pid = await guest.inspect(task, '.State.Pid')
-    await guest.output('systemctl restart skepd')
-    assert.equal(await fetchRoute(), 'aarch64\n')
-    assert.equal(await guest.inspect(await waitForHealthyTask(), '.State.Pid'), pid)
   })
 })
