@@ -38,7 +38,10 @@ const growingCounters = ['cpuSeconds', 'receivedBytes', 'sentBytes'] as const
 
 /** The longest time for which sampling keeps the event loop. */
 const sliceMs = 2
-/** Of a task at rest, only every so many samples have more than its CPU time. The kernel may forward packets for it, or reclaim memory. */
+/**
+ * The memory and traffic of an idle task are read once in this many samples. They can change without CPU time, when the
+ * kernel forwards its packets or reclaims its memory.
+ */
 const fullSampleEvery = 8
 
 /**

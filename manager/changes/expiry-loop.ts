@@ -27,7 +27,7 @@ const toleranceMs = 10 * 60_000
 /** The most time that a stack whose volumes stay gets if its expiry has passed while no leader was watching. */
 const graceMaxMs = 24 * 3_600_000
 /** How soon a clock that was set is noticed, and the longest pause after a failure. */
-const lookEveryMs = 3_600_000
+const checkPeriodMs = 3_600_000
 const witnessesMax = 5
 
 /** The stack as a whole, or with `nodeId` its volumes on one node. */
@@ -65,7 +65,7 @@ class Expiries implements LoopHandler {
       run: (job, signal) =>
         job.nodeId === undefined ? this.removeStack(job, signal) : this.removeVolumes(job, job.nodeId, signal),
       onFailure: (job, thrown) => void this.errors.set(keyOf(job), messageOf(thrown)),
-      pauseMs: (failures) => Math.min(lookEveryMs, 5_000 * 2 ** failures),
+      pauseMs: (failures) => Math.min(checkPeriodMs, 5_000 * 2 ** failures),
       onEnd: () => (this.isDue = true),
     })
   }
@@ -75,7 +75,7 @@ class Expiries implements LoopHandler {
   }
 
   observe({ table }: StoreChange): void {
-    if (table === 'stackGrants' || table === 'cluster' || (table === 'node' && this.loop.hasTimer('look')))
+    if (table === 'stackGrants' || table === 'cluster' || (table === 'node' && this.loop.hasTimer('check')))
       this.isDue = true
   }
 
@@ -89,12 +89,12 @@ class Expiries implements LoopHandler {
     const view = this.deps.store.view()
     const before = this.dueAtMs
     this.dueAtMs = new Map()
-    this.loop.cancelTimer('look')
+    this.loop.cancelTimer('check')
     const wanted: Job[] = []
     for (const { id: stack, lifetime } of view.list('stackGrants')) {
       if (!lifetime || lifetime.durationMs === 0 || isExpirySuspended(view, stack)) continue
       const job = { stack, expiresAtMs: lifetime.expiresAtMs }
-      this.lookWithin(lookEveryMs)
+      this.scheduleCheck(checkPeriodMs)
       if (lifetime.hasEnded) wanted.push(...(await this.listUncleared(job, lifetime)))
       else if (await this.hasRunOut(job, lifetime, before.get(keyOf(job)))) wanted.push(job)
     }
@@ -105,8 +105,8 @@ class Expiries implements LoopHandler {
     this.faults = wanted.flatMap((job) => this.startOrExplain(job))
   }
 
-  private lookWithin(delayMs: number): void {
-    this.loop.wakeWithin('look', delayMs, () => (this.isDue = true))
+  private scheduleCheck(delayMs: number): void {
+    this.loop.wakeWithin('check', delayMs, () => (this.isDue = true))
   }
 
   /** Also moves a stored expiry that a wrong clock has put into the past, or too far into the future. */
@@ -122,7 +122,7 @@ class Expiries implements LoopHandler {
     const leftMs = Math.max(watchedLeftMs, Math.min(storedLeftMs, durationMs))
     this.dueAtMs.set(keyOf(job), monotonicMs + leftMs)
     if (leftMs <= 0) return true
-    this.lookWithin(Math.ceil(leftMs))
+    this.scheduleCheck(Math.ceil(leftMs))
     if (Math.abs(leftMs - storedLeftMs) > toleranceMs)
       await this.changeLifetime(job, (old) => ({ ...old, expiresAtMs: nowMs + leftMs }))
     return false

@@ -21,7 +21,7 @@ export interface Secrets {
   mintUnlockKey(): Uint8Array
 }
 
-/** What plans and deployments need, which a loop of the leader has too. */
+/** The dependencies of planning and deploying, shared by the control API and the leader's loops. */
 export type ChangeDeps = Pick<ControlDeps, 'store' | 'clock' | 'ids' | 'askNode' | 'images'>
 
 export interface ControlDeps {

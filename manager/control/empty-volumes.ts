@@ -34,7 +34,7 @@ export interface VolumeSurvey {
   presentVolumes: readonly PresentVolume[]
   /** The names of the services with a volume that will start empty. */
   startingEmpty: readonly string[]
-  /** What to say of volumes that will start empty, and of other writers, by the name of the service. */
+  /** Warnings and notices about empty volumes and other writers, by service name. */
   remarks: ReadonlyMap<string, Pick<WrittenService, 'warnings' | 'notices'>>
 }
 

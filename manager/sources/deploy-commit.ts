@@ -40,7 +40,7 @@ export async function deployCommit(
       { stack, settings, mayDownload: (host) => mayDownload(store.view(), stack, host) },
       signal,
     )
-    // The branch may have moved since the look.
+    // The branch may have moved since it was polled.
     answer.commit = checkout.commit
     head = { ...head, commit: checkout.commit, subject: checkout.subject }
     head = { ...head, digest: await checkout.render() }

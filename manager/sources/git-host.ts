@@ -2,12 +2,16 @@ import type { DeployOrder, DeployResult } from '#model/stacks/checkout.js'
 import type { Repository, SourceSettings } from '#model/stacks/stack-source.js'
 
 /**
- * What the leader needs from its host to follow repositories. Every call ends within a time limit. An `invalid` error
- * lasts as long as the commit and the settings do, and any other may pass. No error has a credential.
+ * Runs git on the leader's host. Every call has a timeout. An `invalid` error is permanent for the same commit and
+ * settings, and other errors may be temporary. Errors contain no credentials.
  */
 export interface GitHost {
   /** Asks once for the commits of all these branches. The answer lacks those that do not exist. */
-  look(repository: Repository, branches: readonly string[], signal: AbortSignal): Promise<ReadonlyMap<string, string>>
+  readBranchCommits(
+    repository: Repository,
+    branches: readonly string[],
+    signal: AbortSignal,
+  ): Promise<ReadonlyMap<string, string>>
   /** Fetches the newest commit of the branch. The signal also ends the work on the checkout. */
   checkOut(request: CheckoutRequest, signal: AbortSignal): Promise<Checkout>
 }

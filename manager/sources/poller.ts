@@ -89,7 +89,7 @@ export class Poller {
     const { git, rng } = this.deps
     const { repository } = must(sources[rng.below(sources.length)], 'a group has a source').settings
     try {
-      const commits = await git.look(repository, [...new Set(sources.map(branchOf))], signal)
+      const commits = await git.readBranchCommits(repository, [...new Set(sources.map(branchOf))], signal)
       for (const source of sources) {
         const commit = commits.get(branchOf(source)) ?? ''
         this.record(source, commit, commit === '' ? describeMissingBranch(branchOf(source)) : '')

@@ -69,7 +69,7 @@ class SourceFollower implements LoopHandler {
         } else if (!awaitsImageVerdict(tx, source.id, this.deps.clock.nowMs()))
           this.deployments.start(source.id, answer)
       }
-      // One look that fails is no problem, unless a user waits for it.
+      // One failed poll is no problem, unless a user waits for it.
       else if (answer.error === '' || answer.failedBefore || source.request > source.answered)
         if (!isRecorded(source, answer.error)) writes.push(this.recordError(source, answer.error))
     }

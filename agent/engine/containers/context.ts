@@ -135,7 +135,7 @@ export interface EngineContext {
   network: NetworkProvider
   /** The programs that are installed now: the same object for as long as they are unchanged. Never rejects. */
   findPrograms: () => Promise<InstalledPrograms>
-  /** What `runtimes`, `conmon` and `startNamespaces` were made from. `refreshPrograms` replaces all four. */
+  /** The programs in use. When they change, `refreshPrograms` also rebuilds `runtimes`, `conmon` and `startNamespaces`. */
   programs: InstalledPrograms
   runtimes: OciRuntimes
   conmon: Conmon

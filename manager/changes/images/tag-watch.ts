@@ -17,9 +17,9 @@ const windowMs = 3_600_000
 const pauseMinMs = 30_000
 const pauseMaxMs = 15 * 60_000
 /** A wall clock that was set is noticed within this time. */
-const lookEveryMs = 15 * 60_000
+const clockCheckPeriodMs = 15 * 60_000
 
-/** What the leader knows of one service's tag. None of it is stored, so a check without news writes nothing. */
+/** The state of one service's followed tag. It is kept in memory, so a check that finds no new digest writes nothing. */
 export interface Watched {
   /** A change of this makes all the rest outdated. */
   readonly basis: string
@@ -84,7 +84,7 @@ export class TagWatch {
       // The wall clock was set back.
       if ((one.readAtMs ?? 0) > nowMs) Object.assign(one, { readAtMs: nowMs, dueAtMs: one.schedule.nextAfter(nowMs) })
       if (one.dueAtMs <= nowMs) this.jobs.start(one.key, one)
-      else this.loop.wakeWithin('tags', Math.min(lookEveryMs, Math.ceil(one.dueAtMs - nowMs)), this.onNews)
+      else this.loop.wakeWithin('tags', Math.min(clockCheckPeriodMs, Math.ceil(one.dueAtMs - nowMs)), this.onNews)
     }
     const keys = new Set([...this.watched.values()].map(({ key }) => key))
     this.jobs.cancelWhere((_, key) => !keys.has(key))

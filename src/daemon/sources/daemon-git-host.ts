@@ -29,7 +29,7 @@ export function daemonGitHost(deps: DaemonGitHostDeps): GitHost & { serveWith(se
   }
   return {
     serveWith,
-    look: async (...question) => (await load()).look(...question),
+    readBranchCommits: async (...question) => (await load()).readBranchCommits(...question),
     checkOut: async (...request) => (await load()).checkOut(...request),
   }
 }

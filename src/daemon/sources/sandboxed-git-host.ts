@@ -33,7 +33,11 @@ const deployMinutesMax = 60
 export class SandboxedGitHost implements GitHost {
   constructor(private readonly deps: SandboxedGitHostDeps) {}
 
-  async look(repository: Repository, branches: readonly string[], outer: AbortSignal): Promise<Map<string, string>> {
+  async readBranchCommits(
+    repository: Repository,
+    branches: readonly string[],
+    outer: AbortSignal,
+  ): Promise<Map<string, string>> {
     const late = (): Error => unavailable(`the server has not answered for ${lookSecondsMax} s`)
     using limit = new TimeLimit(this.deps.clock, lookSecondsMax * 1000, late, outer)
     // With it, the server does not send its tags and pull requests.

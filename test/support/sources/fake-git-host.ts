@@ -27,7 +27,7 @@ export class FakeGitHost implements GitHost {
     this.heads.set(url, { commit, rendering })
   }
 
-  async look(
+  async readBranchCommits(
     { url, publicKey }: Repository,
     branches: readonly string[],
     signal: AbortSignal,
