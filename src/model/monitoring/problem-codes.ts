@@ -408,7 +408,7 @@ export const problemCodes = {
     section: 'host',
     check: 'swarm backup',
     meaning: 'The scheduled backup of the swarm has failed, or is overdue.',
-    remedy: 'Check that the repository is reachable.',
+    remedy: 'Check that the backup directory is reachable.',
   },
   'swarm-backup-missing': {
     section: 'host',
