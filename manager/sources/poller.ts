@@ -10,11 +10,11 @@ import type { Loop } from '../store/loop-scope.js'
 
 export const lookPeriodMs = 60_000
 
-/** What a repository has said about the branch of one stack. */
+/** A repository's answer about the head of one stack's branch. */
 export interface Answer {
-  /** As it was when the question was sent. */
+  /** The source as it was when the request was sent. */
   source: StackSource
-  /** One of these two is empty. */
+  /** Either `commit` or `error` is empty. */
   commit: string
   error: string
   /** Whether the question before this one has failed too. */

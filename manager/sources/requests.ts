@@ -1,4 +1,4 @@
-/** What users ask of a stack's source. The loop does the work. */
+/** Users' requests about a stack's source. They only change the store, and the source loop fetches and deploys. */
 import { conflict, notFound, StatusError } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
 import { deepEqual } from '#model/schema/equality.js'

@@ -42,7 +42,7 @@ export function holdAfterRollback(tx: WriteTx, stack: string, what: string, acto
   updateStackRow(tx, stack, { hold: { reason: `rollback ${what}`, actor, sinceMs: nowMs, isByAdmin: false } })
 }
 
-/** What to tell the user whose rollback has held the stack. */
+/** Returns a note for the user if their rollback has put the stack on hold. */
 export function describeNewHold(before: ReadTx, after: ReadTx, stack: string | undefined): string[] {
   const hold = stack === undefined || holdOf(before, stack) ? undefined : holdOf(after, stack)
   if (stack === undefined || !hold) return []

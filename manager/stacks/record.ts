@@ -39,7 +39,7 @@ export interface StackDeployment {
   lifetime: Lifetime | undefined
 }
 
-/** What a request means, beyond what its writes show. */
+/** Facts about a request that its writes to the store do not show. */
 export interface Intent {
   deployment?: StackDeployment | undefined
   /** Names of the services that get their previous spec. */

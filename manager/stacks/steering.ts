@@ -63,7 +63,7 @@ export function steerStack(
   if (isWhole || ((isDeployment || first) && !isRemoving)) renewLifetime(tx, stack, actor, nowMs, deployment?.lifetime)
 }
 
-/** What the user should know of the hold and the lifetime that a request has given to its stacks. */
+/** Returns notes for the user about any hold or lifetime that the request has set on its stacks. */
 export function listSteeringNotes(tx: WriteTx, { stack, rolledBackServices = [] }: ChangeRequest): string[] {
   const stacks = new Set([stack, ...rolledBackServices.map((name) => stackOf(tx.byName('service', name)))])
   const notes = [...stacks].flatMap((one) => describeNewHold(tx.base, tx, one))

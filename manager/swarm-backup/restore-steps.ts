@@ -114,7 +114,7 @@ function noteRotation(tx: WriteTx): string[] {
   return ['A rotation of the root CA is under way. It ends when each old node has returned or was removed.']
 }
 
-/** The same holds for the tokens of issuers. */
+/** The backup lacks the OIDC tokens that were used after it, so tokens from before the restore are refused. */
 function refuseEarlierTokens(tx: WriteTx, { nowMs }: RestoreContext): string[] {
   const issuers = tx.list('issuer')
   for (const issuer of issuers) tx.update('issuer', { ...issuer, restoredAtMs: nowMs })

@@ -6,7 +6,7 @@ const list = JSON.parse(readFileSync(new URL('../../src/model/hosts/host-program
 export const { architectures } = list
 const programs = Object.values(list.programs)
 const versions = Object.entries(list.versions).map(([name, entry]) => ({ name, ...entry }))
-/** What the packaged binaries are linked with. */
+/** The shared libraries that the packaged binaries are linked with. */
 export const libraries = versions.filter(({ symbols }) => symbols)
 const withNeed = (...needs) => programs.filter(({ need }) => needs.includes(need))
 const usual = withNeed('required', 'feature')

@@ -11,7 +11,7 @@ const libraryCache = '/etc/ld.so.cache'
 const recheckMs = 10_000
 
 interface ProgramWatchDeps {
-  /** The check of the daemon's start. */
+  /** The check for programs that the daemon also runs when it starts. */
   findTools: () => ReturnType<typeof findTools>
   environment: NodeJS.ProcessEnv
   clock: Clock
@@ -23,7 +23,10 @@ interface ProgramWatchDeps {
  * needs the programs asks, and pays for a look at their files.
  */
 export class ProgramWatch {
-  /** What would keep the daemon from starting now, as `findTools` words it. The last good programs then stay in use. */
+  /**
+   * The faults that would keep the daemon from starting now, as `findTools` words them. The last good programs stay in
+   * use.
+   */
   missing: readonly string[] = []
   private programs: InstalledPrograms
   private readonly paths: string[]
@@ -44,7 +47,7 @@ export class ProgramWatch {
     this.stamps = this.readStamps()
   }
 
-  /** The same object for as long as nothing has changed. Never rejects. */
+  /** Returns the installed programs, as the same object until one of them changes. Never rejects. */
   async find(): Promise<InstalledPrograms> {
     const hasChanged = this.readStamps() !== this.stamps || fileStamp(libraryCache) !== this.libraryStamp
     if (hasChanged || this.deps.clock.monotonicMs() >= this.recheckAtMs)

@@ -4,7 +4,7 @@ import type { AnonymousVolume, MigrationState } from '#model/hosts/migration-ent
 import { isOneOff } from '#model/jobs/one-off.js'
 import type { Task } from '#model/task.js'
 
-/** By their names. */
+/** The bucket's keys are the names of the volumes. */
 const bucketOf = (db: KeyValueStore): Bucket<AnonymousVolume> => db.bucket('migration-volumes')
 
 export async function addCarriedVolumes(db: KeyValueStore, volumes: readonly AnonymousVolume[]): Promise<void> {

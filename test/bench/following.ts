@@ -9,7 +9,10 @@ import type { Figure } from './report.js'
 import { SkepEngine } from './skep-engine.js'
 import { rounded } from './statistics.js'
 
-/** What following costs while nothing is pushed. Each stack has its own repository, and then goes on without following. */
+/**
+ * Measures the cost of following while nothing is pushed. Each stack follows its own repository, and then stops
+ * following.
+ */
 export async function benchFollowing(context: BenchContext, daemon: string): Promise<Figure[]> {
   const stacks = Array.from({ length: repetitions(context, 50) }, (_, at) => `s${at}`)
   const minutes = repetitions(context, 3)

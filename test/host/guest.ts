@@ -12,7 +12,7 @@ export const diskFolder = process.env['SKEP_HOST_DISK'] ?? join(import.meta.dirn
 /** An address outside of the guests, which answers "outside" on port 80. */
 export const outside = '10.0.2.100'
 
-/** What differs between the architectures. `scripts` is the directory of its disk.sh. */
+/** The settings that differ between the architectures. `scripts` is the directory with the architecture's disk.sh. */
 const machines = {
   amd64: {
     folder: diskFolder,

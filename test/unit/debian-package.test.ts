@@ -114,7 +114,7 @@ withPrograms(
     assert.equal(await runPreinst(['install'], answers), '0 ')
   })
 
-  /** What apt would do on a host with Docker's runc, whose mirror has these versions. Other packages have a late one. */
+  /** Simulates apt on a host with Docker's runc, whose mirror has these versions. Other packages get a high version. */
   async function simulate(versions: Record<string, string>): Promise<string> {
     const relations = (await load('programs')).debianRelations('required').join(', ')
     const entry = (name: string, more: string): string =>

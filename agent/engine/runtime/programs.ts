@@ -9,7 +9,7 @@ import type { RuntimeChoice } from './oci-runtime.js'
 export interface InstalledPrograms {
   /** The first is the default. */
   runtimes: readonly RuntimeChoice[]
-  /** Its path. */
+  /** The path of conmon. */
   conmon: string
 }
 

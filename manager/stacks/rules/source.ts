@@ -25,7 +25,7 @@ function stateOf(tx: ReadTx, source: StackSource): SourceState {
   return head.state === 'skipped' ? 'failed' : head.state
 }
 
-/** What became of the last change that reached the services. */
+/** Returns the state of the last followed change that was applied to the services. */
 export function judgeApplied(
   tx: ReadTx,
   { id, applied, failedDigests }: StackSource,

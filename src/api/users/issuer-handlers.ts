@@ -77,7 +77,7 @@ export function issuerRoutes({ swarm, users }: Pick<ApiDeps, 'swarm' | 'users'>)
     exchange.empty(204)
   }
 
-  /** What a public client needs, none of which is confidential. */
+  /** Lists the issuers at which people sign in, with the settings of their public clients. None of it is confidential. */
   const listForPeople: Handler = (exchange) => {
     const issuers = users.listIssuers().filter(({ clientId }) => clientId !== '')
     exchange.json(

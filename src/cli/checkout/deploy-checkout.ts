@@ -1,4 +1,4 @@
-/** What the leader runs in a sandbox for a stack that follows a repository: `stack deploy --build --prune`, unattended. */
+/** Runs `stack deploy --build --prune` unattended on a checkout. The leader starts it in a sandbox for a followed stack. */
 import { chmodSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { Writable } from 'node:stream'

@@ -61,7 +61,7 @@ export function listDifferences(
   return Object.keys(checks).filter((key) => !checks[key])
 }
 
-/** As the engine merges them. */
+/** Merges the image's defaults into the request, as the engine does. */
 function withImage(request: CreateRequest, image: ImageConfig): ContainerConfig {
   const ownEntrypoint = (request.Entrypoint ?? []).length > 0
   return {
@@ -77,7 +77,7 @@ function withImage(request: CreateRequest, image: ImageConfig): ContainerConfig 
   }
 }
 
-/** The settings in one spelling. */
+/** Normalizes a container's settings, so that equal settings compare as equal. */
 function describe(config: ContainerConfig, host: HostConfig): Record<string, unknown> {
   const { User, Cmd, Domainname, Tty, OpenStdin, StopTimeout, Healthcheck: check } = config
   const capabilities = (list: string[] | undefined): string[] | undefined =>
@@ -140,7 +140,7 @@ interface Mounted {
   subpath?: string | undefined
 }
 
-/** By their targets. */
+/** Returns the binds and mounts by their target paths. */
 function mountsOf({ Binds: binds, Mounts: mounts }: HostConfig): Map<string, Mounted> {
   const all: Mounted[] = [
     ...(binds ?? []).map((bind) => {

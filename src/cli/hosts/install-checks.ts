@@ -32,7 +32,7 @@ export function listInstallFaults(facts: HostFacts): string[] {
   return faults
 }
 
-/** What speaks against a host that can get the package. */
+/** Lists the warnings about a host on which the package can be installed. */
 export function listInstallWarnings(facts: HostFacts): string[] {
   const { system, release, versions, freeMib } = facts
   return [

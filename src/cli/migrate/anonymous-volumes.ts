@@ -19,7 +19,7 @@ export function taskOf({ Labels: labels }: ContainerSummary): { Service: string;
   return { Service: labels?.[serviceNameLabel] ?? '', Slot: /^\d+$/.test(slot) ? Number(slot) : 0 }
 }
 
-/** Those of the containers that run at the service's places. `service` is as its owner has written it. */
+/** Finds the anonymous volumes of the service's containers at `places`. `service` is as its owner wrote it. */
 export function findAnonymous(side: Side, survey: Survey, service: Service, places: readonly Place[]): FoundVolume[] {
   return placesOf(places, service).flatMap(({ Service, Slot, Host }) => {
     const container = survey.containers

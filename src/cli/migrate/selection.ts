@@ -91,7 +91,7 @@ export function findUnrecorded(services: readonly Service[]): string[] {
     )
 }
 
-/** What was added in Docker to a stack or project that has moved. It would go with Docker. */
+/** Finds objects that were added in Docker to a stack or project after its move. Removing Docker would delete them. */
 export function findLeftBehind({ docker, skep }: Surveys, entry: Entry): string[] {
   const { Names, Services, Containers = [] } = entry
   const known = [...Services, ...skep.services.map(({ Spec }) => Spec.Name)]

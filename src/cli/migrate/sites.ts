@@ -108,7 +108,7 @@ export async function waitForSites(
   }
 }
 
-/** What stays in Docker, with its published ports and host names. A task counts as its service. */
+/** Lists the workloads that stay in Docker, with their published ports and host names. A task counts as its service. */
 function listSources(
   staying: readonly Service[],
   containers: readonly ContainerSummary[],

@@ -36,7 +36,7 @@ import { copyVolumes, isPlain } from './volumes.js'
 import { waitForBoth } from './wait.js'
 
 export interface MoveOptions {
-  /** Without it, the health checks decide. */
+  /** If undefined, the timeout is derived from the health checks. */
   timeoutMs: number | undefined
   skipsAnonymousVolumes: boolean
   withRegistryAuth: boolean

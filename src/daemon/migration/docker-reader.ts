@@ -20,7 +20,7 @@ interface DockerReaderDeps {
   /** The addresses of skepd, which may have Docker's usual socket among them. */
   ownHosts: readonly string[]
   clock: Clock
-  /** Where the host's file system begins. */
+  /** The root directory of the host's file system. */
   root?: string
 }
 
@@ -59,7 +59,7 @@ export class DockerReader {
     return { ...contents, ...stored, Containers: stored.Containers.filter(isWanted) }
   }
 
-  /** Where Docker would keep a local volume of this name, also while dockerd is stopped. */
+  /** Returns the path that a local volume of this name would have in Docker. It also works while dockerd is stopped. */
   async locateVolume(name: string): Promise<string> {
     return join(this.root, await this.findDataRoot(), 'volumes', name, '_data')
   }

@@ -106,7 +106,7 @@ async function readWritten({ DockerRootDir: dataRoot }: SystemInfo): Promise<Set
   throw new Error('skepd does not see its process')
 }
 
-/** What Docker reports is in effect, wherever it is written. */
+/** Reads the settings that dockerd reports. They are in effect, whether they come from flags or from daemon.json. */
 function settingsOfInfo(info: SystemInfo): Settings {
   const { IndexConfigs: indexes, InsecureRegistryCIDRs: subnets, Mirrors: mirrors } = info.RegistryConfig ?? {}
   const runtimes = Object.entries(info.Runtimes ?? {})

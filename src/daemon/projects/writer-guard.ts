@@ -110,7 +110,7 @@ export class WriterGuard implements DataGuard {
     return findings
   }
 
-  /** What a deployment should say of each service that may run on this node. */
+  /** Returns a deployment's warnings about other writers, for each service that may run on this node. */
   async warnOfServices(services: readonly DataWriter[]): Promise<string[][]> {
     const inDocker = await this.listDockerWriters()
     return Promise.all(services.map((service) => this.warnOfService(service, inDocker)))

@@ -20,7 +20,7 @@ export interface GitCall {
   outputBytesMax?: number
 }
 
-/** What git needs to find and trust a server, on the distributions that skep runs on. */
+/** The host's files that git needs to resolve and verify a server, on the supported distributions. */
 const networkFiles = [
   '/etc/hosts',
   '/etc/resolv.conf',

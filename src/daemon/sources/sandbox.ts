@@ -38,7 +38,7 @@ export interface SandboxEnd {
   /** Null if it has printed too much. */
   code: number | null
   stdout: string
-  /** The start of it. */
+  /** Only the beginning of the error output. */
   stderr: string
 }
 

@@ -101,7 +101,7 @@ export class DaemonUsers implements UsersBackend {
     return verifier.verify(this.requireManager().manager.store.view(), request)
   }
 
-  /** Its libraries take no memory in a swarm without issuers. */
+  /** Loads the verifier on first use, so that its libraries take no memory in a swarm without issuers. */
   private loadVerifier(): Promise<TokenVerifier> {
     const { proxies, clock } = this.deps
     const parts = this.requireManager()

@@ -20,7 +20,7 @@ interface Published {
   readAtMs: number
 }
 
-/** What a manager asks one issuer. All failures to reach it are `unavailable`. */
+/** Sends a manager's requests to one issuer. Any failure to reach the issuer is thrown as `unavailable`. */
 export class IssuerClient {
   private published: Published | undefined
   private reading: { result: Promise<Published>; startedAtMs: number; isDone: boolean } | undefined

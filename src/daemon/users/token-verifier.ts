@@ -32,7 +32,7 @@ const algorithms = ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512', 'ES256
 /** A used token has to be remembered for as long as it is accepted. GitLab's last as long as their job may. */
 const tokenMaxAgeMs = 24 * 3_600_000
 const clientsMax = 64
-/** What a refusal shows of a token, so that an admin can write its rule. */
+/** The claims that a refusal shows, so that an admin can write a rule for the token. */
 const shownClaims = [
   'sub',
   'repository_id',
@@ -182,7 +182,7 @@ function explainInvalid(thrown: unknown): string {
     : `the claim "${thrown.claim}" of this token is not valid`
 }
 
-/** It tells the caller nothing of the rules. */
+/** Explains why a token matches no rule, without revealing the rules to the caller. */
 function explainMismatch({ id }: Issuer, claims: TokenClaims, hasEmail: boolean): string {
   if (runsInOtherProject(claims)) return 'a job for a merge request between two projects cannot sign in'
   const event = outsiderEventOf(claims)

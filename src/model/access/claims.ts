@@ -1,5 +1,5 @@
 /*
- * What the claims of a token mean. Sources: OpenID Connect Core 1.0, sections 2 and 5.1; GitHub's "OpenID Connect
+ * Interprets the claims of a token. Sources: OpenID Connect Core 1.0, sections 2 and 5.1; GitHub's "OpenID Connect
  * reference"; GitLab's "OpenID Connect (OIDC) Authentication Using ID Tokens".
  */
 import { invalid } from '#base/errors.js'
@@ -21,9 +21,9 @@ const repositoryClaims = [...gitHubOwnerClaims, 'project_id', 'namespace_id']
  * the tenant and the person at Microsoft.
  */
 const ownerClaims = [...repositoryClaims, 'organization_id', 'email', 'hd', 'tid', 'oid']
-/** Also `cognito:groups`, GitLab's `groups_direct`, and claims that are URLs. */
+/** Matches the claims with groups or roles, including `cognito:groups`, GitLab's `groups_direct`, and URLs. */
 const groupClaim = /(^|[:/])(groups|roles)(_direct|\/\w+)?$/
-/** A job's subject consists of names. */
+/** Matches the subject of a CI job, which consists of names rather than ids. */
 const jobSubject = /^(repo|project_path):/
 /**
  * Anybody can start these in a public repository, and feed them a fork's code or their own text. Yet their tokens name

@@ -9,7 +9,7 @@ export const clockToleranceMs = 60_000
 
 /** An OpenID Connect provider whose tokens can be exchanged for keys. */
 export interface IssuerSpec {
-  /** Its name. */
+  /** The issuer's name. */
   id: string
   /** Exactly as in the claim `iss`. */
   url: string
@@ -17,7 +17,7 @@ export interface IssuerSpec {
   clientId: string
   /** Google demands it even of a public client. Everybody who begins to sign in gets it (RFC 8252, section 8.5). */
   publicSecret?: string
-  /** What that client asks for, besides `openid`. */
+  /** The scopes that the public client requests besides `openid`. */
   scopes: string[]
   /** The port of that client's redirect URI. 0 for any. */
   redirectPort: number
@@ -38,7 +38,7 @@ export interface Claim {
   value: string
 }
 
-/** It has either `user` or `rights`. */
+/** A rule has either `user` or `rights`. */
 export interface RuleSpec {
   /** A token must have all of them. */
   claims: Claim[]
@@ -72,7 +72,7 @@ export interface SignInOrigin {
 export interface VerifiedSignIn {
   origin: SignInOrigin
   token: Omit<UsedToken, 'meta' | 'user'>
-  /** What a person would like to be called, the best first. */
+  /** Candidates for the person's user name, the preferred one first. */
   names: string[]
   publicKeyPem: string
   keyName: string

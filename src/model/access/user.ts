@@ -162,7 +162,7 @@ export function isUseOutdated({ lastUsedAtMs = -Infinity }: UserKey, nowMs: numb
   return nowMs - lastUsedAtMs >= 3_600_000
 }
 
-/** Throws `invalid`. It may be empty. */
+/** Throws `invalid` for a bad name. An empty name is allowed. */
 export function checkKeyName(name: string): void {
   if (!/^[^\p{C}\p{Zl}\p{Zp}]{0,64}$/u.test(name)) throw invalid('invalid key name: use up to 64 printable characters')
 }

@@ -26,19 +26,19 @@ export interface DataWriter {
   mounts: WrittenMount[]
 }
 
-/** A writer that is there first. */
+/** A writer that already uses the data. */
 export interface OtherWriter extends DataWriter {
   /** Such as `Docker's container blog-db-1`. */
   title: string
-  /** How to end its writing. */
+  /** Tells the user how to stop this writer. */
   remedy: string
 }
 
 /** No program keeps its state in these: they are for logs and sockets, or have Docker's own files. */
 const harmlessTarget = /^(?!\/var\/lib\/).*\/(logs?|tmp|run|sockets?)(\/|$)|^\/var\/lib\/docker(\/|$)/
-/** Where images keep their state by convention. */
+/** Matches the paths at which images keep their state by convention. */
 const stateTarget = /^\/(var\/lib|bitnami)\/|\/(data|db|pgdata)$/
-/** Whatever the image is called, it is a database server if it has this directory. */
+/** Matches the data directories of database servers, which identify one under any image name. */
 const databaseTarget = /^\/var\/lib\/(postgresql|mysql|redis)(\/|$)|^\/data\/db$/
 /** Web roots and settings, which any number of copies share, whatever the directories in them are called. */
 const sharedTarget = /^\/(var\/www|srv\/(www|http)|usr\/share|usr\/local\/apache2|etc\/(nginx|apache2|php|ssl))(\/|$)/

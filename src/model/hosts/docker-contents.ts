@@ -1,7 +1,7 @@
 import type { ContainerSummary } from '../engine-api/container.js'
 import type { Volume } from '../engine-api/volume.js'
 
-/** What Docker runs and holds on one host. The API's lists are empty unless it answers. */
+/** Docker's containers, volumes and swarm on one host. The lists from its API are empty unless dockerd answers. */
 export interface DockerContents {
   /** `stopped` also stands for a host without Docker. A `silent` dockerd runs, but has not answered. */
   State: 'running' | 'stopped' | 'silent'

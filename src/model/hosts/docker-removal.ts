@@ -1,4 +1,4 @@
-/** What a node tells `skep migrate check`. */
+/** The question that `skep migrate check` sends to a node, and the node's answer. */
 
 export interface RemovalQuestion {
   /** Docker's data directory. By default, the one that the settings of dockerd name. */
@@ -20,11 +20,11 @@ export interface RemovalFacts {
   Notes: string[]
 }
 
-/** What Docker's data directory has, which can be read while dockerd is stopped. */
+/** The contents of Docker's data directory, which can be read while dockerd is stopped. */
 export interface StoredInDocker {
   /** Only those that are not empty. */
   Volumes: { Name: string; Bytes: number; ChangedAtMs: number }[]
-  /** Their names. */
+  /** The names of the containers. */
   Containers: string[]
   HasSwarm: boolean
   /** Absent if containerd's store has them, which only a running Docker can read. */
@@ -33,7 +33,7 @@ export interface StoredInDocker {
 
 export interface HostPath {
   Path: string
-  /** Without links. */
+  /** `Path` with its symbolic links resolved. */
   Real: string
 }
 

@@ -41,7 +41,7 @@ export interface MovedContainer {
   /** Its id in Docker. */
   Id: string
   Name: string
-  /** The name by which it moves: that of its project, or its own. */
+  /** The name that selects it for a move: its project's name, or its own. */
   Unit: string
   RestartPolicy: RestartPolicy
   IsRunning: boolean
@@ -61,7 +61,7 @@ export interface AnonymousVolume {
   Service: string
   Slot: number
   Host: string
-  /** In the container. */
+  /** The mount path in the container. */
   Path: string
   /** The engine that the task leaves, and the volume's name there before the pause. */
   Side: 'docker' | 'skep'
@@ -71,15 +71,15 @@ export interface AnonymousVolume {
 
 /** All that the next command needs to finish or undo a migration. Hosts are named by their ids in skep. */
 export interface Entry extends MigrationState {
-  /** Where the tasks were in the swarm that was left last. */
+  /** The hosts that ran the tasks in the swarm that they left last. */
   Places: Place[]
   Containers?: MovedContainer[]
   Networks?: MovedNetwork[]
   /** The copied volumes of each host. */
   Volumes: Record<string, string[]>
-  /** Their names are among `Volumes`. */
+  /** The anonymous volumes, whose new names are also in `Volumes`. */
   Anonymous?: AnonymousVolume[]
-  /** What has answered before the present pause, and has to answer after it. */
+  /** The sites that answered before the current pause, and must answer after it. */
   Sites?: Site[]
   /** Set by a return: Docker's volumes of each host whose data is on another host by now. */
   Outdated?: Record<string, string[]>

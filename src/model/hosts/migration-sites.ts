@@ -1,4 +1,4 @@
-/** What clients reach at the published ports of a host. A migration compares it before and after the pause. */
+/** The sites that answer on a host's published ports. A migration compares them before and after its pause. */
 import { complete, count, listOf, maybe, oneOf, text } from '../schema/json-check.js'
 
 export interface SiteProbe {
@@ -21,7 +21,7 @@ export interface Site extends SiteProbe {
 
 export const noAnswer = 0
 export const acceptsConnections = 1
-/** For one step of a node. */
+/** The most sites that a node probes in one step. */
 export const probesMax = 100
 
 const probeFields = { Address: text, Port: count, Protocol: oneOf('tcp', 'http', 'https'), Name: text }

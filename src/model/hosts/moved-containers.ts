@@ -1,4 +1,4 @@
-/** What the command and the nodes know about the containers that `skep migrate` moves. */
+/** Names, labels and helpers for the containers that `skep migrate` moves. The command and the nodes share them. */
 
 type Labels = Readonly<Record<string, string>>
 

@@ -120,7 +120,7 @@ export const questions = {
     body: plainText,
     answer: json(orNull(data.volumeDriver, null)),
   }),
-  /** Where the stack has mounted this anonymous volume of its former project. Empty for any other volume. */
+  /** Returns the path at which the stack mounts this anonymous volume of its former project. Empty for other volumes. */
   inheritedPath: question({
     kind: 'inherited-path',
     since: '0.4.0',

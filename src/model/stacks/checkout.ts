@@ -1,4 +1,4 @@
-/** What the leader and the `skep` that it runs on a checkout say to each other. */
+/** The messages between the leader and the `skep` process that it runs on a checkout. */
 import type { ErrorKind } from '#base/errors.js'
 import type { ChangePlanJson } from './change-plan.js'
 import { planLines } from './plan-text.js'

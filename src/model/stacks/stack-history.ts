@@ -65,7 +65,7 @@ export interface StackDetails {
   volumes: string[]
   /** The git repository that it follows. */
   source?: SourceSummary
-  /** Of the last deployment that was not rolled back. */
+  /** The commit of the last deployment that was not rolled back. */
   commit?: string
   hold?: StackHold
   expiry?: Expiry

@@ -25,7 +25,7 @@ export interface StackSource {
   applied?: AppliedCommit
   /** Earlier changes that failed or were rolled back, the oldest first. */
   failedDigests: string[]
-  /** What a person has agreed to for the change with this digest. See `listConcerns`. */
+  /** The concerns that a person has approved for the change with this digest. See `listConcerns`. */
   approval?: { digest: string; concerns: string[] }
 }
 
@@ -42,7 +42,7 @@ export interface SourceSettings {
 
 /** An address with all that is needed to read it. Fields that it does not need are empty. */
 export interface Repository {
-  /** It has no credentials. */
+  /** The URL never contains credentials. */
   url: string
   username: string
   password: string
@@ -85,7 +85,7 @@ export interface AppliedCommit {
   revision?: number
 }
 
-/** What everybody who sees the stack may know of its source. */
+/** The facts about a stack's source that are shown to everybody who can see the stack. */
 export interface SourceSummary {
   url: string
   branch: string

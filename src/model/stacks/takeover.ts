@@ -12,7 +12,7 @@ export function labelsOfInherited(stack: string): Record<string, string> {
   return { [stackLabel]: stack, [projectLabel]: stack }
 }
 
-/** What `skep stack deploy` is about to change on a host, to put a stack in the place of the project of that name. */
+/** The changes that `skep stack deploy` is about to make on a host, to replace a project with the stack of its name. */
 export interface TakeoverRequest {
   /** The ids of the containers that tasks replace. */
   Containers: string[]

@@ -1,10 +1,10 @@
-/** What the host's files tell of dockerd. `root` is where the host's file system begins. */
+/** Finds out about dockerd from the host's files. `root` is the root directory of the host's file system. */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 
 export interface Dockerd {
-  /** Where its file system begins. */
+  /** The root directory of the process. */
   root: string
   args: string[]
 }

@@ -1,5 +1,5 @@
 /**
- * What Docker's data directory tells of its containers, for when dockerd cannot be asked. Docker does not document these
+ * Reads Docker's containers from its data directory, for when dockerd cannot be asked. Docker does not document these
  * files: see container/container.go and volume/local/local_unix.go in moby. One that cannot be read is skipped.
  */
 import { existsSync, statSync } from 'node:fs'

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { mountsOf } from '../../lab/lab-paths.js'
 import type { TwoSwarms } from '../../support/hosts/docker-swarm.js'
 
-/** Those of the packages docker.io, containerd and runc, and of tini, which only Docker has brought. */
+/** Matches the programs of docker.io, containerd and runc, and of tini, which was installed only for Docker. */
 const programs = /^(docker|containerd|tini|ctr$|runc$)/
 const programFolders = ['/usr/bin', '/usr/sbin']
 

@@ -22,7 +22,7 @@ import { Site } from './public-projects/site.js'
 /** `all`, or a pattern of names. */
 const wanted = process.env['PROJECTS'] ?? 'nextcloud|backend'
 const projects = all.filter(({ name }) => wanted === 'all' || new RegExp(wanted).test(name))
-/** Those behind one proxy move with it. */
+/** Projects behind the same proxy move together with it. */
 const groups = [...groupBy(projects, ({ name, proxy }) => proxy?.name ?? name)].map(([key, members]) => ({
   names: [...new Set([...members.map(({ name }) => name), key])],
   members,

@@ -7,7 +7,7 @@ import { encodeChangePlan, refusedChanges, type ChangeRequest } from '#model/sta
 import { deferForApproval, type DeployOrder, type DeployResult } from '#model/stacks/checkout.js'
 import { gitFollower, type Repository } from '#model/stacks/stack-source.js'
 
-/** What a commit renders to, given the stack's variables. It may throw. */
+/** Renders a commit into specs with the stack's variables. It may throw. */
 export type Rendering = (variables: Record<string, string>) => ServiceSpec[]
 export type Step = 'look' | 'fetch' | 'build' | 'apply' | 'applied'
 

@@ -22,7 +22,7 @@ interface Scene {
   bootedAtMs?: number
   /** Until when another member of a cluster on h1 is away. */
   awayUntilMs?: number
-  /** What Docker has on each host, by the time since the commands began. */
+  /** Returns Docker's state on each host, given the time since the commands began. */
   docker?: (elapsedMs: number) => DockerContents
 }
 

@@ -18,7 +18,7 @@ export interface Container {
   id: string
   /** As its owner has given it, also after the move has renamed it. */
   name: string
-  /** The name by which it moves. */
+  /** The name that selects it for a move: its project's name, or its own. */
   unit: string
   details: ContainerInspectResponse
 }

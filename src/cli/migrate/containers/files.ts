@@ -15,7 +15,7 @@ const [changed, added, deleted] = [0, 1, 2]
 const directoryMode = 2 ** 31
 /** Each path costs a request, so a directory with more changed entries is copied as a whole. */
 const entriesMax = 20
-/** What the engines mount without listing it. */
+/** Paths that the engines mount into a container without listing them. */
 const engineMounts = [
   '/dev',
   '/proc',
@@ -64,7 +64,10 @@ async function resolveLinks({ api, id }: End, path: string): Promise<string> {
   return real
 }
 
-/** What a container has deleted in skep, and Docker's still has. `own` are the files that it has brought from Docker. */
+/**
+ * Finds files that a container deleted in skep, and that its Docker copy still has. `own` lists the files brought from
+ * Docker.
+ */
 export function findRevived(
   inDocker: readonly FilesystemChange[],
   inSkep: readonly FilesystemChange[],
@@ -107,7 +110,7 @@ interface End {
   id: string
 }
 
-/** Both containers are stopped. */
+/** Copies a container's files outside volumes. Both containers must be stopped. */
 export async function copyOwnFiles(from: End, to: End, { copied }: OwnFiles): Promise<void> {
   for (const { path, isWhole } of copied) {
     if (!isWhole && (await from.api.containers.statPath(from.id, path)).mode >= directoryMode) continue

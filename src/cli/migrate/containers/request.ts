@@ -31,7 +31,7 @@ export function containerRequest(all: readonly Container[], one: Container): Cre
   }
 }
 
-/** What the owner of a container has set on one of its networks. */
+/** Returns the settings that a container's owner chose for one of its networks. */
 export function settingsOf({ Aliases, IPAMConfig, Links, DriverOpts, GwPriority, MacAddress }: EndpointSettings) {
   return defined({ Aliases, IPAMConfig, Links, DriverOpts, GwPriority, MacAddress: MacAddress || undefined })
 }

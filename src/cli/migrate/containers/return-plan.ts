@@ -31,7 +31,7 @@ export interface ContainerReturn {
   /** skep's volumes that these use, or that Docker's will use again. */
   volumes: HostVolume[]
   faults: string[]
-  /** What the user may accept. */
+  /** Losses that the user can accept with `--force`. */
   losses: string[]
   notes: string[]
 }

@@ -3,7 +3,7 @@ import type { MountPoint } from '#model/engine-api/container.js'
 import { isSameSocket } from '#model/hosts/migration.js'
 import { isInProject, isUp, labelsOf, listNeeded, networkNamesOf, volumeNamesOf, type Container } from './containers.js'
 
-/** Many unrelated containers bind these. */
+/** Matches system paths, which many unrelated containers bind. */
 const systemPaths =
   /^\/(?:$|tmp$|home$|etc$|etc\/(?:localtime|timezone)$|var\/log$|(?:dev|proc|sys|lib|usr|run|var\/run)(?:\/|$))/
 const proxyImages = /traefik|caddy|nginx-proxy|docker-gen|socket-proxy/

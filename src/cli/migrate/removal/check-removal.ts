@@ -73,7 +73,7 @@ function listUnfinished(entries: readonly Entry[]): string[] {
     .map((entry) => `The migration of ${entry.Names.join(', ')} is unfinished. ${asSentence(describeRecovery(entry))}`)
 }
 
-/** One of each swarm: the hosts may be in several. */
+/** Returns one manager of each of Docker's swarms, because the hosts may be in several. */
 function listDockersManagers(surveys: readonly HostSurvey[]): HostSurvey[] {
   const managers = surveys.filter(({ docker }) => docker?.info.Swarm?.ControlAvailable)
   return [...new Map(managers.map((one) => [one.docker?.info.Swarm?.Cluster?.ID, one])).values()]

@@ -1,4 +1,4 @@
-/** What runs in skep, and needs Docker's files, socket or addresses. */
+/** Finds the parts of skep that depend on Docker's files, socket or addresses. */
 import { posix } from 'node:path'
 import type { Network } from '#model/engine-api/network.js'
 import { isDockersProgram, type Dependent } from '#model/hosts/docker-removal.js'
@@ -12,7 +12,7 @@ const dockersFolders = [
   ...['/var/lib/containerd', '/etc/docker', '/etc/containerd', '/run/docker', '/run/containerd'],
   ...['/usr/lib/docker', '/usr/libexec/docker'],
 ]
-/** Those of docker0 and docker_gwbridge, for a Docker that cannot be asked. */
+/** The default addresses of docker0 and docker_gwbridge, assumed if Docker cannot be asked. */
 const usualGateways = ['172.17.0.1', '172.18.0.1']
 
 const isWithin = (folder: string, path: string): boolean =>

@@ -1,4 +1,4 @@
-/** What only Docker has on a host. */
+/** Finds the objects on a host that only Docker has. */
 import { humanSize } from '#base/byte-size.js'
 import { listSome } from '#base/list-some.js'
 import { isAsideName } from '#model/data/kept-volume.js'

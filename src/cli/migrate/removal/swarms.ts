@@ -1,4 +1,4 @@
-/** What belongs to no host: the objects of Docker's swarm, and the services and configs of skep's. */
+/** Checks the objects that belong to a swarm rather than a host: all of Docker's, and skep's services and configs. */
 import type { EngineApi } from '#client/engine.js'
 import type { Config, Secret } from '#model/engine-api/secret.js'
 import type { Network } from '#model/engine-api/network.js'

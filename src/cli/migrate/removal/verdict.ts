@@ -2,7 +2,7 @@
 export class Verdict {
   readonly breaks: string[] = []
   readonly lost: string[] = []
-  /** What could not be examined. */
+  /** The things that could not be examined. */
   readonly unknown: string[] = []
   /** Only these leave the exit code at 0. */
   readonly note: string[] = []

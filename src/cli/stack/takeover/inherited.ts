@@ -1,4 +1,4 @@
-/** What a service has from the containers that it has replaced, although its file does not say so. */
+/** The volumes and names that a service inherits from the containers that it replaced, although its file lacks them. */
 import { posix } from 'node:path'
 import type { Mount } from '#model/engine-api/container.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'

@@ -19,11 +19,11 @@ import { isOn, proxiesOf, type ReplacedProject } from './project.js'
 export interface TakeoverPlan {
   /** The networks of the swarm that replace the project's bridges. */
   networks: NetworkCreate[]
-  /** They start on the project's host. */
+  /** The stack's first tasks, which start on the project's host. */
   firstTasks: NonNullable<Changes['FirstTasks']>
   /** The volumes that become the stack's own. */
   volumes: string[]
-  /** What happens, and what the stack does differently. */
+  /** Notes for the user about the steps of the takeover, and how the stack differs from the project. */
   notes: string[]
   /** Ports that only some addresses of the host have had. A user has to agree to that. */
   openedPorts: string[]

@@ -15,9 +15,9 @@ export interface ReplacedProject {
   nodeId: string
   /** Whether the swarm has other nodes. */
   hasOtherNodes: boolean
-  /** Those of the file's services. */
+  /** The containers of the file's services. */
   containers: ProjectContainer[]
-  /** Those of `run`, and of services that the stack does not have. */
+  /** The containers of `compose run`, and of services that the stack does not have. */
   leftOver: ProjectContainer[]
   /** The host's bridges with names that the stack uses. Tasks can join only networks of the swarm. */
   bridges: Network[]

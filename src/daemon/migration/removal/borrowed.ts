@@ -13,7 +13,7 @@ import { listIfPresent } from './stored-in-docker.js'
 
 type Sentences = Pick<RemovalFacts, 'Breaks' | 'Notes'>
 
-/** What skepd takes from Docker's packages and directories without being told to. */
+/** Finds the programs, certificates and plugins of Docker that skepd uses by default. */
 export async function findBorrowed(deps: RemovalDeps): Promise<Sentences> {
   const { Breaks, Notes } = await checkRuntime(deps)
   const others = await Promise.all([checkInit(deps), checkCertificates(deps), checkPlugins(deps)])

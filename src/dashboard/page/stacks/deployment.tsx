@@ -1,4 +1,4 @@
-/** Where a stack's deployments come from, and what stops them. */
+/** Shows the source of a stack's deployments, and anything that blocks them. */
 import './stacks.css'
 import type { VNode } from 'preact'
 import { describeSource, shortCommit } from '#model/stacks/revision-text.js'

@@ -5,7 +5,7 @@ export interface Project {
   name: string
   /** The image that stands in for the program, or that the project's builds begin with. */
   app: Pick<ImageRecipe, 'name' | 'volumes' | 'healthcheck'> & { port?: number }
-  /** Where the program puts each row: commands of its script, which see the container's variables. */
+  /** Commands of the program's script that store each row. They can use the container's variables. */
   stores: string[]
   /** The site's port on the host, and its path there. */
   site: string

@@ -1,4 +1,4 @@
-/** What a reboot means for a Docker that runs beside skep. */
+/** Describes how a reboot affects a Docker engine beside skep, and checks that Docker has recovered. */
 import { kindOf } from '#base/errors.js'
 import { listSome } from '#base/list-some.js'
 import {
@@ -43,7 +43,10 @@ export function describeDocker({ State: state, Containers: containers, Swarm: sw
   ]
 }
 
-/** What is not as it was `before` the reboot. The next host has to wait for it, or Docker's swarm could lose its quorum. */
+/**
+ * Lists the parts of Docker that have not recovered from the reboot. The next host waits, so that Docker keeps its
+ * quorum.
+ */
 export function listDockerObstacles(before: DockerContents, now: DockerContents): string[] {
   const expected = before.Containers.filter((one) => one.State === 'running' && !isTask(one) && startsAtBoot(one))
   if (now.State !== 'running') return expected.length > 0 || before.Swarm ? ['Docker has not started again'] : []

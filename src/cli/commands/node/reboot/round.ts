@@ -52,7 +52,7 @@ export class RebootRound implements Round<HostToReboot> {
   private readonly ordered = new Set<string>()
   /** The targets of silences, by the node for which they were set. */
   private readonly silenced = new Map<string, string[]>()
-  /** What Docker ran on each node's host before its reboot. */
+  /** Docker's state on each node's host before the reboot. */
   private readonly inDocker = new Map<string, DockerContents>()
 
   constructor(
