@@ -5,6 +5,7 @@ import type { Fault } from '#model/monitoring/problem.js'
 import { NodeRole, nodeName } from '#model/node.js'
 import { ask, canAnswer } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
+import { emptyChangeRequest } from '#model/stacks/change-plan.js'
 import { lifetimeMinMs, type StackLifetime } from '#model/stacks/stack-lifetime.js'
 import { volumeIsNeeded } from '#model/stacks/stack.js'
 import type { ChangeDeps } from '../control/deps.js'
@@ -162,8 +163,7 @@ class Expiries implements LoopHandler {
   private async removeStack(job: Job, signal: AbortSignal): Promise<void> {
     if ((await this.readAgreedTimeMs(signal)) < job.expiresAtMs - toleranceMs)
       throw conflict("the leader's clock is ahead of those of the other nodes")
-    const nothing = { secrets: [], configs: [], networks: [], services: [], removedServices: [] }
-    const deployment = await prepareDeployment(this.deps, { ...nothing, stack: job.stack, prune: true })
+    const deployment = await prepareDeployment(this.deps, { ...emptyChangeRequest(), stack: job.stack, prune: true })
     const isRemoved = await this.deps.store.update((tx) => this.writeRemoval(tx, job, deployment), changeBytesMax)
     if (isRemoved) this.deps.log.info('removed a stack whose lifetime has ended', { stack: job.stack })
   }

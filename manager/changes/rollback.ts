@@ -1,6 +1,6 @@
 import { invalid, kindOf, StatusError } from '#base/errors.js'
 import { autoscaleOf } from '#model/services/autoscale.js'
-import type { ChangeRequest } from '#model/stacks/change-plan.js'
+import { emptyChangeRequest, type ChangeRequest } from '#model/stacks/change-plan.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { currentNameOf } from '#model/services/file-version.js'
 import { httpRoutesOf, secretsOf as routeSecretsOf } from '#model/http/http-route.js'
@@ -67,7 +67,7 @@ export function* planRollback(
 }
 
 function emptyRollback(stack: string, rollbackTo: number): ChangeRequest {
-  return { secrets: [], configs: [], networks: [], services: [], removedServices: [], stack, rollbackTo }
+  return { ...emptyChangeRequest(), stack, rollbackTo }
 }
 
 class RollbackPlanner {

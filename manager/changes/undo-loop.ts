@@ -1,7 +1,7 @@
 import { conflict, kindOf, messageOf } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
 import { FailureAction, UpdateState } from '#model/service.js'
-import { encodeChangePlan, type ChangePlan, type ChangeRequest } from '#model/stacks/change-plan.js'
+import { emptyChangeRequest, encodeChangePlan, type ChangePlan, type ChangeRequest } from '#model/stacks/change-plan.js'
 import { listConcerns } from '#model/stacks/checkout.js'
 import type { Stack } from '#model/stacks/stack-record.js'
 import type { ChangeDeps } from '../control/deps.js'
@@ -26,7 +26,6 @@ interface Failure {
 }
 
 const pauseMaxMs = 15 * 60_000
-const nothing = { secrets: [], configs: [], networks: [], services: [], removedServices: [] }
 
 const keyOf = ({ stack, number }: Failure): string => `${stack} ${number}`
 const actorOf = ({ stack }: Failure): Actor => ({ kind: 'follower', name: 'rollback', stack })
@@ -83,7 +82,7 @@ class Undoer implements LoopHandler {
     const view = this.deps.store.view()
     if (target !== undefined) {
       if (hasSpecsOf(view, stack, target)) return
-      if (await this.tryApply(failure, { ...nothing, stack, rollbackTo: target })) return
+      if (await this.tryApply(failure, { ...emptyChangeRequest(), stack, rollbackTo: target })) return
     }
     const specs: ChangeRequest['services'] = []
     for (const { spec, updateStatus } of membersOf(view, stack, 'service'))
@@ -145,7 +144,7 @@ function hasSpecsOf(tx: ReadTx, stack: string, revision: number): boolean {
 }
 
 function rollbackOf(services: ChangeRequest['services']): ChangeRequest {
-  return { ...nothing, services, rolledBackServices: services.map(({ name }) => name) }
+  return { ...emptyChangeRequest(), services, rolledBackServices: services.map(({ name }) => name) }
 }
 
 /** The failed version may have changed the data, so that the earlier one would damage it. */

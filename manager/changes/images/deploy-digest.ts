@@ -7,7 +7,7 @@ import { ask, canAnswer } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { deepEqual } from '#model/schema/equality.js'
 import type { Service } from '#model/service.js'
-import type { ChangePlan, ChangeRequest } from '#model/stacks/change-plan.js'
+import { emptyChangeRequest, type ChangePlan, type ChangeRequest } from '#model/stacks/change-plan.js'
 import { isPlaced } from '#model/task.js'
 import type { ChangeDeps } from '../../control/deps.js'
 import { matchesPlacement } from '../../orchestrator/rules/placement.js'
@@ -47,8 +47,7 @@ export async function deployDigest(
   const requestFor = (wanted: ChangeRequest['services']): ChangeRequest => {
     // New digests push the commit's own revision out of the history.
     const commit = commitOf(deps.store.view().get('stack', stack)?.revisions ?? [])
-    const others = { secrets: [], configs: [], networks: [], removedServices: [] }
-    return { ...others, services: wanted, stack, ...(commit !== undefined && { commit }) }
+    return { ...emptyChangeRequest(), services: wanted, stack, ...(commit !== undefined && { commit }) }
   }
   // A pull counts towards the registry's limit, so it comes after all that can be known without it.
   checkPlan(await planChanges(deps, requestFor(specs()), actor))

@@ -6,6 +6,7 @@ import type { Container } from '#engine/containers/container.js'
 import type { Engine } from '#engine/containers/engine.js'
 import type { EndpointSettings, Network } from '#model/engine-api/network.js'
 import { NodeState } from '#model/node.js'
+import { emptyChangeRequest } from '#model/stacks/change-plan.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import type { TakeoverRequest } from '#model/stacks/takeover.js'
 import { TaskState } from '#model/task-state.js'
@@ -74,8 +75,7 @@ export async function restoreProject(
 
 async function removeStack({ swarm }: RestoreDeps, stack: string): Promise<void> {
   const control = swarm.control()
-  const nothing = { secrets: [], configs: [], networks: [], services: [], removedServices: [] }
-  const { errors } = await control.apply({ ...nothing, stack, prune: true })
+  const { errors } = await control.apply({ ...emptyChangeRequest(), stack, prune: true })
   if (errors.length > 0) throw unavailable(`cannot remove the stack ${stack}: ${errors.join('; ')}`)
   const ready = (await control.listNodes()).filter(({ status }) => status.state === NodeState.ready)
   const isLeft = (await control.listTasks()).some(

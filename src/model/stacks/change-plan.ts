@@ -40,6 +40,11 @@ export interface ChangeRequest {
   builds?: { images: string[] }
 }
 
+/** Returns a request that changes nothing. Its lists are new, so the caller may add to them. */
+export function emptyChangeRequest(): ChangeRequest {
+  return { secrets: [], configs: [], networks: [], services: [], removedServices: [] }
+}
+
 /** A task that a new service had in another swarm. It starts on the same node, unless it has completed. */
 export interface FirstTask {
   service: string
