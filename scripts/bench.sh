@@ -2,6 +2,8 @@
 # `npm run bench`: installs missing programs, then measures and prints a table and JSON (also in .cache/bench.json).
 #   npm run bench                                       every bench
 #   npm run bench -- run service memory network raft    only these
+#   npm run bench -- peers --peer docker --peer nomad --peer kubernetes    30 replicas on one host, beside other orchestrators
+#   npm run bench -- peers --without rest,scale         only the start of skep; update and kill can be left out too
 #   npm run bench -- thousand programs                  1,000 containers on one host; the start of each program alone
 #   npm run bench -- traffic                            from a changed traffic check until all nodes follow it
 #   npm run bench -- any-node                           exec and logs of tasks on another node
@@ -34,9 +36,12 @@
 #   npm run bench -- --scale 0.2                        fewer repetitions, for a quick look
 set -euo pipefail
 cd "$(dirname "$0")/.."
-# The peer's engine is installed only if it is measured.
+# A peer is installed only if it is measured.
 setup=(--bench)
 case " $* " in *" --peer docker "*|*" --peer=docker "*|*" migrate "*) setup+=(--peer) ;; esac
+for name in nomad kubernetes; do
+  case " $* " in *" --peer $name "*|*" --peer=$name "*) setup+=("--$name") ;; esac
+done
 bash scripts/setup.sh "${setup[@]}" >&2
 # The lab's shortcuts for tests would change the figures.
 export SKEP_LAB_PLAIN=1

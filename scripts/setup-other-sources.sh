@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Called by `setup.sh --long` and `--bench`. Puts programs into .cache that the running distribution lacks: from other
 # Debian releases, from conda-forge if micromamba exists, and from a Go module if Go exists. A test whose program is
-# missing is skipped.
+# missing is skipped. The arguments are the orchestrators to install too: nomad, kubernetes.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -45,6 +45,12 @@ from_conda_forge compose-5 docker-compose docker-compose=5.5.1
 from_conda_forge buildx docker-buildx docker-buildx=0.34.1
 # The proxy that skep's is measured beside, and that moves from Docker in a test.
 from_conda_forge traefik traefik traefik=3.7.1
+for orchestrator in "$@"; do
+  case $orchestrator in
+    nomad) from_conda_forge nomad nomad nomad=1.11.3 ;;
+    kubernetes) from_conda_forge kubernetes kubelet kubernetes-server=1.34.3 kubernetes-node=1.34.3 cni-plugins=1.3.0 ;;
+  esac
+done
 
 # pebble, an ACME server. Debian's lacks renewal information and profiles.
 if [ ! -x .cache/pebble/bin/pebble ] && command -v go >/dev/null 2>&1; then

@@ -8,6 +8,8 @@
 #   scripts/setup.sh --host     also what the tests on Debian hosts need: QEMU and mmdebstrap
 #   scripts/setup.sh --bench    also what the benchmarks need: iperf3, wrk, Chromium, Patroni and programs from other sources
 #   scripts/setup.sh --peer     also Debian's Docker engine, for benchmarks that compare with it
+#   scripts/setup.sh --nomad    --bench and --peer, and Nomad from conda-forge. Its licence, the BUSL, is not open source
+#   scripts/setup.sh --kubernetes    --bench and --peer, and Kubernetes from conda-forge
 #
 # It installs Debian or Ubuntu packages with apt-get, runs `npm ci`, and builds dist/. setup-other-sources.sh lists the
 # other sources. It changes no configuration of the machine and starts no service. On another distribution it names the
@@ -24,6 +26,7 @@ with_long=0
 with_host=0
 with_bench=0
 with_peer=0
+orchestrators=()
 for arg in "$@"; do
   case "$arg" in
     --demo) with_demo=1 ;;
@@ -32,7 +35,8 @@ for arg in "$@"; do
     --host) with_demo=1; with_host=1 ;;
     --bench) with_demo=1; with_test=1; with_bench=1 ;;
     --peer) with_peer=1 ;;
-    *) fail "unknown option '$arg' (known: --demo, --test, --long, --host, --bench, --peer)" ;;
+    --nomad|--kubernetes) with_demo=1; with_test=1; with_bench=1; with_peer=1; orchestrators+=("${arg#--}") ;;
+    *) fail "unknown option '$arg' (known: --demo, --test, --long, --host, --bench, --peer, --nomad, --kubernetes)" ;;
   esac
 done
 
@@ -180,7 +184,7 @@ if [ $with_test = 1 ] && [ "$(id -u)" = 0 ] && ! command -v docker >/dev/null 2>
   fi
 fi
 
-if [ $with_long = 1 ] || [ $with_bench = 1 ]; then bash scripts/setup-other-sources.sh; fi
+if [ $with_long = 1 ] || [ $with_bench = 1 ]; then bash scripts/setup-other-sources.sh "${orchestrators[@]}"; fi
 
 if [ ! -e node_modules/.package-lock.json ] || ! cmp -s package-lock.json .cache/package-lock.installed 2>/dev/null; then
   say "installing npm packages: up to a minute"

@@ -6,6 +6,8 @@ export interface BenchContext {
   engines: readonly MeasuredEngine[]
   /** Prints progress to standard error. */
   say: (line: string) => void
+  /** Reports that a part of a bench has failed, whose other figures still count. The run then ends with code 1. */
+  fail: (message: string) => void
   /** The factor for the number of repetitions, 1 by default: `--scale 0.2` for a quick look. */
   scale: number
 }

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { earlierSource, type EarlierRelease } from '../support/releases/earlier-release.js'
 import type { BenchContext } from './bench.js'
-import type { Figure, Report } from './report.js'
+import { nameOf, type Figure, type Report } from './report.js'
 
 /**
  * Runs an earlier release's own benchmarks with these arguments, and returns its figures. Its source is needed, because
@@ -26,7 +26,6 @@ export async function measureRelease(
 
 /** Gives each figure the earlier one of the same name as its peer. */
 export function besideEarlier(figures: readonly Figure[], earlier: readonly Figure[]): Figure[] {
-  const nameOf = ({ bench, subject, figure }: Figure): string => JSON.stringify([bench, subject, figure])
   const values = new Map(earlier.map((one) => [nameOf(one), one.skep]))
   return figures.map((one) => {
     const peer = values.get(nameOf(one))

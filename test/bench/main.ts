@@ -1,8 +1,9 @@
 /**
  * Runs benches and prints their figures as a table, then as one line of JSON. See `scripts/bench.sh`.
- *     npm run bench -- [BENCH]... [--peer docker|buildah|podman|etcd|0.2.0|0.3.0] [--compose PROGRAM] [--scale 0.2]
+ *     npm run bench -- [BENCH]... [--peer docker|buildah|podman|etcd|0.2.0|0.3.0] [--peer nomad] [--peer kubernetes]
+ *       [--compose PROGRAM] [--scale 0.2]
  *       [--project FOLDER[:FILE]]... [--image ARCHIVE]... [--registry FOLDER] [--managers 3] [--nodes 100,1000]
- *       [--tasks 1000,10000] [--replicas 1000] [--networks] [--ports] [--without rest,update,drain,death]
+ *       [--tasks 1000,10000] [--replicas 1000] [--networks] [--ports] [--without STEP,...]
  *       [--profiles FOLDER] [--silent-leader] [--daemon PATH] [--json FILE]
  */
 import { spawnSync } from 'node:child_process'
@@ -11,7 +12,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { mount } from '#engine/kernel/mount.js'
-import { repositoryRoot } from '../lab/lab-paths.js'
+import { programsFolder, repositoryRoot } from '../lab/lab-paths.js'
 import { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { busyboxArchive } from '../support/images/busybox-image.js'
@@ -39,11 +40,13 @@ import { benchHttpCpu } from './http-cpu.js'
 import { benchHttpRoutes } from './http-routes.js'
 import { timedDocker, type MeasuredEngine } from './measured-engine.js'
 import { benchIdleServices } from './idle-services.js'
+import { removeLabsAndExit, removeLabsOnInterrupt } from './interrupt.js'
 import { benchLogs } from './logs.js'
 import { benchMemory } from './memory.js'
 import { benchMigrate } from './migrate.js'
 import { benchMove } from './move.js'
 import { benchNetwork } from './network.js'
+import { benchPeers } from './peers/peers.js'
 import { PodmanEngine } from './podman-engine.js'
 import { benchPrograms } from './programs.js'
 import { benchProjects } from './projects.js'
@@ -88,13 +91,16 @@ const engineBenches: Readonly<Record<string, Bench>> = {
 }
 /** Benchmarks that measure how long the daemon's event loop was blocked. */
 const probedBenches: ReadonlySet<string> = new Set(['copy', 'projects', 'pull', 'large-pull', 'stalls', 'logs'])
-const peers: Readonly<Record<string, (host: LabHost) => MeasuredEngine>> = {
+/** Only the bench `peers` measures these, so any of them can be given beside another peer. */
+const furtherPeers = ['nomad', 'kubernetes']
+const enginePeers: Readonly<Record<string, (host: LabHost) => MeasuredEngine>> = {
   docker: (host) => new DockerEngine(host),
   buildah: (host) => new BuildahEngine(host),
   podman: (host) => new PodmanEngine(host),
 }
 const otherBenches: Readonly<Record<string, Bench>> = {
-  network: (context) => benchNetwork(context, { daemon: resolve(values.daemon), peer: values.peer === 'docker' }),
+  peers: (context) => benchPeers(context, { daemon: resolve(values.daemon), peers, without }),
+  network: (context) => benchNetwork(context, { daemon: resolve(values.daemon), peer: peer === 'docker' }),
   encrypted: (context) => benchEncrypted(context, resolve(values.daemon)),
   'any-node': (context) => benchAnyNode(context, resolve(values.daemon)),
   users: (context) => benchUsers(context, resolve(values.daemon)),
@@ -109,21 +115,18 @@ const otherBenches: Readonly<Record<string, Bench>> = {
   migrate: (context) => benchMigrate(context, resolve(values.daemon)),
   hosts: (context) => benchHosts(context, resolve(values.daemon)),
   backup: (context) => benchBackup(context, resolve(values.daemon)),
-  standby: (context) =>
-    benchStandby(context, resolve(values.daemon), isEarlierRelease(values.peer) ? values.peer : undefined),
-  rollout: (context) => benchRollout(context, { daemon: resolve(values.daemon), peer: values.peer === 'docker' }),
-  stack: (context) => benchStack(context, { daemon: resolve(values.daemon), peer: values.peer === 'docker' }),
-  wake: (context) => benchWake(context, { daemon: resolve(values.daemon), peer: values.peer === 'docker' }),
+  standby: (context) => benchStandby(context, resolve(values.daemon), isEarlierRelease(peer) ? peer : undefined),
+  rollout: (context) => benchRollout(context, { daemon: resolve(values.daemon), peer: peer === 'docker' }),
+  stack: (context) => benchStack(context, { daemon: resolve(values.daemon), peer: peer === 'docker' }),
+  wake: (context) => benchWake(context, { daemon: resolve(values.daemon), peer: peer === 'docker' }),
   autoscale: (context) => benchAutoscale(context, resolve(values.daemon)),
   dashboard: benchDashboard,
   raft: benchRaft,
   usage: benchUsage,
-  'at-rest': (context) =>
-    benchAtRest(context, resolve(values.daemon), isEarlierRelease(values.peer) ? values.peer : undefined),
+  'at-rest': (context) => benchAtRest(context, resolve(values.daemon), isEarlierRelease(peer) ? peer : undefined),
   following: (context) => benchFollowing(context, resolve(values.daemon)),
   'idle-services': benchIdleServices,
-  writes: (context) =>
-    values.peer === 'etcd' ? benchReplicated(context) : benchWrites(context, [resolve(values.daemon)]),
+  writes: (context) => (peer === 'etcd' ? benchReplicated(context) : benchWrites(context, [resolve(values.daemon)])),
   scale: (context) =>
     benchScale(context, {
       managers: positive('managers'),
@@ -132,7 +135,7 @@ const otherBenches: Readonly<Record<string, Bench>> = {
       networks: values.networks,
       ports: values.ports,
       silentLeader: values['silent-leader'] ?? false,
-      without: values.without?.split(',') ?? [],
+      without,
       ...(values.profiles !== undefined && { profiles: resolve(values.profiles) }),
     }),
 }
@@ -141,7 +144,7 @@ const { values, positionals, tokens } = parseArgs({
   allowPositionals: true,
   tokens: true,
   options: {
-    peer: { type: 'string' },
+    peer: { type: 'string', multiple: true, default: [] },
     compose: { type: 'string' },
     scale: { type: 'string', default: '1' },
     project: { type: 'string', multiple: true, default: [] },
@@ -156,26 +159,32 @@ const { values, positionals, tokens } = parseArgs({
     ports: { type: 'boolean', default: false },
     without: { type: 'string' },
     profiles: { type: 'string' },
-    daemon: { type: 'string', default: join(repositoryRoot, 'dist/skepd') },
+    daemon: { type: 'string', default: join(programsFolder, 'skepd') },
     json: { type: 'string', default: join(repositoryRoot, '.cache/bench.json') },
   },
 })
 
-async function main(): Promise<void> {
+const peers = [...new Set(values.peer)]
+/** The peer of all other benches. */
+const [peer, secondPeer] = peers.filter((name) => !furtherPeers.includes(name))
+const without = values.without?.split(',') ?? []
+
+async function main(): Promise<number> {
   const all = { ...engineBenches, ...otherBenches }
   const unknown = positionals.find((name) => !(name in all))
   if (unknown !== undefined) throw new Error(`there is no bench '${unknown}' (known: ${Object.keys(all).join(', ')})`)
-  if (values.peer === 'etcd' && positionals.join() !== 'writes')
-    throw new Error('etcd is a peer for one bench only: writes --peer etcd')
-  const release = isEarlierRelease(values.peer) ? values.peer : undefined
-  if (values.peer !== undefined && values.peer !== 'etcd' && release === undefined && !(values.peer in peers))
-    throw new Error(
-      `there is no peer '${values.peer}' (known: ${[...Object.keys(peers), 'etcd', ...earlierReleases].join(', ')})`,
-    )
+  const release = isEarlierRelease(peer) ? peer : undefined
+  checkPeers()
   const scale = Number(values.scale)
   if (!(scale > 0)) throw new Error(`--scale takes a number above 0, not '${values.scale}'`)
   const wanted = positionals.length > 0 ? positionals : Object.keys(all)
-  const context = { scale, say: (line: string) => void process.stderr.write(`-- ${line}\n`) }
+  const failures: string[] = []
+  const say = (line: string): void => void process.stderr.write(`-- ${line}\n`)
+  const fail = (message: string): void => {
+    failures.push(message)
+    say(`failed: ${message}`)
+  }
+  const context = { scale, say, fail }
   const machine = machineFacts()
 
   // These run the earlier daemon themselves, because no earlier release has them.
@@ -199,20 +208,37 @@ async function main(): Promise<void> {
     at: new Date().toISOString(),
     machine,
     skep: versionOf(values.daemon),
-    ...(values.peer !== undefined && {
-      peer: release ?? versionOf(values.peer === 'docker' ? 'dockerd' : values.peer),
+    ...(peer !== undefined && {
+      peer: release ?? versionOf(peer === 'docker' ? 'dockerd' : peer),
     }),
     figures: figures.map((figure) => {
       const peerToSkep = ratio(figure)
       return { ...figure, ...(peerToSkep !== undefined && { peerToSkep }) }
     }),
+    failures,
   }
   mkdirSync(dirname(resolve(values.json)), { recursive: true })
   writeFileSync(values.json, `${JSON.stringify(report, undefined, 2)}\n`)
   process.stdout.write(
     `${machine.system}, Linux ${machine.kernel}, ${machine.cores} x ${machine.cpu}, Node.js ${machine.node}, load ${machine.loadBefore}\n`,
   )
-  process.stdout.write(`${formatTable(figures, values.peer ?? peerName(figures))}\n${JSON.stringify(report)}\n`)
+  process.stdout.write(`${formatTable(figures, peer ?? 'other')}\n${JSON.stringify(report)}\n`)
+  return failures.length > 0 ? 1 : 0
+}
+
+function checkPeers(): void {
+  const known = [...Object.keys(enginePeers), ...furtherPeers, 'etcd', ...earlierReleases]
+  const unknown = peers.find((name) => !known.includes(name))
+  if (unknown !== undefined) throw new Error(`there is no peer '${unknown}' (known: ${known.join(', ')})`)
+  if (secondPeer !== undefined)
+    throw new Error(
+      `${String(peer)} and ${secondPeer} need a run each: only ${furtherPeers.join(' and ')} can be added to a peer`,
+    )
+  if (peer === 'etcd' && positionals.join() !== 'writes')
+    throw new Error('etcd is a peer for one bench only: writes --peer etcd')
+  const further = peers.find((name) => furtherPeers.includes(name))
+  if (further !== undefined && positionals.length > 0 && !positionals.includes('peers'))
+    throw new Error(`${further} is a peer for one bench only: peers --peer ${further}`)
 }
 
 /** The arguments, without those that concern only the current source. */
@@ -237,13 +263,13 @@ async function runOnEngines(
 ): Promise<Figure[]> {
   const probeFolder = probe ? mkdtempSync(join(tmpdir(), 'skep-bench-probe-')) : undefined
   const program = resolve(values.daemon)
-  const peer = peers[values.peer ?? '']
+  const createPeer = enginePeers[peer ?? '']
   const lab = await Lab.create({
-    hosts: peer ? 2 : 1,
+    hosts: createPeer ? 2 : 1,
     daemon: probeFolder === undefined ? [program] : probed(program, probeFolder),
   })
   const engines: MeasuredEngine[] = [new SkepEngine(lab.host(1), probeFolder)]
-  if (peer) engines.push(peer(lab.host(2)))
+  if (createPeer) engines.push(createPeer(lab.host(2)))
   try {
     const archive = join(lab.folder, 'busybox.tar')
     writeFileSync(archive, await busyboxArchive([{ name: 'busybox:latest', command: ['sh'] }]))
@@ -268,19 +294,12 @@ async function runOnEngines(
   }
 }
 
-/** The heading of another program's figures, which a bench measured without `--peer`. */
-function peerName(figures: readonly Figure[]): string | undefined {
-  return figures.some(({ peer }) => peer !== undefined) ? 'other' : undefined
-}
-
 function versionOf(program: string): string {
   return (spawnSync(program, ['--version'], { encoding: 'utf8' }).stdout ?? '').trim()
 }
 
-main().then(
-  () => process.exit(0),
-  (thrown: unknown) => {
-    process.stderr.write(`bench: ${thrown instanceof Error ? thrown.message : String(thrown)}\n`)
-    process.exit(1)
-  },
-)
+removeLabsOnInterrupt()
+main().then(removeLabsAndExit, (thrown: unknown) => {
+  process.stderr.write(`bench: ${thrown instanceof Error ? thrown.message : String(thrown)}\n`)
+  return removeLabsAndExit(1)
+})

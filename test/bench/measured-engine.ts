@@ -87,13 +87,13 @@ export interface Memory {
 /**
  * Sums up the memory of processes (VmRSS, and Pss of smaps_rollup: proc(5)). Processes that end during this count as 0.
  */
-export function memoryOf(pids: readonly number[]): Memory {
+export function memoryOf(pids: readonly number[], proc = '/proc'): Memory {
   const sum: Memory = { residentMb: 0, proportionalMb: 0, anonymousMb: 0 }
   for (const pid of pids) {
     try {
-      sum.residentMb += kilobytes(`/proc/${pid}/status`, 'VmRSS') / 1e3
-      sum.proportionalMb += kilobytes(`/proc/${pid}/smaps_rollup`, 'Pss') / 1e3
-      sum.anonymousMb += kilobytes(`/proc/${pid}/smaps_rollup`, 'Pss_Anon') / 1e3
+      sum.residentMb += kilobytes(`${proc}/${pid}/status`, 'VmRSS') / 1e3
+      sum.proportionalMb += kilobytes(`${proc}/${pid}/smaps_rollup`, 'Pss') / 1e3
+      sum.anonymousMb += kilobytes(`${proc}/${pid}/smaps_rollup`, 'Pss_Anon') / 1e3
     } catch {
       continue
     }
