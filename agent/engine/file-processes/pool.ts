@@ -12,6 +12,8 @@ import { watchSilence } from './silence.js'
 
 /** The most processes that are working and making progress. */
 const processesMax = 4
+/** While jobs wait, one more process starts after each such time. A start costs as much CPU as hundreds of usual jobs. */
+const growAfterMs = 250
 /** The most processes that wait for a disk or server that does not answer, and were replaced. */
 const silentMax = 32
 /** The last process stays, because its start takes longer than most of its work. */
@@ -53,6 +55,7 @@ interface PoolOptions {
 export class FileProcessPool implements AsyncDisposable {
   private readonly members = new Set<Member>()
   private readonly waiting: ((member: Member | Error) => void)[] = []
+  private growing: Timer | undefined
   private closed = false
 
   constructor(
@@ -98,6 +101,7 @@ export class FileProcessPool implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.closed = true
+    this.growing?.cancel()
     for (const given of this.waiting.splice(0)) given(stoppingError())
     for (const { process, idle } of this.members) {
       idle?.cancel()
@@ -179,20 +183,34 @@ export class FileProcessPool implements AsyncDisposable {
   }
 
   /** Gives a process to the job that has waited longest. */
-  private next(): void {
+  private next(mayGrow = false): void {
     while (this.waiting.length > 0) {
       const present = [...this.members]
       const stuck = present.filter(({ quiet, isGivenUp }) => quiet ?? isGivenUp)
       let member: Member | Error | undefined = present.find(({ isBusy }) => !isBusy)
       if (!member && stuck.length >= silentMax) member = allSilent(stuck)
-      if (!member && present.length - stuck.length < processesMax) member = this.open()
-      if (!member) return
+      if (!member) {
+        const working = present.filter((one) => !stuck.includes(one) && !one.process.isKilled).length
+        if (present.length - stuck.length >= processesMax) return
+        if (working > 0 && !mayGrow) return this.growLater()
+        mayGrow = false
+        member = this.open()
+      }
       if (!(member instanceof Error)) {
         member.isBusy = true
         member.idle?.cancel()
       }
       this.waiting.shift()?.(member)
     }
+    this.growing?.cancel()
+    this.growing = undefined
+  }
+
+  private growLater(): void {
+    this.growing ??= this.clock.setTimer(growAfterMs, () => {
+      this.growing = undefined
+      this.next(true)
+    })
   }
 
   private free(member: Member): void {

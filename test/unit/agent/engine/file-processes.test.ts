@@ -88,18 +88,32 @@ describe('the pool of processes that work on files', () => {
     return asked
   }
 
-  it('runs jobs one after another in the same process, and starts more for parallel ones', async () => {
+  it('runs jobs one after another in the same process, and starts more while jobs keep waiting', async () => {
     for (const n of [1, 2]) {
       const { result } = await ask('/a')
       await process(0).answer({ kind: 'at', place: '/a' }, { kind: 'done', result: n })
       assert.equal(await result, n)
     }
     const all = await Promise.all(Array.from({ length: 6 }, (_, n) => ask(`/${n}`)))
-    assert.equal(processes.length, 4)
+    for (const count of [1, 2, 3, 4, 4]) {
+      assert.equal(processes.length, count)
+      await clock.advance(250)
+    }
     for (const at of [0, 1, 2, 3, 0, 1]) await process(at).answer({ kind: 'done', result: 'done' })
     assert.deepEqual(await Promise.all(all.map(({ result }) => result)), Array(6).fill('done'))
     await clock.advance(5_000)
     assert.equal(processes.filter(({ isKilled }) => !isKilled).length, 1)
+  })
+
+  it('starts no second process for many short jobs', async () => {
+    const all = await Promise.all(Array.from({ length: 20 }, (_, n) => ask(`/${n}`)))
+    for (const { result } of all) {
+      await clock.advance(10)
+      await process(0).answer({ kind: 'done', result: 'done' })
+      assert.equal(await result, 'done')
+    }
+    await clock.advance(1_000)
+    assert.equal(processes.length, 1)
   })
 
   it('passes on errors with their kind, and continues', async () => {
