@@ -1,9 +1,11 @@
-import { chmod, chown, mkdir, open, readdir, rm } from 'node:fs/promises'
+import { chmodSync, chownSync, mkdirSync, writeFileSync } from 'node:fs'
+import { mkdir, readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createHash } from 'node:crypto'
 import { internal, messageOf } from '#base/errors.js'
 import type { FileKeeper, TaskFile } from './executor/task-files.js'
 import { isMounted, mount, MountFlag, unmountAll } from '#engine/kernel/mount.js'
+import { removeFolder } from '#engine/runtime/remove-folder.js'
 
 const tmpfsOptions = 'mode=0700,size=1g'
 
@@ -20,19 +22,19 @@ export class TmpfsFileKeeper implements FileKeeper {
   async write(taskId: string, files: readonly TaskFile[]): Promise<string[]> {
     await this.ensureMounted()
     const folder = join(this.root, taskId)
-    await mkdir(folder, { recursive: true, mode: 0o700 })
+    mkdirSync(folder, { recursive: true, mode: 0o700 })
     const paths: string[] = []
     for (const file of files) {
       // Targets may contain slashes, so files have other names here, which must not change.
       const path = join(folder, createHash('sha256').update(file.target).digest('hex').slice(0, 32))
-      await writeOwned(path, file)
+      writeOwned(path, file)
       paths.push(path)
     }
     return paths
   }
 
   async remove(taskId: string): Promise<void> {
-    await rm(join(this.root, taskId), { recursive: true, force: true })
+    removeFolder(join(this.root, taskId))
   }
 
   async keepOnly(isKnown: (taskId: string) => boolean): Promise<void> {
@@ -72,14 +74,9 @@ export class TmpfsFileKeeper implements FileKeeper {
   }
 }
 
-/** Write in place, so that containers that have the file see the new content. */
-async function writeOwned(path: string, { data, uid, gid, mode }: TaskFile): Promise<void> {
-  const file = await open(path, 'w', 0o600)
-  try {
-    await file.writeFile(data)
-  } finally {
-    await file.close()
-  }
-  await chown(path, uid, gid)
-  await chmod(path, mode)
+/** Writes in place, so that containers that have the file see the new content. In memory, that is cheaper than a thread. */
+function writeOwned(path: string, { data, uid, gid, mode }: TaskFile): void {
+  writeFileSync(path, data, { mode: 0o600 })
+  chownSync(path, uid, gid)
+  chmodSync(path, mode)
 }

@@ -18,6 +18,7 @@ import { checkEndpoint, chooseNetworks, mainNetwork } from '../net/network-plan.
 import { networkFinder, subnetsOf } from '../net/networks.js'
 import { parseMode } from '../files/bind-text.js'
 import { planMounts } from '../files/mount-plan.js'
+import { findMountSource } from '../files/mount-source.js'
 import { reachNamedPaths } from '../files/named-paths.js'
 import type { PlannedMount } from '../files/planned-mount.js'
 import { generateName } from '../names.js'
@@ -203,7 +204,7 @@ async function makeMount(context: EngineContext, planned: PlannedMount): Promise
     const volume = await context.volumes.ensure(planned.volume)
     return { ...mount, name: volume.name, driver: volume.driver, source: volume.mountpoint }
   }
-  if (mount.type === 'bind' && !(await context.files.find(mount.source))) {
+  if (mount.type === 'bind' && !(await findMountSource(context, mount.source))) {
     if (!planned.createSource) {
       throw invalid(`invalid mount config for type "bind": bind source path does not exist: ${mount.source}`)
     }

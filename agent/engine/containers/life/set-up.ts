@@ -23,6 +23,7 @@ import type { Container } from '../container.js'
 import type { MountRecord } from '../container-record.js'
 import type { EngineContext } from '../context.js'
 import { giveEtcFiles, updateLinkedHosts, writeEtcFiles } from '../files/etc-files.js'
+import { findMountSource } from '../files/mount-source.js'
 import { reachNamedPaths } from '../files/named-paths.js'
 import { planNetwork } from '../net/network-plan.js'
 import { hasHostOwners, openUserNamespace, plannedUsers } from '../user-namespaces.js'
@@ -130,7 +131,7 @@ const mounts: SetUpStep = {
       // Others that have a volume may replace a part of it by a link before the runtime mounts it.
       const isPart = folder.path !== '' || subpath !== ''
       const source = isPart ? await partOf(context, draft.parts, folder, subpath, destination) : folder.root
-      const present = await context.files.find(source)
+      const present = await findMountSource(context, source)
       if (!present)
         throw invalid(`invalid mount config for type "${mount.type}": bind source path does not exist: ${source}`)
       warnOfForeignOwner(context, container, mount, present.uid)
