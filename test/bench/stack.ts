@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { withTimeout } from '#base/clock.js'
+import { defaults } from '#model/defaults.js'
 import { systemClock } from '#sys/system-clock.js'
 import { Lab } from '../lab/lab.js'
 import { busyboxArchive, type ImageRecipe } from '../support/images/busybox-image.js'
@@ -8,6 +9,7 @@ import { eventually } from '../support/eventually.js'
 import { startLabRegistry } from '../support/registries/lab-registry.js'
 import { repetitions, type BenchContext } from './bench.js'
 import { DockerEngine } from './docker-engine.js'
+import { mountExecRoot } from './exec-root.js'
 import { cpuMs, getJson, type MeasuredEngine } from './measured-engine.js'
 import type { Figure } from './report.js'
 import { startSwarm } from './rollout.js'
@@ -27,7 +29,7 @@ const steps = ['first deployment', 'update of all'] as const
 interface Side {
   engines: readonly [MeasuredEngine, ...MeasuredEngine[]]
   balancing: Balancing
-  /** Whether the time runs until `stack deploy --detach=false` returns. */
+  /** Whether `stack deploy` gets `--detach=false`. */
   waits: boolean
 }
 
@@ -35,6 +37,8 @@ interface Sample {
   tookMs: number
   /** The CPU time of the three daemons. */
   cpuMs: number
+  /** From the end of the last task's monitoring period until the command has returned. */
+  lateMs: number
 }
 
 /**
@@ -48,6 +52,7 @@ export async function benchStack(context: BenchContext, deps: { daemon: string; 
   const skep = lab.hosts.slice(0, nodeCount).map((host) => new SkepEngine(host, undefined, flags))
   const docker = lab.hosts.slice(nodeCount).map((host) => new DockerEngine(host, flags))
   try {
+    lab.hosts.forEach(mountExecRoot)
     await startLabRegistry(lab.outside, join(lab.folder, 'registry'))
     const engines = await startWithImages(lab, skep)
     const sides = new Map<string, Side>([
@@ -62,7 +67,7 @@ export async function benchStack(context: BenchContext, deps: { daemon: string; 
     const rounds = repetitions(context, usualRounds)
     for (let round = 1; round <= rounds; round++)
       for (const [name, side] of sides) {
-        // That time is mostly the services' `monitor`, which does not vary.
+        // It takes long, and its figure hardly varies.
         if (side.waits && round > 1) continue
         using running = await RunningContainers.watch(side.engines)
         const taken = [await deploy(lab, side, 1, running), await deploy(lab, side, 2, running)]
@@ -124,12 +129,15 @@ async function deploy(
   writeFileSync(file, JSON.stringify(stackFile(image, balancing, './settings')))
   const pids = engines.flatMap((engine) => engine.daemonPids())
   const [startMs, startCpuMs] = [performance.now(), cpuMs(pids)]
-  await runClient(manager, 'stack', 'deploy', '-c', file, ...(waits ? ['--detach=false'] : []), stack)
+  const command = runClient(manager, 'stack', 'deploy', '-c', file, ...(waits ? ['--detach=false'] : []), stack)
   const tooLate = (): Error => new Error(`${manager.name}: not all tasks run ${image}`)
-  await withTimeout(systemClock, polling.timeoutMs, running.whenAllRun(taskCount, image), tooLate)
-  const sample = { tookMs: performance.now() - startMs, cpuMs: cpuMs(pids) - startCpuMs }
+  const allRun = withTimeout(systemClock, polling.timeoutMs, running.whenAllRun(taskCount, image), tooLate)
+  const [returnedMs, sample] = await Promise.all([
+    command.then(() => performance.now() - startMs),
+    allRun.then(() => ({ tookMs: performance.now() - startMs, cpuMs: cpuMs(pids) - startCpuMs })),
+  ])
   await checkNames(engines, version)
-  return sample
+  return { ...sample, lateMs: returnedMs - sample.tookMs - defaults.monitorNs / 1e6 }
 }
 
 /** Throws unless a task reaches by name a service that runs only on another host, and gets this version's answer. */
@@ -162,7 +170,17 @@ async function removeStack({ engines }: Side): Promise<void> {
 
 /** `samples` has the rounds of each side, and each round has a sample for each step. */
 function figuresOf(samples: ReadonlyMap<string, readonly Sample[][]>): Figure[] {
-  return steps.flatMap((step, index) => {
+  const firstOf = (side: string): number => Math.round(samples.get(side)?.[0]?.[0]?.tookMs ?? Number.NaN)
+  // Node.js compiles a function when it first runs, and optimises it only later.
+  const cold: Figure = {
+    bench: 'stack',
+    subject: `${steps[0]}, on daemons that have run no task yet`,
+    figure: 'one sample',
+    unit: 'ms',
+    skep: firstOf('dnsrr'),
+    ...(samples.has('docker') && { peer: firstOf('docker') }),
+  }
+  const medians = steps.flatMap((step, index) => {
     const median = (side: string, key: keyof Sample): number =>
       summarise((samples.get(side) ?? []).flatMap((round) => round[index]?.[key] ?? [])).median
     const figure = (side: string, subject: string, key: keyof Sample): Figure => ({
@@ -177,7 +195,8 @@ function figuresOf(samples: ReadonlyMap<string, readonly Sample[][]>): Figure[] 
       figure('dnsrr', 'dnsrr and host ports', 'tookMs'),
       figure('vip', 'skep with virtual IPs and ingress ports', 'tookMs'),
       figure('vip', 'skep with virtual IPs and ingress ports', 'cpuMs'),
-      figure('waiting', 'until --detach=false returns', 'tookMs'),
+      figure('waiting', 'from the end of the monitoring period until --detach=false returns', 'lateMs'),
     ]
   })
+  return [cold, ...medians]
 }

@@ -172,7 +172,7 @@ export class Lab implements AsyncDisposable {
     return [
       ...processes.map(({ pid, command }) => `${host.name}: process ${pid}: ${command}`),
       ...mountsOf(host.folder)
-        .filter((path) => path !== host.dataRoot)
+        .filter((path) => path !== host.dataRoot && path !== host.execRoot)
         .map((path) => `${host.name}: mount ${path}`),
       ...links
         .list()
