@@ -60,7 +60,7 @@ export class DrainWatch {
   }
 
   /**
-   * Resolves when these nodes have applied what they were sent until now, as far as each is waited for, but not before
+   * Resolves when these nodes have applied the changes that their feeds require, as far as each is waited for, but not before
    * `ready`. Throws `unavailable` if this manager stops leading.
    */
   done(ready: (ended: AbortSignal) => Promise<readonly string[]>, signal: AbortSignal): Promise<void> {

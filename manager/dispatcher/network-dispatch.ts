@@ -28,6 +28,8 @@ const cancelLeavingAfterMs = 60_000
 const newsPerSecondMax = 200
 /** A smaller swarm gets them at once. */
 const fewFeeds = 10
+/** Among more nodes, the removal of a task that no longer serves waits this long for a message to travel with. */
+const endedWaitMs = 1_000
 
 /** The dispatcher's part for networks: a feed for each node with a session. */
 export class NetworkDispatch {
@@ -149,6 +151,7 @@ export class NetworkDispatch {
 
   async waitForAllNodes(signal: AbortSignal): Promise<void> {
     const nodes = this.deps.store.view().list('node')
+    for (const feed of this.feeds.values()) feed.requireAll()
     await this.drains.done(async () => nodes.map(({ id }) => id), signal)
     signal.throwIfAborted()
   }
@@ -177,12 +180,14 @@ export class NetworkDispatch {
       const { peer } = change.change
       const feeds = this.feedsOf(change)
       const isSlowNews = peer !== undefined && !peer.encryption && feeds.length > fewFeeds
+      const isSlowEnd = change.step === 'ended' && feeds.length > fewFeeds
       const gathers = change.step !== undefined && this.isGathering
       for (const feed of feeds) {
         feed.tableChanged(change)
-        if (!isSlowNews && (!gathers || this.needsAtOnce(feed, change))) this.due.add(feed)
+        if (!isSlowNews && !isSlowEnd && (!gathers || this.needsAtOnce(feed, change))) this.due.add(feed)
       }
       if (isSlowNews) this.pace.sendAllWithin((feeds.length / newsPerSecondMax) * 1000)
+      if (isSlowEnd) this.pace.sendAllWithin(endedWaitMs)
       if (gathers) this.pace.gatherFor(this.feeds.size)
     }
   }

@@ -72,6 +72,8 @@ export class NetworkFeed {
   private complete = true
   /** Counts changes as they are queued. What was sent and acknowledged is given by the same count. */
   private queued = 0
+  /** A wait needs this much. The usual steps that take no backend away count only after `requireAll`. */
+  private required = 0
   private acknowledged = 0
   /** The node was asked to acknowledge this much. */
   private asked = 0
@@ -112,7 +114,7 @@ export class NetworkFeed {
     this.forgetAll()
     this.pending = []
     this.complete = true
-    this.queued++
+    this.required = ++this.queued
     if (!this.neededPeersOnly || this.tables.peers.size <= smallSwarmMax) this.showAllPeers()
     else for (const id of [this.nodeId, ...this.tables.somePeers(probedPeers)]) this.showPeer(id)
     for (const id of this.tables.ingressIds) this.show(id)
@@ -135,7 +137,7 @@ export class NetworkFeed {
     for (const networkId of overlaysOf(task)) this.removeUser(networkId, task.id)
   }
 
-  tableChanged({ networkId, change }: TableChange): void {
+  tableChanged({ networkId, change, step }: TableChange): void {
     if (networkId === undefined) return this.put(change)
     if (change.endpoint?.taskId === this.nodeId) {
       if (change.action === 'update') this.addUser(networkId, this.nodeId)
@@ -144,13 +146,15 @@ export class NetworkFeed {
     if (change.network && change.action === 'update' && change.network.spec.ingress)
       return this.known.has(networkId) ? this.put(change) : this.show(networkId)
     if (!this.known.has(networkId)) return
-    this.put(change)
+    this.put(change, step === undefined)
     if (change.network && change.action === 'remove') this.forget(networkId)
   }
 
-  /** The messages with everything that is pending. If `isBusy`, the node acknowledges them only if somebody waits. */
+  /**
+   * The messages with everything that is pending. The node acknowledges them if somebody waits. Unless `isBusy`, it also
+   * does if they have a change for which a stopping task may wait soon.
+   */
   take(isBusy: boolean): FeedMessage[] {
-    const isUnawaited = isBusy && !this.isAwaited
     for (const networkId of this.unused) this.hide(networkId)
     this.unused.clear()
     this.unsent.clear()
@@ -173,6 +177,7 @@ export class NetworkFeed {
     )
     this.sent.push({ sequence: this.sequence.last, queued: this.queued })
     if (this.sent.length > sentMax) this.sent.shift()
+    const isUnawaited = !this.isAwaited && (isBusy || this.required <= this.asked)
     if (isUnawaited) return messages.map((message) => ({ ...message, isUnawaited }))
     this.asked = this.queued
     return messages
@@ -187,9 +192,14 @@ export class NetworkFeed {
     for (const waiter of this.waiting) if (waiter.until <= this.acknowledged) waiter.resolve(true)
   }
 
-  /** True when the node has applied everything that is queued now. False if the stream or the wait ends before. */
+  /** Makes `caughtUp` wait for everything that is queued now. */
+  requireAll(): void {
+    this.required = this.queued
+  }
+
+  /** True when the node has applied what is required now. False if the stream or the wait ends before. */
   async caughtUp(ended: AbortSignal): Promise<boolean> {
-    const until = this.queued
+    const until = this.required
     if (until <= this.acknowledged) return true
     if (this.closed || ended.aborted) return false
     const waiter = { until, resolve: (_done: boolean): void => undefined }
@@ -275,12 +285,13 @@ export class NetworkFeed {
     this.peers.clear()
   }
 
-  private put(change: NetworkChange): void {
+  private put(change: NetworkChange, isRequired = true): void {
     const { action, endpoint, network } = change
     if (endpoint && isProxyEndpoint(endpoint) && endpoint.nodeId !== this.nodeId && !this.peers.has(everyPeer)) return
     if (action === 'update' && network && isEncrypted(network.spec.driver.options) && !isHttpNetwork(network.spec))
       this.showAllPeers()
     this.queued++
+    if (isRequired) this.required = this.queued
     if (this.pending.push(change) < this.pendingMax) return
     this.pending = newestOf(this.pending)
     this.pendingMax = pendingMin + 2 * this.pending.length

@@ -75,6 +75,58 @@ describe('the network tables of a large swarm', () => {
     assert.deepEqual(await receive(), onEveryNode('t1 serving'))
   })
 
+  it("take three messages and one acknowledgement from each node for a task's whole life", async () => {
+    const [{ agent }, { reader }] = [must(nodes[1], 'n1 is there'), must(nodes[2], 'n2 is there')]
+    await place('t1', 'n1', back)
+    for (const [at, id] of ids.slice(2, 20).entries()) await place(`t${at + 10}`, id, back)
+    await receive()
+    await fixture.clock.advance(5_000)
+    await receive()
+    await Promise.all(nodes.map(acknowledge))
+    const told: string[] = []
+    const listen = async (): Promise<void> => {
+      for (let turn = 0; turn < 10; turn++) await settle()
+      for (const { changes, isUnawaited } of reader.messages)
+        told.push(`${changes.flatMap(describeEndpoint).join(', ')}${isUnawaited ? '' : ' (acknowledge)'}`)
+      await receive()
+    }
+    await place('t2', 'n1', back)
+    await listen()
+    await report('t2', TaskState.running)
+    await listen()
+    await fixture.change('t2', { desiredState: TaskState.shutdown })
+    await listen()
+    await Promise.all(nodes.map(acknowledge))
+    // Its successor does not delay its end.
+    await place('t3', 'n1', back)
+    await listen()
+    await fixture.dispatcher.handlers.awaitDrain({ sessionId: agent.sessionId, taskId: 't2' }, agent.call())
+    await report('t2', TaskState.shutdown)
+    await listen()
+    await report('t3', TaskState.running)
+    await listen()
+    assert.deepEqual(told, ['t2 idle', 't2 serving', 't2 idle (acknowledge)', 't3 idle', 't2 gone, t3 serving'])
+  })
+
+  it('lose the row of an ended task within a second, and all nodes confirm that when somebody waits', async () => {
+    await place('t1', 'n0', ingress)
+    await report('t1', TaskState.running)
+    await fixture.change('t1', { desiredState: TaskState.shutdown })
+    await receive()
+    await Promise.all(nodes.map(acknowledge))
+    await report('t1', TaskState.shutdown)
+    assert.deepEqual(Object.keys(await receive()), ['n0'])
+    await fixture.clock.advance(1_000)
+    assert.deepEqual((await receive())['n1'], ['t1 gone'])
+    let isDone = false
+    const waiting = fixture.dispatcher.waitForTables(new AbortController().signal).then(() => (isDone = true))
+    await receive()
+    await fixture.clock.advance(200)
+    assert.deepEqual([await receive(), isDone], [onEveryNode(''), false])
+    await Promise.all(nodes.map(acknowledge))
+    await waiting
+  })
+
   it('reach each node in one update while many tasks start', async () => {
     await becomeBusy()
     for (const id of ['t5', 't6', 't7']) {
