@@ -1,5 +1,6 @@
-import { readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { closeSync, openSync, readFileSync, renameSync, writeFileSync, writevSync } from 'node:fs'
 import { errnoOf } from '#base/errors.js'
+import { encodeRecord } from '#base/json-parts.js'
 import { bootId, readSysctl } from './sysctl.js'
 
 /**
@@ -7,7 +8,16 @@ import { bootId, readSysctl } from './sysctl.js'
  * or the new one. It is not flushed to disk, because it means nothing after a power failure.
  */
 export function writeBootRecord(path: string, record: object): void {
-  writeFileSync(`${path}.new`, JSON.stringify({ boot: readSysctl(bootId), ...record }), { mode: 0o600 })
+  const parts = encodeRecord({ boot: readSysctl(bootId), ...record })
+  const file = openSync(`${path}.new`, 'w', 0o600)
+  try {
+    const written = writevSync(file, parts)
+    // A full disk first cuts a write short. The next write gets the error.
+    if (written < parts.reduce((sum, { length }) => sum + length, 0))
+      writeFileSync(file, Buffer.concat(parts).subarray(written))
+  } finally {
+    closeSync(file)
+  }
   renameSync(`${path}.new`, path)
 }
 

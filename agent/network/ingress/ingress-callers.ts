@@ -1,3 +1,5 @@
+import { getOrCreate } from '#base/get-or-create.js'
+import { groupBy } from '#base/group.js'
 import { parseAddress } from '#engine/kernel/address-bytes.js'
 import type { ElementChange, NftElement } from '#engine/kernel/nft-elements.js'
 import type { Endpoint } from '#engine/network/endpoint.js'
@@ -8,63 +10,79 @@ export interface CallerNetwork {
   ingress: boolean
 }
 
+interface SetElement {
+  set: string
+  element: NftElement
+  /** The element's value as text, to compare. */
+  value: string
+}
+
 /**
  * The source addresses of this host's containers when they use published ports: the elements of the host's ingress
  * table. An address on a bridge may also be used on another host, so it is replaced by the container's address on a
  * cluster network.
  */
 export class IngressCallers {
-  private readonly containers = new Map<string, Map<string, { set: string; element: NftElement }>>()
-  private loaded = new Map<string, { set: string; element: NftElement }>()
+  /** The keys of each container's elements. */
+  private readonly keys = new Map<string, string[]>()
+  /** By key and container. A container that ends may have an address together with its successor. */
+  private readonly wanted = new Map<string, Map<string, SetElement>>()
+  private readonly loaded = new Map<string, SetElement>()
+  /** The keys whose wanted and loaded elements may differ. */
+  private readonly pending = new Set<string>()
 
   constructor(private readonly network: (id: string) => CallerNetwork | undefined) {}
 
   set(containerId: string, endpoints: readonly Endpoint[]): void {
-    this.containers.set(containerId, elementsOf(endpoints, this.network))
+    this.delete(containerId)
+    const elements = elementsOf(endpoints, this.network)
+    this.keys.set(containerId, [...elements.keys()])
+    for (const [key, element] of elements) {
+      getOrCreate(this.wanted, key, () => new Map()).set(containerId, element)
+      this.pending.add(key)
+    }
   }
 
   delete(containerId: string): void {
-    this.containers.delete(containerId)
+    for (const key of this.keys.get(containerId) ?? []) {
+      const users = this.wanted.get(key)
+      if (users?.delete(containerId) && users.size === 0) this.wanted.delete(key)
+      // Without published ports nobody asks for the changes, and they must not pile up.
+      if (this.wanted.has(key) || this.loaded.has(key)) this.pending.add(key)
+      else this.pending.delete(key)
+    }
+    this.keys.delete(containerId)
   }
 
   /** The changes since the last call, or everything if the table is `fresh`. */
   changes(table: string, fresh: boolean): ElementChange[] {
-    if (fresh) this.loaded = new Map()
-    const wanted = new Map([...this.containers.values()].flatMap((elements) => [...elements]))
-    const text = ({ element: { value } }: { element: NftElement }): string =>
-      value instanceof Uint8Array ? value.join() : ''
-    const differs = (key: string): boolean => {
-      const [before, after] = [this.loaded.get(key), wanted.get(key)]
-      return !before || !after || text(before) !== text(after)
+    if (fresh) this.loaded.clear()
+    const gone: SetElement[] = []
+    const come: SetElement[] = []
+    for (const key of fresh ? this.wanted.keys() : this.pending) {
+      const [before, after] = [this.loaded.get(key), [...(this.wanted.get(key)?.values() ?? [])].at(-1)]
+      if (before?.value === after?.value) continue
+      if (before) gone.push(before)
+      if (after) come.push(after)
+      if (after) this.loaded.set(key, after)
+      else this.loaded.delete(key)
     }
-    const gone = [...this.loaded].filter(([key]) => differs(key))
-    const come = [...wanted].filter(([key]) => differs(key))
-    this.loaded = wanted
-    return [
-      ...groupBySet(
-        'delete',
-        table,
-        gone.map(([, one]) => one),
-      ),
-      ...groupBySet(
-        'add',
-        table,
-        come.map(([, one]) => one),
-      ),
-    ]
+    this.pending.clear()
+    return [...groupBySet('delete', table, gone), ...groupBySet('add', table, come)]
   }
 }
 
 function elementsOf(
   endpoints: readonly Endpoint[],
   network: (id: string) => CallerNetwork | undefined,
-): Map<string, { set: string; element: NftElement }> {
-  const elements = new Map<string, { set: string; element: NftElement }>()
+): Map<string, SetElement> {
+  const elements = new Map<string, SetElement>()
   const add = (set: string, parts: readonly string[], value?: string): void => {
     const key = Uint8Array.from(parts.flatMap((part) => [...parseAddress(part)]))
     elements.set(`${set} ${parts.join(' ')}`, {
       set,
       element: { key, ...(value !== undefined && { value: parseAddress(value) }) },
+      value: value ?? '',
     })
   }
   const kinds = endpoints.map((endpoint) => ({ endpoint, network: network(endpoint.networkId) }))
@@ -86,12 +104,11 @@ function elementsOf(
   return elements
 }
 
-function groupBySet(
-  action: ElementChange['action'],
-  table: string,
-  items: readonly { set: string; element: NftElement }[],
-): ElementChange[] {
-  const sets = new Map<string, NftElement[]>()
-  for (const { set, element } of items) sets.set(set, [...(sets.get(set) ?? []), element])
-  return [...sets].map(([set, elements]) => ({ action, table, set, elements }))
+function groupBySet(action: ElementChange['action'], table: string, items: readonly SetElement[]): ElementChange[] {
+  return [...groupBy(items, ({ set }) => set)].map(([set, members]) => ({
+    action,
+    table,
+    set,
+    elements: members.map(({ element }) => element),
+  }))
 }

@@ -127,10 +127,8 @@ export class IngressRouter implements SandboxWatcher, Disposable {
   update(touched: Touched): Promise<void> {
     if (touched.peers) this.returnRoutes.update()
     return this.reconcileIf(
-      (table) =>
-        touched.networks.has(table.network.id) ||
-        touched.services.has(table.network.id) ||
-        this.refusedPorts.length > 0,
+      ({ network: { id } }) => touched.whole.has(id) || touched.services.has(id) || this.refusedPorts.length > 0,
+      ({ network: { id } }) => touched.networks.has(id),
     )
   }
 
@@ -177,15 +175,16 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     return this.work.run(() => this.takeDown())
   }
 
-  private reconcileIf(concerns: (table: ClusterNetwork) => boolean): Promise<void> {
+  /** A task that does not serve yet changes no port, but needs its return routes. */
+  private reconcileIf(concernsPorts: (table: ClusterNetwork) => boolean, concernsTasks = concernsPorts): Promise<void> {
     return this.work.run(async () => {
       const table = this.ingressNetwork()
       if (!table) {
         if (this.device.isPlugged) this.takeDown()
-      } else if (!this.loaded || concerns(table)) {
+      } else if (!this.loaded || concernsPorts(table)) {
         await this.reconcilePorts(table)
         this.returnRoutes.updatePorts()
-      }
+      } else if (concernsTasks(table)) this.returnRoutes.updatePorts()
     })
   }
 

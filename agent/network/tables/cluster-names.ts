@@ -1,5 +1,6 @@
+import { EncodedList, encodeItems, type EncodedItems } from '#base/json-parts.js'
 import { clusterScope } from './cluster-scope.js'
-import { ClusterTables, type TableRow } from './cluster-tables.js'
+import { ClusterTables, type ClusterNetwork, type TableRow } from './cluster-tables.js'
 import { localScope, type NameScope } from '#engine/network/dns/names.js'
 import type { OverlayNames } from '#engine/network/dns/overlay-names.js'
 
@@ -12,6 +13,8 @@ interface SavedTables {
 
 /** Gives the engine's name server the names of services and tasks from the managers' tables. */
 export class ClusterNames implements OverlayNames {
+  private readonly encoded = new WeakMap<ClusterNetwork, { version: number; rows: EncodedItems }>()
+
   constructor(private readonly tables = new ClusterTables()) {}
 
   get isComplete(): boolean {
@@ -29,17 +32,9 @@ export class ClusterNames implements OverlayNames {
     this.tables.onChange = onChange
   }
 
-  toRecord(networkIds: readonly string[]): SavedTables {
-    const rows = networkIds.flatMap((id): TableRow[] => {
-      const table = this.tables.networks.get(id)
-      if (!table) return []
-      return [
-        { action: 'update', network: table.network },
-        ...[...table.services.values()].map((service): TableRow => ({ action: 'update', service })),
-        ...[...table.endpoints.values()].map((endpoint): TableRow => ({ action: 'update', endpoint })),
-      ]
-    })
-    return { rows, lost: [...this.tables.lost] }
+  toRecord(networkIds: readonly string[]): Omit<SavedTables, 'rows'> & { rows: EncodedList } {
+    const tables = networkIds.flatMap((id) => this.tables.networks.get(id) ?? [])
+    return { rows: new EncodedList(tables.map((table) => this.encode(table))), lost: [...this.tables.lost] }
   }
 
   fromRecord({ rows = [], lost = [] }: Partial<SavedTables> = {}): ClusterNames {
@@ -47,5 +42,20 @@ export class ClusterNames implements OverlayNames {
     tables.apply('complete', rows)
     tables.setLostNodes(new Set(lost))
     return new ClusterNames(tables)
+  }
+
+  private encode(table: ClusterNetwork): EncodedItems {
+    const { network, services, endpoints, version } = table
+    const known = this.encoded.get(table)
+    if (known?.version === version) return known.rows
+    const named = network.spec.ingress
+      ? []
+      : [
+          ...[...services.values()].map((service): TableRow => ({ action: 'update', service })),
+          ...[...endpoints.values()].map((endpoint): TableRow => ({ action: 'update', endpoint })),
+        ]
+    const rows = encodeItems([{ action: 'update', network } satisfies TableRow, ...named])
+    this.encoded.set(table, { version, rows })
+    return rows
   }
 }

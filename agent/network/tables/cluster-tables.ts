@@ -38,7 +38,7 @@ export interface Touched {
   whole: Set<string>
   /** Endpoints that were added, removed or moved. */
   moves: { networkId: string; before?: NetworkEndpoint; after?: NetworkEndpoint }[]
-  /** Services whose row or tasks changed, by network. */
+  /** Services whose row or serving tasks changed, by network. */
   services: Map<string, Set<string>>
   /** Ids of networks that this node no longer needs. */
   gone: Set<string>
@@ -215,8 +215,10 @@ export class ClusterTables {
         return
       }
       const present = this.networks.get(network.id)
-      if (present) present.network = network
-      else
+      if (present) {
+        present.network = network
+        present.version++
+      } else
         this.networks.set(network.id, {
           network,
           endpoints: new Map(),
@@ -258,7 +260,7 @@ export class ClusterTables {
           ...(!removes && { after: endpoint }),
         })
       }
-      touch(touched, endpoint.networkId, endpoint.serviceId)
+      if (before?.serving || endpoint.serving) touch(touched, endpoint.networkId, endpoint.serviceId)
     } else if (service) {
       const table = this.networks.get(service.networkId)
       if (!table) return

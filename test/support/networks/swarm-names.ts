@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import { encodeRecord } from '#base/json-parts.js'
 import { seededRng } from '#base/rng.js'
 import { ClusterNames } from '#agent/network/tables/cluster-names.js'
 import { ClusterTables } from '#agent/network/tables/cluster-tables.js'
@@ -46,7 +47,9 @@ export class SwarmNames implements Disposable {
 
   private resolve(name: string, type: 'A' | 'PTR', networkIds: string[]): string[] | string {
     const current = new ClusterNames(this.tables)
-    const names = current.fromRecord(JSON.parse(JSON.stringify(current.toRecord(networkIds))) as object)
+    const names = current.fromRecord(
+      JSON.parse(Buffer.concat(encodeRecord(current.toRecord(networkIds))).toString()) as object,
+    )
     const scopes = networkIds.flatMap((id) => names.scopeOf(id) ?? [])
     const found = resolve({ scopes, subnets: [], rng: seededRng(1) }, { name, type })
     return found.kind === 'answer'

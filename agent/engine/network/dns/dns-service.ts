@@ -158,7 +158,7 @@ export class DnsService implements SandboxWatcher, Disposable {
       })),
       networks: [...networkIds].flatMap((id) => {
         const network = this.deps.network(id)
-        return network ? [{ network, endpoints: this.deps.endpointsOf(id) }] : []
+        return network ? [{ network, endpoints: hasLocalNames(network) ? this.deps.endpointsOf(id) : [] }] : []
       }),
       listeners: clients.flatMap(({ opened }) => opened ?? []),
     }
@@ -286,13 +286,11 @@ export class DnsService implements SandboxWatcher, Disposable {
   }
 
   private scopesOf({ endpoints }: Client): NameScope[] {
-    // As in Docker, the default network has no container names, nor has the one that only leads outside.
     return byPriority(endpoints).flatMap(({ networkId, networkName, links = {} }) => {
       const network = this.deps.network(networkId)
-      if (!network || networkName === 'bridge' || networkName === gatewayNetworkName) return []
-      if (network.driver !== 'overlay')
+      if (network && hasLocalNames(network))
         return [withLinks(localScope(networkName, this.deps.endpointsOf(networkId)), links)]
-      const scope = this.overlayScopeOf(networkId)
+      const scope = network?.driver === 'overlay' ? this.overlayScopeOf(networkId) : undefined
       return scope ? [withLinks(scope, links)] : []
     })
   }
@@ -302,6 +300,11 @@ export class DnsService implements SandboxWatcher, Disposable {
       ({ networkId }) => this.deps.network(networkId)?.ipam.config.map(({ subnet }) => subnet) ?? [],
     )
   }
+}
+
+/** As in Docker, the default network has no container names, nor has the one that only leads outside. */
+function hasLocalNames({ name, driver }: StoredNetwork): boolean {
+  return driver !== 'overlay' && name !== 'bridge' && name !== gatewayNetworkName
 }
 
 function hasOneLabel({ question }: Query): boolean {

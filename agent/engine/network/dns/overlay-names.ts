@@ -8,7 +8,7 @@ export interface OverlayNames {
   scopeOf(networkId: string): NameScope | undefined
   /** Sets the function to call after each change. */
   watch(onChange: () => void): void
-  /** The names of these networks as JSON, for the time when the daemon is away. */
+  /** The names of these networks as a record for `encodeRecord`, for the time when the daemon is away. */
   toRecord(networkIds: readonly string[]): object
   /** The names in a record, which an earlier release may have written. Without a record there are none. */
   fromRecord(record: object | undefined): OverlayNames

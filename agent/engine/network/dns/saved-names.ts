@@ -15,7 +15,7 @@ import type { ResolverSettings } from '../types.js'
 export interface LocalNames {
   /** The containers that use the name server. */
   clients: { containerId: string; path: string; endpoints: readonly Endpoint[]; settings: ResolverSettings }[]
-  /** Their networks, each with all its endpoints on this host. */
+  /** Their networks, each with its endpoints on this host if the names come from those. */
   networks: { network: StoredNetwork; endpoints: readonly Endpoint[] }[]
 }
 

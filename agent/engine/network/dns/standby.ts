@@ -1,6 +1,8 @@
 import { closeSync, rmSync } from 'node:fs'
 import { must } from '#base/assert.js'
 import type { Clock } from '#base/clock.js'
+import { getOrCreate } from '#base/get-or-create.js'
+import { EncodedList, encodeItems, type EncodedItems } from '#base/json-parts.js'
 import type { Logger } from '#base/log.js'
 import { writeBootRecord } from '../../kernel/boot-record.js'
 import { childrenOf, copyDescriptor, identify, sendSignal, withPidfd } from '../../kernel/process.js'
@@ -56,6 +58,8 @@ export class DnsStandby {
   private holder: Holder | undefined
   private dns: DnsService | undefined
   private networkIds: readonly string[] = []
+  /** By a container's list of endpoints, which each change of the container replaces. */
+  private readonly encodedClients = new WeakMap<object, EncodedItems>()
   private readonly savingNames: PacedWork
   private readonly savingOverlayNames: PacedWork
 
@@ -109,7 +113,10 @@ export class DnsStandby {
       } else {
         this.holder = before && isSameList(before.listeners, listeners) ? before : this.startHolder(listeners)
         const saved: SavedNames = { ...names, holder: this.holder.identity, ...(hostNetns && { hostNetns }) }
-        writeBootRecord(namesPath(folder), saved)
+        const clients = saved.clients.map((one) =>
+          getOrCreate(this.encodedClients, one.endpoints, () => encodeItems([one])),
+        )
+        writeBootRecord(namesPath(folder), { ...saved, clients: new EncodedList(clients) })
       }
     } catch (thrown) {
       // It would keep the namespaces of containers that have ended, and answer with old names.
