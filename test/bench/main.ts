@@ -57,6 +57,7 @@ import { formatTable, machineFacts, ratio, type Figure, type Report } from './re
 import { benchRollout } from './rollout.js'
 import { benchRun } from './run.js'
 import { benchScale, sizesOf } from './scale.js'
+import { benchSize } from './size.js'
 import { benchService } from './service.js'
 import { probed, SkepEngine } from './skep-engine.js'
 import { benchStack } from './stack.js'
@@ -124,6 +125,7 @@ const otherBenches: Readonly<Record<string, Bench>> = {
   raft: benchRaft,
   usage: benchUsage,
   'at-rest': (context) => benchAtRest(context, resolve(values.daemon), isEarlierRelease(peer) ? peer : undefined),
+  size: (context) => benchSize(context, resolve(values.daemon)),
   following: (context) => benchFollowing(context, resolve(values.daemon)),
   'idle-services': benchIdleServices,
   writes: (context) => (peer === 'etcd' ? benchReplicated(context) : benchWrites(context, [resolve(values.daemon)])),

@@ -35,15 +35,18 @@ export const taskCount = Object.values(services).reduce((sum, { replicas }) => s
 /** Two services on one network. The server has one task, and the client has tasks on other hosts too. */
 export const serviceNames = { client: 'catalog', server: 'database' }
 
-/** The Compose file of a shop with 20 services and default update settings. The secret and the config are `dataFile`. */
-export function stackFile(image: string, balancing: Balancing, dataFile: string): object {
+/**
+ * The Compose file of a shop with 20 services and default update settings. The secret and the config are `dataFile`.
+ * Each further `copy` in one swarm publishes other ports.
+ */
+export function stackFile(image: string, balancing: Balancing, dataFile: string, copy = 0): object {
   const mode = balancing === 'vip' ? 'ingress' : 'host'
   const serviceOf = ({ replicas, networks, port }: ServiceShape): object => ({
     image,
     networks,
     configs: ['settings'],
     ...(networks.includes('data') && { secrets: ['password'] }),
-    ...(port !== undefined && { ports: [{ target: 80, published: port, mode }] }),
+    ...(port !== undefined && { ports: [{ target: 80, published: port + 100 * copy, mode }] }),
     deploy: { replicas, endpoint_mode: balancing },
   })
   return {

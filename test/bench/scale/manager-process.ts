@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { PerformanceObserver } from 'node:perf_hooks'
 import { must } from '#base/assert.js'
+import { getOrCreate } from '#base/get-or-create.js'
 import { idSource } from '#base/id.js'
 import { nullLogger } from '#base/log.js'
 import { Semaphore } from '#base/semaphore.js'
@@ -9,6 +10,7 @@ import type { ManagerStart } from '#manager/membership/open-raft.js'
 import { batch } from '#manager/store/batch.js'
 import { foundCluster } from '#manager/trust/ca/found-cluster.js'
 import { defaultClusterSpec } from '#model/defaults.js'
+import type { Network } from '#model/network.js'
 import { Availability, CertificateState, NodeState } from '#model/node.js'
 import type { ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
@@ -91,11 +93,16 @@ const calls = {
     names: string[]
     replicas: number
     networks: boolean
+    /** 1 by default. */
+    servicesPerNetwork?: number
     ports?: boolean
   }): Promise<void> {
     const { control } = manager()
+    const networks = new Map<number, Promise<Network>>()
     await each([...given.names.entries()], async ([at, name]) => {
-      const network = given.networks ? await control.createNetwork(networkSpec(name)) : undefined
+      const group = Math.floor(at / (given.servicesPerNetwork ?? 1))
+      const create = (): Promise<Network> => control.createNetwork(networkSpec(name))
+      const network = given.networks ? await getOrCreate(networks, group, create) : undefined
       const spec = specOf(name, given.replicas, network?.id)
       await control.createService(given.ports && at % 10 === 0 ? withPort(spec, 10_000 + at / 10) : spec)
     })
@@ -136,6 +143,31 @@ const calls = {
       const task = { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 }
       await control.updateService(id, meta.version, { ...spec, task }, false)
     })
+  },
+
+  /** Replaces the tasks of one service, one after another. Resolves when the store has the end of the update. */
+  async updateService(name: string): Promise<void> {
+    const { control, store } = manager()
+    const { id, meta, spec } = must(store.view().byName('service', name), 'the service exists')
+    using ends = store.watch(
+      (change) =>
+        change.table === 'service' &&
+        change.object.updateStatus?.state === 'completed' &&
+        change.object.spec.task.forceUpdate > spec.task.forceUpdate,
+    )
+    const task = { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 }
+    const update = { ...must(spec.update, 'it has settings for updates'), parallelism: 1, monitorNs: 1e6 }
+    await control.updateService(id, meta.version, { ...spec, task, update }, false)
+    await ends.takeAll()
+  },
+
+  /** Resolves when their tasks are gone. */
+  async removeServices(names: string[]): Promise<void> {
+    const { control, store } = manager()
+    const ids = names.flatMap((name) => store.view().byName('service', name)?.id ?? [])
+    await each(ids, (id) => control.removeService(id))
+    const areGone = (): boolean => ids.every((id) => store.view().tasksByService(id).length === 0)
+    await eventually('the tasks are gone', areGone, { timeoutMs: 300_000, everyMs: 200 })
   },
 
   /** Drains some nodes. Returns how many tasks have to move. */
