@@ -66,6 +66,7 @@ import { benchStandby } from './standby.js'
 import { benchStats } from './stats.js'
 import { benchNodeUsage, benchUsage } from './usage.js'
 import { benchSwarmPull } from './swarm-pull.js'
+import { benchTaskList } from './task-list.js'
 import { benchTraffic } from './traffic.js'
 import { benchUsers } from './users.js'
 import { benchWake } from './wake.js'
@@ -81,6 +82,7 @@ const engineBenches: Readonly<Record<string, Bench>> = {
   build: benchBuild,
   copy: benchCopy,
   service: benchService,
+  'task-list': benchTaskList,
   memory: benchMemory,
   projects: (context) => benchProjects({ folders: values.project, images: values.image })(context),
   pull: (context) => benchPull(values.registry)(context),
