@@ -156,11 +156,11 @@ export class Exchange {
   }
 
   json(status: number, value: unknown): void {
-    this.jsonText(status, JSON.stringify(value))
+    this.jsonText(status, `${JSON.stringify(value)}\n`)
   }
 
-  jsonText(status: number, json: string): void {
-    const text = `${json}\n`
+  /** `text` ends with a line break. */
+  jsonText(status: number, text: string | Buffer): void {
     this.answer(status, { 'Content-Type': 'application/json', 'Content-Length': Buffer.byteLength(text) }, text)
   }
 
@@ -203,19 +203,24 @@ export class Exchange {
     }
   }
 
-  private answer(status: number, headers: OutgoingHttpHeaders, text?: string): void {
+  private answer(status: number, headers: OutgoingHttpHeaders, text?: string | Buffer): void {
     this.afterReview(status, headers, text, () => {
       this.response.writeHead(status, { ...this.commonHeaders, ...headers })
       this.response.end(text)
     })
   }
 
-  private afterReview(status: number, headers: OutgoingHttpHeaders, text: string | undefined, send: () => void): void {
+  private afterReview(
+    status: number,
+    headers: OutgoingHttpHeaders,
+    text: string | Buffer | undefined,
+    send: () => void,
+  ): void {
     if (!this.review) {
       send()
       return
     }
-    this.continueAfter(this.review.answer(status, { ...this.commonHeaders, ...headers }, text), send)
+    this.continueAfter(this.review.answer(status, { ...this.commonHeaders, ...headers }, text?.toString()), send)
   }
 
   private continueAfter(reviewed: Promise<void>, next: () => void): void {

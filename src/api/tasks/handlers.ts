@@ -11,8 +11,8 @@ import { encodeTask, isUpToDate } from './encode.js'
 import type { LoggedTasks } from './logged-tasks.js'
 import { TaskTexts } from './task-texts.js'
 
-export function taskRoutes({ swarm }: Pick<ApiDeps, 'swarm'>, loggedTasks: LoggedTasks): Route[] {
-  const handlers = taskHandlers(swarm, loggedTasks)
+export function taskRoutes({ swarm, clock }: Pick<ApiDeps, 'swarm' | 'clock'>, loggedTasks: LoggedTasks): Route[] {
+  const handlers = taskHandlers(swarm, loggedTasks, new TaskTexts(clock))
   return [
     { method: 'GET', path: '/tasks', handle: handlers.list },
     { method: 'GET', path: '/tasks/:id', handle: handlers.inspect },
@@ -22,8 +22,7 @@ export function taskRoutes({ swarm }: Pick<ApiDeps, 'swarm'>, loggedTasks: Logge
 const listFilters = ['_up-to-date', 'desired-state', 'id', 'label', 'name', 'node', 'runtime', 'service'] as const
 const desiredStates = ['running', 'shutdown', 'accepted', 'ready', 'complete', 'remove']
 
-function taskHandlers(swarm: SwarmBackend, loggedTasks: LoggedTasks) {
-  const texts = new TaskTexts()
+function taskHandlers(swarm: SwarmBackend, loggedTasks: LoggedTasks, texts: TaskTexts) {
   const list: Handler = async (exchange) => {
     const filters = exchange.query.filters(listFilters)
     for (const state of filters.get('desired-state')) {
@@ -40,12 +39,7 @@ function taskHandlers(swarm: SwarmBackend, loggedTasks: LoggedTasks) {
       ...(serviceId !== undefined && { serviceId }),
       ...(nodeIdAlone !== undefined && { nodeId: nodeIdAlone }),
     })
-    const matching = tasks.filter(
-      (task) =>
-        (!serviceIds || serviceIds.includes(task.serviceId)) &&
-        (!nodeIds || nodeIds.includes(task.nodeId)) &&
-        passes(task, filters),
-    )
+    const matching = select(tasks, filters, serviceIds, nodeIds)
     const found = serviceIds ? matching : await withoutRemains(control, matching)
     const upToDate = filters.flag('_up-to-date')
     const kept = upToDate === undefined ? found : await keepUpToDate(control, found, upToDate)
@@ -95,15 +89,20 @@ async function nodeId(control: Control, swarm: SwarmBackend, ref: string): Promi
   return (await control.getNode(ref)).id
 }
 
-function passes(task: Task, filters: Filters): boolean {
-  const runtime = task.spec.container ? 'container' : 'attachment'
-  return (
-    filters.prefix('id', task.id) &&
-    filters.prefix('name', taskName(task)) &&
-    filters.labels('label', task.serviceAnnotations.labels) &&
-    filters.exact('desired-state', taskStateName(task.desiredState)) &&
-    (filters.has('runtime') ? filters.exact('runtime', runtime) : runtime === 'container')
-  )
+/** Clients poll for many tasks, so a filter that is not set costs nothing. */
+function select(tasks: Task[], filters: Filters, serviceIds?: string[], nodeIds?: string[]): Task[] {
+  const runtimes = filters.has('runtime') ? filters.get('runtime') : ['container']
+  const tests: Record<string, (task: Task) => boolean | undefined> = {
+    service: (task) => serviceIds?.includes(task.serviceId),
+    node: (task) => nodeIds?.includes(task.nodeId),
+    id: (task) => filters.prefix('id', task.id),
+    name: (task) => filters.prefix('name', taskName(task)),
+    label: (task) => filters.labels('label', task.serviceAnnotations.labels),
+    'desired-state': (task) => filters.exact('desired-state', taskStateName(task.desiredState)),
+  }
+  let kept = tasks.filter((task) => runtimes.includes(task.spec.container ? 'container' : 'attachment'))
+  for (const [name, test] of Object.entries(tests)) if (filters.has(name)) kept = kept.filter(test)
+  return kept
 }
 
 /**
