@@ -1,17 +1,12 @@
 import { readdir, stat } from 'node:fs/promises'
-import { findProgram, isExecutable } from '#engine/runtime/programs.js'
+import { fileStamp, findProgram } from '#engine/runtime/programs.js'
 import type { HostProgram } from '#model/hosts/host-programs.js'
 
 /**
  * Where each entry was last found, by the search path and the entry. A node checks its programs every few seconds, and
  * searching all directories each time would be a quarter of its CPU time at rest.
  */
-const lastFound = new Map<string, Found>()
-
-interface Found {
-  path: string
-  isStillThere(path: string): Promise<boolean>
-}
+const lastFound = new Map<string, { path: string; stamp: string }>()
 
 /** The entries of `files` for which this host has none of the choices. */
 export async function findMissingFiles({ files }: HostProgram, environment: NodeJS.ProcessEnv): Promise<string[][]> {
@@ -23,12 +18,11 @@ export async function findMissingFiles({ files }: HostProgram, environment: Node
 async function hasAny(choices: readonly string[], environment: NodeJS.ProcessEnv): Promise<boolean> {
   const key = [environment['PATH'], ...choices].join('\n')
   const last = lastFound.get(key)
-  if (await last?.isStillThere(last.path)) return true
+  if (last?.stamp && last.stamp === fileStamp(last.path)) return true
   for (const file of choices) {
-    const isPath = file.startsWith('/')
-    const path = await (isPath ? findFile(file) : findProgram(file, environment))
+    const path = await (file.startsWith('/') ? findFile(file) : findProgram(file, environment))
     if (path === undefined) continue
-    lastFound.set(key, { path, isStillThere: isPath ? isFile : isExecutable })
+    lastFound.set(key, { path, stamp: fileStamp(path) })
     return true
   }
   return false

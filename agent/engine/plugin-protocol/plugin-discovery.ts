@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { readdir, readFile, stat } from 'node:fs/promises'
 import { basename, extname, join } from 'node:path'
 import { invalid, messageOf } from '#base/errors.js'
@@ -60,7 +61,8 @@ export async function pluginNames(folders: PluginFolders): Promise<string[]> {
     ['.spec', folders.specs],
     ['.json', folders.specs],
   ] as const) {
-    for (const folder of list) {
+    // Nodes ask every few seconds, most directories do not exist, and a failed `readdir` costs far more than this.
+    for (const folder of list.filter((one) => existsSync(one))) {
       for (const entry of await readdir(folder, { withFileTypes: true }).catch(() => [])) {
         if (entry.isDirectory()) {
           if (await stat(join(folder, entry.name, `${entry.name}${kind}`)).catch(() => undefined)) names.add(entry.name)
