@@ -1,4 +1,4 @@
-import { delay, type Clock } from '#base/clock.js'
+import { alignedDelayMs, delay, type Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import { TimeSlice } from '#base/time-slice.js'
 import type { ProxyReport } from '#model/monitoring/request-figures.js'
@@ -68,7 +68,9 @@ export class UsageReporter implements Disposable {
     const { signal } = this.stop
     for (let period = 1; !signal.aborted; period++) {
       try {
-        await delay(clock, this.periodMs, signal)
+        // A large swarm asks for a longer period, to limit the reports that its managers get.
+        const isPaced = this.periodMs > usagePeriodMinMs
+        await delay(clock, isPaced ? this.periodMs : alignedDelayMs(clock, usagePeriodMinMs), signal)
         const requests = this.deps.requests?.()
         const isIdle = !requests && this.activeTasks().length === 0
         if (isIdle && period % idleReportPeriods !== 0) continue

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '#base/clock.js'
+import { alignedDelayMs, type Clock, type Timer } from '#base/clock.js'
 import { jittered, type Rng } from '#base/rng.js'
 
 /** Heartbeat periods vary a little, so that nodes do not report all at once. */
@@ -9,6 +9,8 @@ const heartbeatAlignmentMs = 250
 const spacingMinMs = 500
 const sweepMinMs = 50
 const sweepMaxMs = 1_000
+/** The time between sweeps while no deadline is near. */
+const restPeriodMs = 2_000
 /** This many new sessions within a heartbeat period are a wave, as after the loss of a manager in a large swarm. */
 const waveSessions = 10
 /** A wave delays the news that a node is down for at most this long. */
@@ -46,7 +48,7 @@ export class Heartbeats {
   ) {}
 
   start(): void {
-    this.arm()
+    this.arm(this.sweepMs)
   }
 
   stop(): void {
@@ -81,7 +83,9 @@ export class Heartbeats {
 
   /** Requires a heartbeat of the node within `withinMs`. */
   expect(nodeId: string, withinMs: number): void {
-    this.deadlines.set(nodeId, this.clock.monotonicMs() + withinMs)
+    const nowMs = this.clock.monotonicMs()
+    this.deadlines.set(nodeId, nowMs + withinMs)
+    if (this.timer && !this.allowsRest(withinMs) && this.expectedMs > nowMs + this.sweepMs) this.arm(this.sweepMs)
   }
 
   forget(nodeId: string): void {
@@ -95,13 +99,27 @@ export class Heartbeats {
     return Math.round(Math.ceil(dueMs / heartbeatAlignmentMs) * heartbeatAlignmentMs - nowMs)
   }
 
-  private arm(): void {
-    const sweepMs = Math.min(sweepMaxMs, Math.max(sweepMinMs, this.options.periodMs() / 10))
-    this.expectedMs = this.clock.monotonicMs() + sweepMs
-    this.timer = this.clock.setTimer(sweepMs, () => {
+  private get sweepMs(): number {
+    return Math.min(sweepMaxMs, Math.max(sweepMinMs, this.options.periodMs() / 10))
+  }
+
+  /** Whether a deadline outlasts a rest and a freeze that is too short to be noticed, with half a period to spare. */
+  private allowsRest(leftMs: number): boolean {
+    const periodMs = this.options.periodMs()
+    return periodMs > 2 * restPeriodMs && leftMs > restPeriodMs + periodMs
+  }
+
+  private arm(delayMs: number): void {
+    this.timer?.cancel()
+    this.expectedMs = this.clock.monotonicMs() + delayMs
+    this.timer = this.clock.setTimer(delayMs, () => {
       this.sweep()
       // The callback may have stopped this object.
-      if (this.timer) this.arm()
+      if (!this.timer) return
+      let earliestMs = Infinity
+      for (const deadlineMs of this.deadlines.values()) earliestMs = Math.min(earliestMs, deadlineMs)
+      const mayRest = this.allowsRest(earliestMs - this.clock.monotonicMs())
+      this.arm(mayRest ? alignedDelayMs(this.clock, restPeriodMs) : this.sweepMs)
     })
   }
 

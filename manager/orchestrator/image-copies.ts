@@ -1,3 +1,4 @@
+import { alignedDelayMs } from '#base/clock.js'
 import { kindOf } from '#base/errors.js'
 import { diskObstacleOf, Availability, NodeRole, nodeName, type Node } from '#model/node.js'
 import { serviceSubject, type Fault } from '#model/monitoring/problem.js'
@@ -28,6 +29,8 @@ interface ImageCopiesDeps extends LoopDeps, AskDeps {
 export const copiesMin = 2
 /** How often the copies are counted. */
 const checkPeriodMs = 2_000
+/** How long an image has a single copy before another is made. It is the next check, even if the last one was late. */
+const spareAfterMs = 1_800
 /** A node that has failed to keep an image is not asked for it again during this time. */
 const retryAfterMs = 20_000
 /** The most images that one node is asked to keep at once, so that it has room for the managers' other questions. */
@@ -106,7 +109,8 @@ class ImageCopies implements LoopHandler {
     this.needed = listNeeded(view, before)
     for (const [id, image] of this.needed) if (this.isCheckDue || !before.has(id)) this.reconcile(view, image)
     this.haveServicesChanged = this.isCheckDue = false
-    if (this.needed.size > 0) this.loop.wakeWithin('check', checkPeriodMs, () => (this.isCheckDue = true))
+    if (this.needed.size > 0)
+      this.loop.wakeWithin('check', alignedDelayMs(this.deps.clock, checkPeriodMs), () => (this.isCheckDue = true))
   }
 
   /** The faults for images that lack a second copy, at most one for each service. */
@@ -146,7 +150,7 @@ class ImageCopies implements LoopHandler {
     }
     image.shortSinceMs ??= nowMs
     // The service's new tasks may bring the image to another node anyway.
-    if (nowMs - image.shortSinceMs < checkPeriodMs || image.asked.size > 0) return
+    if (nowMs - image.shortSinceMs < spareAfterMs || image.asked.size > 0) return
     const others = view
       .list('node')
       .filter((node) => canKeep(node) && !hasFailedLately(node) && node.id !== holders[0]?.id)

@@ -1,4 +1,4 @@
-import type { Timer } from '#base/clock.js'
+import { alignedDelayMs, type Timer } from '#base/clock.js'
 import { StatusError, unavailable } from '#base/errors.js'
 import { nextTurn } from '#base/time-slice.js'
 import type { NamedKey } from '#sys/aes-gcm.js'
@@ -23,7 +23,7 @@ import { Reachability } from './reachability.js'
 import { refusalError } from './refusal.js'
 import { renewDataKey } from './renewal.js'
 import { Rivals } from './rivals.js'
-import { loneLeaderTicks, raftSettingsDefault, tickMsDefault, type RaftSettings } from './settings.js'
+import { loneLeaderPeriodMs, raftSettingsDefault, tickMsDefault, type RaftSettings } from './settings.js'
 import { Snapshotter } from './snapshotter.js'
 import { Transport } from './transport/transport.js'
 import type { JoinResult, RaftReceiver } from './transport/service.js'
@@ -370,12 +370,13 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
 
   private scheduleTick(): void {
     this.ticker?.cancel()
-    const count = this.isLeader && this.membership.list().length === 1 ? loneLeaderTicks : 1
-    this.isResting = count > 1
-    this.ticker = this.options.clock.setTimer(count * (this.options.tickMs ?? tickMsDefault), () => {
+    const { clock, tickMs = tickMsDefault } = this.options
+    this.isResting = this.isLeader && this.membership.list().length === 1
+    const delayMs = this.isResting ? alignedDelayMs(clock, loneLeaderPeriodMs) : tickMs
+    this.ticker = clock.setTimer(delayMs, () => {
       if (this.ending) return
       this.scheduleTick()
-      this.ticks += count
+      this.ticks += Math.ceil(delayMs / tickMs)
       this.callCore(() => {
         const settings = this.settings()
         this.raft.setTicks(settings)

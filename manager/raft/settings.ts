@@ -45,5 +45,5 @@ export const raftSettingsDefault: RaftSettings = raftSettingsOf(defaultClusterSp
 /** With the default election timeout of ten ticks, a dead leader is replaced in less than 2 s. */
 export const tickMsDefault = 90
 
-/** A leader without other members sends no heartbeats, so it wakes once for this many ticks. */
-export const loneLeaderTicks = 20
+/** A leader without other members sends no heartbeats, so it wakes only this often. */
+export const loneLeaderPeriodMs = 2_000

@@ -1,4 +1,4 @@
-import type { Clock } from './clock.js'
+import { alignedDelayMs, type Clock } from './clock.js'
 
 const periodMs = 5_000
 /** The smallest step that counts. Corrections in small steps are slower. */
@@ -15,9 +15,9 @@ export function watchWallClock(clock: Clock, onSet: (byMs: number) => void): Dis
     const nowMs = aheadMs()
     const byMs = nowMs - lastMs
     lastMs = nowMs
-    timer = clock.setTimer(periodMs, checkClock)
+    timer = clock.setTimer(alignedDelayMs(clock, periodMs), checkClock)
     if (Math.abs(byMs) >= stepMinMs) onSet(byMs)
   }
-  let timer = clock.setTimer(periodMs, checkClock)
+  let timer = clock.setTimer(alignedDelayMs(clock, periodMs), checkClock)
   return { [Symbol.dispose]: () => timer.cancel() }
 }

@@ -16,6 +16,19 @@ export interface Timer {
   cancel(): void
 }
 
+/** A timer may fire this much before its time. */
+const earlyMaxMs = 3
+
+/**
+ * The delay before the next round of periodic work: until the next multiple of `periodMs` on the monotonic clock, but at
+ * least half a period. Waking a process costs more than most checks do, and rounds that are aligned share their wake-ups.
+ * So choose a period that is a multiple of 2 s or of 5 s.
+ */
+export function alignedDelayMs(clock: Clock, periodMs: number): number {
+  const leftMs = periodMs - ((clock.monotonicMs() + earlyMaxMs) % periodMs) + earlyMaxMs
+  return Math.ceil(Math.max(periodMs / 2, leftMs))
+}
+
 /** Resolves after `delayMs`. Rejects with the signal's reason if it is aborted first. */
 export function delay(clock: Clock, delayMs: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {

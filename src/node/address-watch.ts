@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '#base/clock.js'
+import { alignedDelayMs, type Clock, type Timer } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import { NodeRole } from '#model/node.js'
 import { builtInAuthorities } from '#sys/built-in-authorities.js'
@@ -72,7 +72,7 @@ export class AddressWatch implements Disposable {
   }
 
   private schedule(): void {
-    this.timer = this.deps.clock.setTimer(checkPeriodMs, () => {
+    this.timer = this.deps.clock.setTimer(alignedDelayMs(this.deps.clock, checkPeriodMs), () => {
       void this.check()
         .catch((err: unknown) => this.deps.log.warn('cannot follow the addresses of this host', { err }))
         .then(() => this.timer && this.schedule())

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '#base/clock.js'
+import { alignedDelayMs, type Clock, type Timer } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { hostSubnetsMax, type NodeDescription } from '#model/node.js'
@@ -64,7 +64,7 @@ export class HostWatch {
   }
 
   private scheduleCheck(): void {
-    this.timer = this.deps.clock.setTimer(hostCheckPeriodMs, () => {
+    this.timer = this.deps.clock.setTimer(alignedDelayMs(this.deps.clock, hostCheckPeriodMs), () => {
       const { timer } = this
       void this.check().then(() => this.timer === timer && this.scheduleCheck())
     })

@@ -1,5 +1,5 @@
 import type { StatsFs } from 'node:fs'
-import type { Clock, Timer } from '#base/clock.js'
+import { alignedDelayMs, type Clock, type Timer } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import { shortOfSpace } from '#model/node.js'
 
@@ -65,7 +65,7 @@ export class SpaceWatch {
 
   private checkIn(delayMs: number): void {
     const timer = this.deps.clock.setTimer(delayMs, () => {
-      void this.check().then(() => this.timer === timer && this.checkIn(checkPeriodMs))
+      void this.check().then(() => this.timer === timer && this.checkIn(alignedDelayMs(this.deps.clock, checkPeriodMs)))
     })
     this.timer = timer
   }

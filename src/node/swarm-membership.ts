@@ -307,6 +307,11 @@ function createSwarmAccess(membership: SwarmMembership): SwarmAccess {
     wakeService: async (serviceId) => {
       await session.dispatcher().wakeService({ serviceId }, { timeoutMs: wakeTimeoutMs })
     },
-    reportUsage: (report, signal) => sendUsage(membership, report, signal),
+    reportUsage: async (report, signal) => {
+      const { manager, identity } = membership
+      const isOwnManager = manager && session.state.connected && session.state.manager === state.advertiseAddress
+      // A call through TLS would cost more than the measuring.
+      return isOwnManager ? manager.usage.report(identity.nodeId, report) : sendUsage(membership, report, signal)
+    },
   }
 }

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '#base/clock.js'
+import { alignedDelayMs, type Clock, type Timer } from '#base/clock.js'
 import type { CsiDriver } from '#model/data/csi.js'
 import { deepEqual } from '#model/schema/equality.js'
 
@@ -24,7 +24,7 @@ export class DriverWatch {
   begin(changed: () => void): void {
     this.end()
     const next = (): void => {
-      const timer = this.deps.clock.setTimer(probePeriodMs, () => {
+      const timer = this.deps.clock.setTimer(alignedDelayMs(this.deps.clock, probePeriodMs), () => {
         const before = this.drivers
         void this.probeDrivers().then(() => {
           if (this.timer !== timer) return

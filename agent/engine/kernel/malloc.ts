@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '#base/clock.js'
+import { alignedDelayMs, type Clock, type Timer } from '#base/clock.js'
 import { cFunction } from './ffi.js'
 
 /** Constants of <malloc.h>. */
@@ -20,7 +20,7 @@ export function returnFreeMemory(clock: Clock): Disposable {
   let timer: Timer | undefined
   const trim = (): void => {
     mallocTrim(0)
-    timer = clock.setTimer(trimPeriodMs, trim)
+    timer = clock.setTimer(alignedDelayMs(clock, trimPeriodMs), trim)
   }
   try {
     mallopt(M_MMAP_THRESHOLD, largeBytes)

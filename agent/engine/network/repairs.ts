@@ -1,5 +1,5 @@
 import { Backoff } from '#base/backoff.js'
-import type { Clock, Timer } from '#base/clock.js'
+import { alignedDelayMs, type Clock, type Timer } from '#base/clock.js'
 import { internal, messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
@@ -89,7 +89,7 @@ export class Repairs implements Disposable {
   }
 
   /** Checks these parts from now on, in their order, and repairs those that have drifted. */
-  watch(listParts: () => readonly Part[], afterMs = checkPeriodMs): void {
+  watch(listParts: () => readonly Part[], pauseMs = 0): void {
     if (this.closed) return
     const checkAll = async (): Promise<void> => {
       const slice = new TimeSlice()
@@ -103,8 +103,9 @@ export class Repairs implements Disposable {
         })
         await slice.pause()
       }
-      this.watch(listParts, Math.min(Math.max(checkPeriodMs, pauseFactor * busyMs), checkPeriodMaxMs))
+      this.watch(listParts, Math.min(pauseFactor * busyMs, checkPeriodMaxMs))
     }
+    const afterMs = Math.max(pauseMs, alignedDelayMs(this.deps.clock, checkPeriodMs))
     this.nextChecks.set(
       listParts,
       this.deps.clock.setTimer(afterMs, () => void checkAll()),

@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Timer } from '#base/clock.js'
+import { alignedDelayMs, type Timer } from '#base/clock.js'
 import { conflict, invalid, notFound, StatusError, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { Plugin, PluginPrivilege } from '#model/engine-api/plugin.js'
@@ -464,7 +464,7 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
   }
 
   private scheduleSupervisorCheck(): void {
-    this.round = this.deps.clock.setTimer(supervisorCheckPeriodMs, () => {
+    this.round = this.deps.clock.setTimer(alignedDelayMs(this.deps.clock, supervisorCheckPeriodMs), () => {
       for (const control of this.controls.values()) control.checkSupervisor()
       this.scheduleSupervisorCheck()
     })

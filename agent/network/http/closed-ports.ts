@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '#base/clock.js'
+import { alignedDelayMs, type Clock, type Timer } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import { TimeSlice } from '#base/time-slice.js'
 import { acceptsConnection, listListeningPorts } from '#engine/kernel/tcp-sockets.js'
@@ -42,7 +42,10 @@ export class ClosedPorts implements Disposable {
     const found = await this.findAll()
     this.confirmed = [...found].flatMap(([key, closed]) => (this.last.has(key) ? [closed] : []))
     this.last = found
-    if (this.timer) this.scheduleCheck(found.size > this.confirmed.length ? confirmAfterMs : checkPeriodMs)
+    if (this.timer)
+      this.scheduleCheck(
+        found.size > this.confirmed.length ? confirmAfterMs : alignedDelayMs(this.deps.clock, checkPeriodMs),
+      )
   }
 
   private async findAll(): Promise<Map<string, ClosedPort>> {

@@ -1,6 +1,6 @@
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram'
 import { onAbort } from '#base/abort.js'
-import type { Clock, Timer } from '#base/clock.js'
+import { alignedDelayMs, type Clock, type Timer } from '#base/clock.js'
 import { errnoOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
@@ -172,7 +172,7 @@ export class DataPathProbe implements Disposable {
     if (this.closed) return
     this.timer?.cancel()
     const open = [...this.peers.values()].some(({ asked, reach }) => asked !== undefined || reach.isDoubtful)
-    const untilCheckMs = Math.max(0, this.nextCheckMs - this.deps.clock.monotonicMs())
+    const untilCheckMs = Math.max(0, Math.ceil(this.nextCheckMs - this.deps.clock.monotonicMs()))
     const waitMs = open ? Math.min(attemptMs, untilCheckMs) : untilCheckMs
     const dueMs = this.deps.clock.monotonicMs() + waitMs
     this.timer = this.deps.clock.setTimer(waitMs, () => this.onTimer(this.deps.clock.monotonicMs() - dueMs))
@@ -195,11 +195,12 @@ export class DataPathProbe implements Disposable {
   }
 
   private checkPeers(nowMs: number): void {
-    this.nextCheckMs = nowMs + busyPeriodMs
+    this.nextCheckMs = nowMs + alignedDelayMs(this.deps.clock, busyPeriodMs)
     this.syncPeers()
     // A node that never answered may have a closed port. Report it early, before it is needed.
     const isNew = [...this.peers.values()].some(({ period }) => period === 0)
-    if (isNew || this.deps.isBusy() || nowMs - this.lastPeriodMs >= idlePeriodMs) this.beginPeriod(nowMs)
+    const isDue = nowMs - this.lastPeriodMs > idlePeriodMs - busyPeriodMs / 2
+    if (isNew || isDue || this.deps.isBusy()) this.beginPeriod(nowMs)
   }
 
   /** Probes the nodes that have waited the longest, new nodes first. */

@@ -28,8 +28,8 @@ export async function examineNode(deps: AskDeps, nodeId: string, signal: AbortSi
   return { report, aheadMs: time + errorMs - clock.nowMs(), errorMs }
 }
 
-/** A heartbeat does not show a wrong clock, so all nodes are also asked in turn. */
-const routinePeriodMs = 20_000
+/** A heartbeat does not show a wrong clock, so all nodes are also asked in turn, in every fourth round at most. */
+const routineAgeMinMs = 18_000
 const routinePerRoundMax = 10
 const withNewsPerRoundMax = 200
 
@@ -86,7 +86,12 @@ export class NodeSurvey {
       }))
       .sort((a, b) => b.ageMs - a.ageMs)
     const withNews = idle.filter(({ id }) => hasNews(id)).slice(0, withNewsPerRoundMax)
-    const routine = idle.slice(0, routinePerRoundMax).filter(({ ageMs }) => ageMs >= routinePeriodMs)
+    // An only node has no clock or MTU to differ from, and without faults no measurements to refresh.
+    const isSettled = (id: string): boolean =>
+      tx.count('node') === 1 && this.asked.get(id)?.digest === 0 && this.deps.findingsDigestOf(id) === 0
+    const routine = idle
+      .slice(0, routinePerRoundMax)
+      .filter(({ id, ageMs }) => ageMs >= routineAgeMinMs && !isSettled(id))
     for (const { id } of [...withNews, ...routine]) {
       this.asked.set(id, { ...this.asked.get(id), atMs: nowMs })
       this.jobs.start(id, id)

@@ -1,3 +1,4 @@
+import { alignedDelayMs } from '#base/clock.js'
 import { messageOf } from '#base/errors.js'
 import { asSentence } from '#base/sentence.js'
 import { swarmSubject, type Fault } from '#model/monitoring/problem.js'
@@ -73,7 +74,8 @@ class ProblemKeeper implements LoopHandler {
     if (this.isSurveyDue) {
       this.isSurveyDue = false
       this.survey.askDue(store.view())
-      this.loop.wakeAfter('survey', Math.max(roundMs, this.pauseMs), () => (this.isDue = this.isSurveyDue = true))
+      const delayMs = Math.max(alignedDelayMs(this.deps.clock, roundMs), this.pauseMs)
+      this.loop.wakeAfter('survey', delayMs, () => (this.isDue = this.isSurveyDue = true))
     }
     await this.updateProblems()
   }

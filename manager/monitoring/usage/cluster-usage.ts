@@ -1,10 +1,16 @@
-import { delay, type Clock, type Timer } from '#base/clock.js'
+import { alignedDelayMs, delay, type Clock, type Timer } from '#base/clock.js'
 import { invalid, notFound } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { reportedRequestsMax } from '#model/monitoring/request-figures.js'
 import { reportedTasksMax, type UsageJson, type UsageQuery } from '#model/monitoring/usage.js'
 import type { Client, Handlers } from '#wire/service-table.js'
-import { usageService, type NodeUsage, type UsageMethods } from '#wire/services/usage-service.js'
+import {
+  usageService,
+  type NodeUsage,
+  type UsageMethods,
+  type UsageReport,
+  type UsageReportResponse,
+} from '#wire/services/usage-service.js'
 import { clientOf, type Transport } from '#wire/transport.js'
 import { CurrentUsage } from './current-usage.js'
 import { describeUsage } from './describe-usage.js'
@@ -60,25 +66,27 @@ export class ClusterUsage implements Disposable {
   }
 
   readonly handlers: Handlers<UsageMethods> = {
-    report: async ({ tasks, proxy, host, isIdle }, { caller }) => {
-      const nodeId = caller?.nodeId ?? ''
-      if (
-        tasks.length > reportedTasksMax ||
-        Math.max(proxy?.counts.length ?? 0, proxy?.loads.length ?? 0) > reportedRequestsMax
-      )
-        throw invalid(`the report of node ${nodeId} is over the limit of entries`)
-      const accepted = this.accept({ nodeId, tasks: this.current.withoutStrays(nodeId, tasks), proxy, host, isIdle })
-      if (!accepted) throw notFound(`node ${nodeId} not found: it is not, or no longer, part of the swarm`)
-      this.queueShare(accepted)
-      if (!isIdle) void this.recordWhileReported()
-      return { periodMs: this.current.periodMs }
-    },
+    report: async (report, { caller }) => this.report(caller?.nodeId ?? '', report),
     share: async ({ nodes }) => {
       for (const report of nodes) this.accept(report)
       if (nodes.some(({ isIdle }) => !isIdle)) void this.recordWhileReported()
       return {}
     },
     readHistory: () => this.history.exportChunks(),
+  }
+
+  /** Takes the report of a node whose session is with this manager. */
+  report(nodeId: string, { tasks, proxy, host, isIdle }: UsageReport): UsageReportResponse {
+    if (
+      tasks.length > reportedTasksMax ||
+      Math.max(proxy?.counts.length ?? 0, proxy?.loads.length ?? 0) > reportedRequestsMax
+    )
+      throw invalid(`the report of node ${nodeId} is over the limit of entries`)
+    const accepted = this.accept({ nodeId, tasks: this.current.withoutStrays(nodeId, tasks), proxy, host, isIdle })
+    if (!accepted) throw notFound(`node ${nodeId} not found: it is not, or no longer, part of the swarm`)
+    this.queueShare(accepted)
+    if (!isIdle) void this.recordWhileReported()
+    return { periodMs: this.current.periodMs }
   }
 
   /** See `describeUsage`. */
@@ -114,7 +122,7 @@ export class ClusterUsage implements Disposable {
       do {
         const tasksMs = this.deps.store.view().count('task') * recordMsPerTask
         const periodMs = Math.max(recordPeriodMinMs, this.current.periodMs, Math.min(recordPeriodMaxMs, tasksMs))
-        await delay(clock, periodMs, signal)
+        await delay(clock, periodMs > recordPeriodMinMs ? periodMs : alignedDelayMs(clock, periodMs), signal)
         await this.history.record(periodMs)
         await this.history.expire()
       } while (this.current.expire())
@@ -140,7 +148,9 @@ export class ClusterUsage implements Disposable {
   }
 
   private queueShare(report: NodeUsage): void {
-    if (this.stop.signal.aborted) return
+    const { store, nodeId } = this.deps
+    const managers = store.view().managers()
+    if (this.stop.signal.aborted || managers.every(({ id }) => id === nodeId)) return
     const { tasks, proxy } = report
     this.unshared.push(report)
     this.unsharedEntries += 1 + tasks.length + (proxy ? proxy.counts.length + proxy.loads.length : 0)

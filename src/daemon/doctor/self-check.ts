@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '#base/clock.js'
+import { alignedDelayMs, type Clock, type Timer } from '#base/clock.js'
 import type { HostReport } from '#model/monitoring/doctor-report.js'
 import { digestOfFindings } from '#model/monitoring/problem-text.js'
 
@@ -20,7 +20,7 @@ export class SelfCheck implements Disposable {
   private timer: Timer
 
   constructor(private readonly deps: SelfCheckDeps) {
-    this.timer = deps.clock.setTimer(periodMs, () => this.onTimer())
+    this.timer = deps.clock.setTimer(alignedDelayMs(deps.clock, periodMs), () => this.onTimer())
   }
 
   /** Callers share a check, so a disk that hangs holds only one thread. */
@@ -41,7 +41,7 @@ export class SelfCheck implements Disposable {
 
   private onTimer(): void {
     const { deps } = this
-    this.timer = deps.clock.setTimer(periodMs, () => this.onTimer())
+    this.timer = deps.clock.setTimer(alignedDelayMs(deps.clock, periodMs), () => this.onTimer())
     if (this.running) deps.onDigest(unknownDigest)
     else if (deps.isInSwarm()) this.examine().catch(() => deps.onDigest(unknownDigest))
   }

@@ -1,3 +1,4 @@
+import { alignedDelayMs } from '#base/clock.js'
 import { TimeSlice } from '#base/time-slice.js'
 import { readIfPresent } from '#sys/files.js'
 import { httpNetworkName } from '#model/http/http-network.js'
@@ -71,7 +72,7 @@ export function followHostNameServers(context: EngineContext): () => void {
     void syncWithHost()
       .catch((err: unknown) => log.warn("cannot read the host's name servers", { err }))
       .then(() => {
-        if (!stopped) timer = clock.setTimer(checkPeriodMs, runCheck)
+        if (!stopped) timer = clock.setTimer(alignedDelayMs(clock, checkPeriodMs), runCheck)
       })
   }
   let timer = clock.setTimer(0, runCheck)

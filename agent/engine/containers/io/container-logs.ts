@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { existsSync } from 'node:fs'
 import { conflict, errnoOf, internal, messageOf } from '#base/errors.js'
-import { withTimeout, type Clock, type Timer } from '#base/clock.js'
+import { alignedDelayMs, withTimeout, type Clock, type Timer } from '#base/clock.js'
 import { parseBytes } from '#base/values.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
@@ -99,7 +99,7 @@ export class ContainerLogs {
     round?.timer.cancel()
     const timer = this.deps.clock.setTimer(delayMs, () => {
       this.round = undefined
-      this.scheduleRound(restPeriodMs)
+      this.scheduleRound(alignedDelayMs(this.deps.clock, restPeriodMs))
       for (const container of listContainers()) {
         if (container.isUp) this.startChecks(container)
         else this.unwatch(container)

@@ -1,3 +1,4 @@
+import { alignedDelayMs } from '#base/clock.js'
 import { isAlive, sendSignal } from '../../kernel/process.js'
 import type { Container } from '../container.js'
 import type { EngineContext } from '../context.js'
@@ -17,7 +18,7 @@ const exitCodeKilled = 137
  */
 export function superviseContainers(context: EngineContext): () => void {
   let stopped = false
-  let timer = context.clock.setTimer(checkPeriodMs, checkSupervisors)
+  let timer = context.clock.setTimer(alignedDelayMs(context.clock, checkPeriodMs), checkSupervisors)
   let due: Container[] = []
   function checkSupervisors(): void {
     if (due.length === 0) due = context.store.all().filter(({ isUp }) => isUp)
@@ -28,7 +29,11 @@ export function superviseContainers(context: EngineContext): () => void {
         context.log.error('cannot check a container: retrying', { container: container.id, err })
       }
     }
-    if (!stopped) timer = context.clock.setTimer(due.length > 0 ? 0 : checkPeriodMs, checkSupervisors)
+    if (!stopped)
+      timer = context.clock.setTimer(
+        due.length > 0 ? 0 : alignedDelayMs(context.clock, checkPeriodMs),
+        checkSupervisors,
+      )
   }
   return () => {
     stopped = true

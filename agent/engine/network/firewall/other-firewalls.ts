@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '#base/clock.js'
+import { alignedDelayMs, type Clock, type Timer } from '#base/clock.js'
 import { messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { Sequencer } from '#base/sequencer.js'
@@ -118,7 +118,7 @@ export class OtherFirewalls implements Disposable {
     this.dueMs = dueMs
     this.timer = this.deps.clock.setTimer(inMs, () => {
       this.dueMs = Infinity
-      void this.open().then(() => this.scheduleCheck(checkPeriodMs))
+      void this.open().then(() => this.scheduleCheck(alignedDelayMs(this.deps.clock, checkPeriodMs)))
     })
   }
 

@@ -5,7 +5,7 @@ import type { Clock } from '#base/clock.js'
 import { kindOf } from '#base/errors.js'
 import { assertManager } from '#manager/membership/role-manager.js'
 import type { Leadership } from '#manager/raft/node-types.js'
-import { loneLeaderTicks, raftSettingsDefault } from '#manager/raft/settings.js'
+import { loneLeaderPeriodMs, raftSettingsDefault } from '#manager/raft/settings.js'
 import { systemClock } from '#sys/system-clock.js'
 import { eventually } from '#test/support/eventually.js'
 import { freePort } from '#test/support/free-port.js'
@@ -52,20 +52,23 @@ describe('a Raft member', () => {
 
   it('wakes rarely while it leads alone, and for each tick as soon as another member joins', async () => {
     const tickMs = 101
-    const periods: number[] = []
+    const periods: ('rest' | 'tick')[] = []
     const clock: Clock = {
       ...systemClock,
+      // A whole period is then left, whenever a rest begins.
+      monotonicMs: () => 0,
       setTimer(delayMs, callback) {
-        if (delayMs % tickMs === 0 && delayMs > 0) periods.push(delayMs / tickMs)
+        if (delayMs === tickMs) periods.push('tick')
+        else if (delayMs === loneLeaderPeriodMs) periods.push('rest')
         return systemClock.setTimer(delayMs, callback)
       },
     }
     await using group = await LoopbackGroup.create({ tickMs })
     const { node, address } = await group.start('m1', { kind: 'bootstrap' }, { clock })
-    await eventually('it rests', () => periods.at(-1) === loneLeaderTicks)
+    await eventually('it rests', () => periods.at(-1) === 'rest')
     const atJoin = new Promise((resolve) => node.onMembers(() => resolve(periods.at(-1))))
     await group.start('m2', { joinThrough: address })
-    assert.equal(await atJoin, 1)
+    assert.equal(await atJoin, 'tick')
   })
 
   it('replaces a leader that refuses connections without waiting for the election timeout', async () => {

@@ -118,6 +118,17 @@ describe('the set of problems', function () {
     assert.equal(large.examinations, 21)
   })
 
+  it('asks the only node of a swarm just while it has news or faults', async () => {
+    await using small = await WatchedSwarm.start(1)
+    await small.pass(60)
+    assert.equal(small.examinations, 1)
+    small.findings.set('n1', disk('1.0'))
+    await small.pass(7)
+    assert.deepEqual(small.open(), ['disk-filling/n1'])
+    await small.pass(60)
+    assert.equal(small.examinations, 5)
+  })
+
   it('takes no more warnings when it is full, but every problem', async () => {
     await using large = await WatchedSwarm.start(31)
     for (let n = 1; n <= 30; n++) large.findings.set(`n${n}`, Array.from({ length: 40 }, () => disk('9.0')).flat())
