@@ -1,7 +1,7 @@
 import type { ChildProcess } from 'node:child_process'
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { execOk } from '#sys/exec.js'
+import { exec, execOk } from '#sys/exec.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { eventually } from '../../support/eventually.js'
 import { BoxCgroup } from './box-cgroup.js'
@@ -67,8 +67,11 @@ export class Box implements AsyncDisposable {
   }
 
   /** Copies programs. With the originals, other processes of the machine would share their pages, and lower their PSS. */
-  install(programs: readonly string[]): void {
+  async install(programs: readonly string[]): Promise<void> {
     for (const path of programs) copyFileSync(path, join(this.folder, programsPath, basename(path)))
+    // A program may have libraries of its own. `ldd` fails if one of the programs is static.
+    const { stdout } = await exec('ldd', programs)
+    for (const [library] of stdout.matchAll(/(?<==> )\/(?!usr\/|lib)\S+/g)) this.write(library, readFileSync(library))
   }
 
   async open(): Promise<void> {
