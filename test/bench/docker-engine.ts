@@ -16,6 +16,8 @@ const foldersOutside = ['/run/containerd', '/run/docker', '/etc/docker', '/opt/c
  */
 export class DockerEngine implements MeasuredEngine {
   readonly name = 'docker'
+  /** The command that starts dockerd, if any. */
+  protected readonly launcher: readonly string[] = []
   private child: ChildProcess | undefined
   private readonly before = new Set(filesOutside())
 
@@ -34,7 +36,8 @@ export class DockerEngine implements MeasuredEngine {
       ...this.furtherArgs,
     ]
     const env = { ...environment(host.folder), ...this.furtherEnv }
-    const child = host.spawn('dockerd', args, { env, stdio: ['ignore', log, log], cwd: host.folder, detached: true })
+    const [program = '', ...words] = [...this.launcher, 'dockerd', ...args]
+    const child = host.spawn(program, words, { env, stdio: ['ignore', log, log], cwd: host.folder, detached: true })
     this.child = child
     closeSync(log)
     child.unref()
@@ -85,6 +88,26 @@ export class DockerEngine implements MeasuredEngine {
   isSupervisor(command: string): boolean {
     return /^\S*containerd-shim/.test(command)
   }
+}
+
+const showOwnInterfaces = `mkdir -p "$0"
+mount -t sysfs sysfs "$0"
+for path in class/net devices/virtual/net; do mount --bind "$0/$path" "/sys/$path"; done
+exec "$@"`
+
+/**
+ * A dockerd whose speed is measured. It sees the interfaces of its host in /sys, as on a real one, because it would wait
+ * 20 ms for each that it does not find there. That takes a mount namespace, which hides its mounts from this process.
+ */
+export class TimedDockerEngine extends DockerEngine {
+  protected override readonly launcher = [
+    'unshare',
+    '--mount',
+    'sh',
+    '-ec',
+    showOwnInterfaces,
+    join(this.host.folder, 'sys'),
+  ]
 }
 
 function isDockerRunning(): boolean {

@@ -7,7 +7,7 @@ import { busyboxArchive } from '../support/images/busybox-image.js'
 import { eventually } from '../support/eventually.js'
 import { startLabRegistry } from '../support/registries/lab-registry.js'
 import { paired, repetitions, type BenchContext } from './bench.js'
-import { DockerEngine } from './docker-engine.js'
+import { TimedDockerEngine } from './docker-engine.js'
 import { getJson, type MeasuredEngine } from './measured-engine.js'
 import type { Figure } from './report.js'
 import { SkepEngine } from './skep-engine.js'
@@ -38,7 +38,9 @@ export async function benchRollout(context: BenchContext, deps: { daemon: string
   const lab = await Lab.create({ hosts: deps.peer ? 2 * nodeCount : nodeCount, daemon: [deps.daemon] })
   const registry = `${lab.outside.ipv4}:5000`
   const skep = lab.hosts.slice(0, nodeCount).map((host) => new SkepEngine(host))
-  const docker = lab.hosts.slice(nodeCount).map((host) => new DockerEngine(host, ['--insecure-registry', registry]))
+  const docker = lab.hosts
+    .slice(nodeCount)
+    .map((host) => new TimedDockerEngine(host, ['--insecure-registry', registry]))
   try {
     await startLabRegistry(lab.outside, join(lab.folder, 'registry'))
     const folder = join(lab.folder, 'context')

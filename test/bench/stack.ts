@@ -8,7 +8,7 @@ import { busyboxArchive, type ImageRecipe } from '../support/images/busybox-imag
 import { eventually } from '../support/eventually.js'
 import { startLabRegistry } from '../support/registries/lab-registry.js'
 import { repetitions, type BenchContext } from './bench.js'
-import { DockerEngine } from './docker-engine.js'
+import { TimedDockerEngine } from './docker-engine.js'
 import { mountExecRoot } from './exec-root.js'
 import { cpuMs, getJson, type MeasuredEngine } from './measured-engine.js'
 import type { Figure } from './report.js'
@@ -50,7 +50,7 @@ export async function benchStack(context: BenchContext, deps: { daemon: string; 
   const lab = await Lab.create({ hosts: deps.peer ? 2 * nodeCount : nodeCount, daemon: [deps.daemon] })
   const flags = ['--insecure-registry', registryOf(lab)]
   const skep = lab.hosts.slice(0, nodeCount).map((host) => new SkepEngine(host, undefined, flags))
-  const docker = lab.hosts.slice(nodeCount).map((host) => new DockerEngine(host, flags))
+  const docker = lab.hosts.slice(nodeCount).map((host) => new TimedDockerEngine(host, flags))
   try {
     lab.hosts.forEach(mountExecRoot)
     await startLabRegistry(lab.outside, join(lab.folder, 'registry'))

@@ -7,10 +7,11 @@ import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { Task } from '#model/engine-api/swarm.js'
 import { Lab } from '../lab/lab.js'
+import { converged } from '../lab/swarm.js'
 import { eventually } from '../support/eventually.js'
 import { connectFrom, requestFor, sendRequest, waitUntilAsleep } from '../support/http/sleep-lab.js'
 import { repetitions, type BenchContext } from './bench.js'
-import { DockerEngine } from './docker-engine.js'
+import { TimedDockerEngine } from './docker-engine.js'
 import { getJson, type MeasuredEngine } from './measured-engine.js'
 import type { Figure } from './report.js'
 import { startSwarm } from './rollout.js'
@@ -35,7 +36,7 @@ export async function benchWake(context: BenchContext, deps: { daemon: string; p
   const lab = await Lab.create({ hosts: deps.peer ? 4 : 2, daemon: [deps.daemon] })
   const skep: Pair = [new SkepEngine(lab.host(1)), new SkepEngine(lab.host(2))]
   const docker: Pair | undefined = deps.peer
-    ? [new DockerEngine(lab.host(3)), new DockerEngine(lab.host(4))]
+    ? [new TimedDockerEngine(lab.host(3)), new TimedDockerEngine(lab.host(4))]
     : undefined
   try {
     const labels = ['--label', 'skep.autoscale=min=0,idle=1s']
@@ -80,10 +81,12 @@ async function startService(lab: Lab, pair: Pair, name: string, flags: string[])
   await createService(pair, name, flags)
 }
 
-function createService([{ host }]: Pair, name: string, flags: string[]): Promise<string> {
-  return host.docker(
+async function createService([{ host }]: Pair, name: string, flags: string[]): Promise<void> {
+  // With a name, each task would ask a registry first.
+  const image = await host.docker('image', 'inspect', '--format', '{{.Id}}', 'busybox')
+  await host.docker(
     ...['service', 'create', '-d', '--name', name, '--replicas', '0', '--no-resolve-image', ...flags],
-    ...['--constraint', 'node.role==worker', '--stop-signal', 'SIGKILL', 'busybox', 'httpd', '-f', '-h', '/'],
+    ...['--constraint', 'node.role==worker', '--stop-signal', 'SIGKILL', image, 'httpd', '-f', '-h', '/'],
   )
 }
 
@@ -148,6 +151,8 @@ async function timeScaling(lab: Lab, [manager, worker]: Pair): Promise<number> {
   const fromMs = await scale(1)
   await eventually("Docker's service answers", ask, { timeoutMs: 60_000, everyMs: 5 })
   const tookMs = performance.now() - fromMs
+  // Docker never removes a task whose state changes while its service is scaled down.
+  await converged(manager.host, 'port', 1)
   await scale(0)
   await eventually('no container is left', async () => (await worker.host.docker('ps', '-aq')) === '', {
     timeoutMs: 60_000,
