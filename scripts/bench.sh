@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # `npm run bench`: installs missing programs, then measures and prints a table and JSON (also in .cache/bench.json).
 #   npm run bench                                       every bench
+#   npm run bench -- --page                             writes docs/reference/performance.md and the README's table, in half an hour
+#   npm run bench -- --render .cache/bench-page.json    writes both again from the figures of that run
 #   npm run bench -- run service memory network raft    only these
 #   npm run bench -- peers --peer docker --peer nomad --peer kubernetes    30 replicas on one host, beside other orchestrators
 #   npm run bench -- peers --without rest,scale         only the start of skep; update and kill can be left out too
@@ -13,7 +15,9 @@
 #   npm run bench -- swarm-pull                         an image from a registry to five nodes
 #   npm run bench -- rollout --peer docker              from a build to running on three nodes, beside Docker with a registry
 #   npm run bench -- stack --peer docker                20 services on three hosts: the first deployment, and an update of all
+#   npm run bench -- size                               the update of one service, and rest, among 200 services and among 2,500 tasks
 #   npm run bench -- http-cpu                           CPU per request of the HTTP proxy with each HAProxy, beside 0.3.0, HAProxy by hand and Traefik
+#   npm run bench -- http-cpu network --without versions,tables    only this skep and HAProxy; not the cost of large network tables
 #   npm run bench -- http-routes http-changes           a new route beside 1,000 names; requests lost while the swarm changes
 #   npm run bench -- wake --peer docker                 from a sleeping service to its first answer, beside a scale from 0 to 1
 #   npm run bench -- autoscale idle-services            the replicas for a fivefold load; the CPU for sleeping services and schedules
@@ -36,13 +40,16 @@
 #   npm run bench -- --scale 0.2                        fewer repetitions, for a quick look
 set -euo pipefail
 cd "$(dirname "$0")/.."
+case " $* " in *" --render"[\ =]*) exec node --import tsx test/bench/page/main.ts "$@" ;; esac
+main=test/bench/main.ts
 # A peer is installed only if it is measured.
 setup=(--bench)
 case " $* " in *" --peer docker "*|*" --peer=docker "*|*" migrate "*) setup+=(--peer) ;; esac
 for name in nomad kubernetes; do
   case " $* " in *" --peer $name "*|*" --peer=$name "*) setup+=("--$name") ;; esac
 done
+case " $* " in *" --page "*) setup+=(--nomad --kubernetes); main=test/bench/page/main.ts ;; esac
 bash scripts/setup.sh "${setup[@]}" >&2
 # The lab's shortcuts for tests would change the figures.
 export SKEP_LAB_PLAIN=1
-exec node --expose-gc --import tsx test/bench/main.ts "$@"
+exec node --expose-gc --import tsx $main "$@"

@@ -3,6 +3,9 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 
+/** The version in the packages: the line with long-term support that starts fastest. */
+export const packageNodeVersion = '24.24.0'
+
 /** Downloads a version of Node.js for a processor into `cache`, unless it is there. Returns the program's path. */
 export function downloadNode(cache, version, cpu) {
   const folder = join(cache, `node-linux-${cpu}-${version}`)

@@ -13,7 +13,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { downloadNode } from '../download-node.mjs'
+import { downloadNode, packageNodeVersion } from '../download-node.mjs'
 import { describeNode, findBundledComponents, mergeComponents } from '../licences/components.mjs'
 import { collectLicences } from '../licences/notices.mjs'
 import { copyNativePackages, findNativeComponents, listPackagesWithoutBinary, native } from '../native-packages.mjs'
@@ -25,8 +25,6 @@ import { isNeededAtRuntime } from './runtime-files.mjs'
 const root = join(import.meta.dirname, '../..')
 const { version, description } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 const downloads = join(root, '.cache/package')
-/** The line with long-term support that starts fastest. */
-const nodeVersion = '24.24.0'
 const cpus = { amd64: 'x64', arm64: 'arm64' }
 const home = '/usr/lib/skep'
 /** `SKEP_DEB_COMPRESSION=none` saves tests the time that gzip takes. */
@@ -54,7 +52,7 @@ const isOwnPlatform = (arch) => process.platform === 'linux' && cpus[arch] === p
  * modules in the versions of package-lock.json. Throws if the registry lacks one.
  */
 export function download(work, arch) {
-  const program = downloadNode(downloads, nodeVersion, cpus[arch])
+  const program = downloadNode(downloads, packageNodeVersion, cpus[arch])
   const project = isOwnPlatform(arch) ? root : join(work, `npm-${arch}`)
   if (project !== root) {
     mkdirSync(project, { recursive: true })
@@ -95,7 +93,7 @@ function tree(work, arch) {
     copyNativePackages(project, at(`${home}/.`))
   }
   const components = mergeComponents([
-    describeNode(program, nodeVersion),
+    describeNode(program, packageNodeVersion),
     ...findBundledComponents(at(`${home}/.`), ['skep', 'skepd', 'dashboard']),
     // Packages for other C libraries are pruned whole.
     ...findNativeComponents(at(`${home}/.`)).filter(({ name }) => isNeededAtRuntime(`${name}/package.json`)),

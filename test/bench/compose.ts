@@ -2,7 +2,7 @@ import { spawn, spawnSync } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { environment } from '../lab/lab-host.js'
-import { repositoryRoot } from '../lab/lab-paths.js'
+import { programsFolder } from '../lab/lab-paths.js'
 import { paired, repetitions, type Bench } from './bench.js'
 import type { MeasuredEngine } from './measured-engine.js'
 import { summarise } from './statistics.js'
@@ -26,7 +26,7 @@ export const benchCompose =
     await engine.start()
     const folder = join(engine.host.folder, 'project')
     mkdirSync(folder, { recursive: true })
-    const programs = new Map([['skep', [process.execPath, join(repositoryRoot, 'dist/skep'), 'compose']]])
+    const programs = new Map([['skep', [process.execPath, join(programsFolder, 'skep'), 'compose']]])
     const peer = other ?? (spawnSync('docker-compose', ['version']).status === 0 ? 'docker-compose' : undefined)
     if (peer !== undefined) programs.set('peer', [peer])
     const took = new Map(

@@ -49,19 +49,25 @@ const loads = [
   { method: 'GET', scheme: 'https', replicas: 3 },
 ] as const
 
+interface HttpCpuOptions {
+  daemon: string
+  /** Whether release 0.3.0 and the other HAProxys are measured too. */
+  versions: boolean
+}
+
 /**
  * The CPU time for a request on 16 kept connections to nginx, with each HAProxy: of skep's proxy and skepd together, of
  * release 0.3.0, of an HAProxy with a short configuration that writes the same log, and of Traefik with its access log.
  */
-export async function benchHttpCpu(context: BenchContext, daemon: string): Promise<Figure[]> {
+export async function benchHttpCpu(context: BenchContext, options: HttpCpuOptions): Promise<Figure[]> {
   const folder = mkdtempSync(join(tmpdir(), 'skep-haproxy-'))
   try {
     chmodSync(folder, 0o755)
     const usualPath = `${process.env['PATH']}:/usr/sbin`
-    const unpacked = otherHaproxys.filter((other) => existsSync(haproxyDirectory(other)))
+    const unpacked = otherHaproxys.filter((other) => options.versions && existsSync(haproxyDirectory(other)))
     const figures: Figure[] = []
     for (const path of [usualPath, ...unpacked.map((other) => `${copyHaproxy(other, folder)}:${usualPath}`)])
-      figures.push(...(await benchHaproxy(context, daemon, `PATH=${path}`)))
+      figures.push(...(await benchHaproxy(context, options, `PATH=${path}`)))
     return figures
   } finally {
     rmSync(folder, { recursive: true })
@@ -69,7 +75,11 @@ export async function benchHttpCpu(context: BenchContext, daemon: string): Promi
 }
 
 /** Measures with the HAProxy that the setting of PATH leads to. */
-async function benchHaproxy(context: BenchContext, daemon: string, pathSetting: string): Promise<Figure[]> {
+async function benchHaproxy(
+  context: BenchContext,
+  { daemon, versions }: HttpCpuOptions,
+  pathSetting: string,
+): Promise<Figure[]> {
   const version = /version (\d+\.\d+)/.exec(await execOk('env', [pathSetting, 'haproxy', '-v']))?.[1]
   const labs: Lab[] = []
   const children: ChildProcess[] = []
@@ -109,9 +119,9 @@ async function benchHaproxy(context: BenchContext, daemon: string, pathSetting: 
       return () => [child.pid ?? -1]
     }
     const others: Proxy[] = [
-      ...(isInHistory('0.3.0') ? [await startSkep('0.3.0', await earlierDaemon('0.3.0'))] : []),
+      ...(versions && isInHistory('0.3.0') ? [await startSkep('0.3.0', await earlierDaemon('0.3.0'))] : []),
       {
-        name: 'HAProxy by hand',
+        name: 'plain HAProxy',
         lab,
         ports: { http: 8080, https: 8443 },
         pids: start('env', [pathSetting, 'haproxy', ...haproxyArgs(lab, address)], 'haproxy.log'),
@@ -153,11 +163,12 @@ async function benchHaproxy(context: BenchContext, daemon: string, pathSetting: 
       for (const other of peers)
         figures.push({
           bench: 'http-cpu',
-          subject: `${subject}, beside ${other.name}`,
+          subject,
           figure: 'CPU per 1,000 requests',
           unit: 'ms',
           skep: medianOf(own),
           peer: medianOf(other),
+          peerName: other.name,
         })
     }
     return figures

@@ -11,7 +11,10 @@ import { rounded, summarise } from './statistics.js'
 const usualBytes = 1e9
 const lineBytes = 100
 const usualReads = 3
-const floodMs = 10_000
+const usualTails = 10
+const usualFloodMs = 10_000
+/** In less time, the files would not fill up. */
+const floodMinMs = 3_000
 const floodLimit = '10m'
 const floodFiles = 3
 
@@ -77,7 +80,7 @@ async function measure(context: BenchContext, engine: MeasuredEngine): Promise<V
     if (stall) values.set(`${subject}, ${way}|event loop, longest|ms`, stall.ownMs)
   }
   const tails: number[] = []
-  for (let n = 0; n < repetitions(context, usualReads); n++)
+  for (let n = 0; n < repetitions(context, usualTails, 5); n++)
     tails.push(
       await timed(engine, 'docker', ['-H', `unix://${engine.host.socketPath}`, 'logs', '--tail', '10', 'large']),
     )
@@ -100,19 +103,17 @@ async function measure(context: BenchContext, engine: MeasuredEngine): Promise<V
   await timedDocker(engine, ['run', '-d', '--name', 'flood', '--network', 'none', ...limits, 'busybox', 'yes'])
   const { LogPath } = await getJson<{ LogPath: string }>(engine, '/containers/flood/json')
   let mostBytes = 0
-  const untilMs = performance.now() + floodMs * Math.min(1, context.scale)
+  const floodMs = repetitions(context, usualFloodMs, floodMinMs)
+  const untilMs = performance.now() + floodMs
   await eventually('the flood went on for a while', () => {
     mostBytes = Math.max(mostBytes, bytesIn(join(LogPath, '..')))
     return performance.now() > untilMs
   })
-  values.set(`yes for ${floodMs / 1000} s, ${floodFiles} files of ${floodLimit}|largest on disk|MB`, mostBytes / 1e6)
-  values.set(
-    `yes for ${floodMs / 1000} s, ${floodFiles} files of ${floodLimit}|peak memory|MB`,
-    peakMemory(engine.daemonPids()),
-  )
+  const flood = `a container floods its ${floodFiles} log files of ${floodLimit} for ${floodMs / 1000} s`
+  values.set(`${flood}|largest on disk|MB`, mostBytes / 1e6)
+  values.set(`${flood}|peak memory|MB`, peakMemory(engine.daemonPids()))
   const stall = await engine.loopStall?.()
-  if (stall)
-    values.set(`yes for ${floodMs / 1000} s, ${floodFiles} files of ${floodLimit}|event loop, longest|ms`, stall.ownMs)
+  if (stall) values.set(`${flood}|event loop, longest|ms`, stall.ownMs)
   await timedDocker(engine, ['rm', '-f', 'flood'])
   await engine.stop()
   return values

@@ -11,7 +11,6 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import { mount } from '#engine/kernel/mount.js'
 import { programsFolder, repositoryRoot } from '../lab/lab-paths.js'
 import { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
@@ -30,9 +29,10 @@ import { benchContainers, benchThousand } from './containers.js'
 import { benchCopy } from './copy.js'
 import { benchDashboard } from './dashboard.js'
 import { benchDeadHost } from './dead-host.js'
-import { DockerEngine } from './docker-engine.js'
+import { TimedDockerEngine } from './docker-engine.js'
 import { besideEarlier, measureRelease } from './earlier-figures.js'
 import { benchEncrypted } from './encrypted.js'
+import { mountExecRoot } from './exec-root.js'
 import { benchFailover } from './failover.js'
 import { benchHosts } from './hosts.js'
 import { benchHttpChanges } from './http-changes.js'
@@ -97,20 +97,26 @@ const probedBenches: ReadonlySet<string> = new Set(['copy', 'projects', 'pull', 
 /** Only the bench `peers` measures these, so any of them can be given beside another peer. */
 const furtherPeers = ['nomad', 'kubernetes']
 const enginePeers: Readonly<Record<string, (host: LabHost) => MeasuredEngine>> = {
-  docker: (host) => new DockerEngine(host),
+  docker: (host) => new TimedDockerEngine(host),
   buildah: (host) => new BuildahEngine(host),
   podman: (host) => new PodmanEngine(host),
 }
 const otherBenches: Readonly<Record<string, Bench>> = {
   peers: (context) => benchPeers(context, { daemon: resolve(values.daemon), peers, without }),
-  network: (context) => benchNetwork(context, { daemon: resolve(values.daemon), peer: peer === 'docker' }),
+  network: (context) =>
+    benchNetwork(context, {
+      daemon: resolve(values.daemon),
+      peer: peer === 'docker',
+      tables: !without.includes('tables'),
+    }),
   encrypted: (context) => benchEncrypted(context, resolve(values.daemon)),
   'any-node': (context) => benchAnyNode(context, resolve(values.daemon)),
   users: (context) => benchUsers(context, resolve(values.daemon)),
   'dead-host': (context) => benchDeadHost(context, resolve(values.daemon)),
   failover: (context) => benchFailover(context, resolve(values.daemon)),
   'swarm-pull': (context) => benchSwarmPull(context, resolve(values.daemon)),
-  'http-cpu': (context) => benchHttpCpu(context, resolve(values.daemon)),
+  'http-cpu': (context) =>
+    benchHttpCpu(context, { daemon: resolve(values.daemon), versions: !without.includes('versions') }),
   'http-routes': (context) => benchHttpRoutes(context, resolve(values.daemon)),
   traffic: (context) => benchTraffic(context, resolve(values.daemon)),
   'http-changes': (context) => benchHttpChanges(context, resolve(values.daemon)),
@@ -278,9 +284,7 @@ async function runOnEngines(
     const archive = join(lab.folder, 'busybox.tar')
     writeFileSync(archive, await busyboxArchive([{ name: 'busybox:latest', command: ['sh'] }]))
     for (const engine of engines) {
-      // On a real host it is below /run, which is in memory.
-      mkdirSync(engine.host.execRoot, { recursive: true })
-      mount({ source: 'tmpfs', target: engine.host.execRoot, type: 'tmpfs', data: 'mode=711' })
+      mountExecRoot(engine.host)
       await engine.start()
       await timedDocker(engine, ['load', '-i', archive])
       await engine.stop()

@@ -6,7 +6,7 @@ import { virtualIp } from '../e2e/networks/network-support.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { eventually } from '../support/eventually.js'
 import { repetitions, type BenchContext } from './bench.js'
-import { DockerEngine } from './docker-engine.js'
+import { TimedDockerEngine } from './docker-engine.js'
 import type { MeasuredEngine } from './measured-engine.js'
 import { ByHand, type Way } from './network-places.js'
 import { benchNetworkScale } from './network-scale.js'
@@ -18,6 +18,8 @@ import { rounded, summarise } from './statistics.js'
 export interface NetworkBenchDeps {
   daemon: string
   peer: boolean
+  /** Whether the cost of large tables is measured too. */
+  tables: boolean
 }
 
 const usualRounds = 7
@@ -32,7 +34,7 @@ const handPort = 8090
  * the peer's published port. Then measures the cost of large tables. All of one kind take turns, in both orders.
  */
 export async function benchNetwork(context: BenchContext, deps: NetworkBenchDeps): Promise<Figure[]> {
-  return [...(await benchDataPath(context, deps)), ...(await benchNetworkScale(context))]
+  return [...(await benchDataPath(context, deps)), ...(deps.tables ? await benchNetworkScale(context) : [])]
 }
 
 /** A measurement that can be repeated. Its result is a rate, so more is better. */
@@ -45,7 +47,7 @@ async function benchDataPath(context: BenchContext, { daemon, peer }: NetworkBen
   const lab = await Lab.create({ hosts: peer ? 4 : 2, daemon: [daemon] })
   const tools = new NetworkTools(lab.folder)
   const skep = lab.hosts.slice(0, 2).map((host) => new SkepEngine(host))
-  const docker = lab.hosts.slice(2).map((host) => new DockerEngine(host))
+  const docker = lab.hosts.slice(2).map((host) => new TimedDockerEngine(host))
   const hand = new ByHand(lab.folder, lab.host(1), lab.host(2))
   try {
     const archive = join(lab.folder, 'busybox.tar')

@@ -15,25 +15,31 @@ import { summarise } from './statistics.js'
 const usualRuns = 30
 /** The kernel makes a container wait longer if none was started just before, which is the usual case. */
 const pauseMs = 30
+const [skepPs, dockerPs] = ['the command line, ps', 'docker ps']
 
 /**
- * The time of programs alone, without a daemon: the command line, and what no engine can save of `docker run`, which is
- * the client's own start and the runtime's work.
+ * The time of programs alone: the command line, and what no engine can save of `docker run`, which is the client's own
+ * start and the runtime's work. For `ps`, both clients ask an empty skepd.
  */
 export const benchPrograms: Bench = async (context) => {
-  const { host } = must(context.engines[0], 'skep is measured')
+  const engine = must(context.engines[0], 'skep is measured')
+  const { host } = engine
+  const ps = ['-H', `unix://${host.socketPath}`, 'ps']
   const empty = join(host.folder, 'empty.cjs')
   writeFileSync(empty, '')
   const commands = new Map([
     ['skep --version', [join(programsFolder, 'skep'), '--version']],
     ['an empty program of Node.js', ['node', empty]],
     ['docker --version', ['docker', '--version']],
+    [skepPs, [join(programsFolder, 'skep'), ...ps]],
+    [dockerPs, ['docker', ...ps]],
   ])
   const crun = await findProgram('crun', process.env)
   if (crun !== undefined) commands.set('crun run of busybox true', await bareContainer(host, crun))
   const runs = repetitions(context, usualRuns, 5)
   context.say(`programs: ${runs} runs of each`)
   const tookMs = new Map([...commands.keys()].map((subject): [string, number[]] => [subject, []]))
+  await engine.start()
   for (let n = 0; n < runs; n++) {
     for (const [subject, [program = '', ...args]] of commands) {
       await sleep(pauseMs)
@@ -42,6 +48,9 @@ export const benchPrograms: Bench = async (context) => {
       tookMs.get(subject)?.push(performance.now() - startMs)
     }
   }
+  await engine.stop()
+  const besideDocker = { peer: summarise(tookMs.get(dockerPs) ?? []).median, peerName: 'Docker' }
+  tookMs.delete(dockerPs)
   return [...tookMs].map(
     ([subject, values]): Figure => ({
       bench: 'programs',
@@ -49,6 +58,7 @@ export const benchPrograms: Bench = async (context) => {
       figure: 'median',
       unit: 'ms',
       skep: summarise(values).median,
+      ...(subject === skepPs && besideDocker),
     }),
   )
 }

@@ -6,15 +6,11 @@ import { repositoryRoot } from '../../lab/lab-paths.js'
 const installed = ['nomad/bin', 'kubernetes/bin', 'kubernetes/lib/cni'].map((one) =>
   join(repositoryRoot, '.cache', one),
 )
-const searched = [...installed, process.env['PATH'], '/usr/lib/cni', '/opt/cni/bin'].join(delimiter)
-
-export function findPeerProgram(name: string): Promise<string | undefined> {
-  return findProgram(name, { PATH: searched })
-}
 
 /** The paths of programs. Throws if one is missing, and `remedy` completes "run …" in that error. */
 export async function findPrograms(system: string, names: readonly string[], remedy: string): Promise<string[]> {
-  const paths = await Promise.all(names.map(findPeerProgram))
+  const PATH = [...installed, process.env['PATH'], '/usr/lib/cni', '/opt/cni/bin'].join(delimiter)
+  const paths = await Promise.all(names.map((name) => findProgram(name, { PATH })))
   const missing = names.filter((_, at) => paths[at] === undefined)
   if (missing.length > 0)
     throw new Error(`${system} needs ${missing.join(', ')}. Put them on the PATH, or run ${remedy}.`)

@@ -16,7 +16,7 @@ const usualReplicas = 30
 const usualRestMs = 30_000
 
 /** The orchestrators, by their names in `--peer`. */
-const orchestrators: Readonly<Record<string, System>> = { docker: dockerSwarm, nomad, kubernetes }
+export const orchestrators: Readonly<Record<string, System>> = { docker: dockerSwarm, nomad, kubernetes }
 
 /**
  * skep and other orchestrators in turn on one host, each in a box. All run the same web server, are driven through
@@ -56,7 +56,7 @@ async function measureSystem(context: BenchContext, system: System, plan: StepsP
   const lab = await Lab.create({ hosts: 1 })
   try {
     await using box = new Box(lab.host(1))
-    box.install(await system.findPrograms())
+    await box.install(await system.findPrograms())
     box.write(imagesPath, await imagesArchive())
     await system.configure?.(box)
     await box.open()

@@ -11,6 +11,8 @@ import type { Deploy, System } from './system.js'
 /** The steps that can be left out. Without `scale`, there are no replicas to update or kill. */
 export const optionalSteps = ['rest', 'scale', 'update', 'kill'] as const
 
+export const blockedPackets = 'packets for other machines'
+
 export interface StepsPlan {
   replicas: number
   /** How long a system settles before its rest is measured, and how long that is measured. */
@@ -59,7 +61,7 @@ export class Steps {
       if (takes('kill')) await this.measureKills()
       await this.measure(`${replicas} to 0 replicas`, () => this.scale(0))
     }
-    this.record('all steps', 'packets for other machines', 'times', await countBlocked(this.box.host))
+    this.record('all steps', blockedPackets, 'times', await countBlocked(this.box.host))
   }
 
   private async scale(replicas: number): Promise<void> {

@@ -1,0 +1,18 @@
+import type { Figure, Machine } from '../report.js'
+
+export interface BenchResult {
+  figures: Figure[]
+  failures: string[]
+  seconds: number
+}
+
+/** All that the page is written from. It is stored as JSON after each bench. */
+export interface PageRun {
+  machine: Machine
+  /** The commit of skep. */
+  build: string
+  /** The versions of all other programs, by their names. */
+  versions: Record<string, string>
+  /** By the names of the benches. One that has not run is missing. */
+  results: Record<string, BenchResult>
+}

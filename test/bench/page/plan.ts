@@ -1,0 +1,95 @@
+/** A bench of the run that writes the page. */
+export interface PlannedBench {
+  name: string
+  args: readonly string[]
+  /** Its usual time on two idle cores. */
+  seconds: number
+  /** The name of its peer on the page, unless its figures have their own. */
+  peer?: string
+  /** Comes before the names of its figures, if those do not say what was done. */
+  title?: string
+  /** The figures that the page shows, by `subject, figure`. All by default. It shows each loss in any case. */
+  shows?: RegExp
+  /** What a reader must know about its figures. */
+  note?: string
+}
+
+const besideDocker = (scale: number, ...args: string[]): Pick<PlannedBench, 'args' | 'peer'> => ({
+  args: ['--peer', 'docker', '--scale', String(scale), ...args],
+  peer: 'Docker',
+})
+
+/** In the order of the run and of the page. Together they take less than half an hour. */
+export const plan: readonly PlannedBench[] = [
+  { name: 'peers', args: ['--peer', 'docker', '--peer', 'nomad', '--peer', 'kubernetes'], seconds: 750 },
+  {
+    name: 'stack',
+    ...besideDocker(0.67),
+    seconds: 200,
+    title: '20 services on three hosts',
+    note: "Docker's virtual IPs need IPVS in the kernel, so it deploys the stack only with `dnsrr` and host ports.",
+  },
+  { name: 'size', args: [], seconds: 240 },
+  {
+    name: 'task-list',
+    ...besideDocker(0.5),
+    seconds: 40,
+    title: 'list of tasks',
+    shows: /^all tasks/,
+  },
+  {
+    name: 'wake',
+    ...besideDocker(0.2),
+    seconds: 35,
+    title: 'a service at 0 replicas',
+    shows: /^by a route: from asleep/,
+    note: 'Docker cannot wake a service, so the benchmark scales it through the API.',
+  },
+  {
+    name: 'run',
+    ...besideDocker(0.34),
+    seconds: 25,
+    shows: /bridge, median$/,
+    note:
+      'On a host with many containers, each start gets slower with other runtimes than crun, in rootless mode, and for containers with bind mounts, ' +
+      'mounted or plugin volumes, hooks or a user namespace.',
+  },
+  { name: 'large-pull', ...besideDocker(0.1), seconds: 55, shows: /(median|peak memory)$/ },
+  { name: 'logs', ...besideDocker(0.03), seconds: 35, shows: /(by docker logs|--tail.*), median$/ },
+  {
+    name: 'network',
+    ...besideDocker(0.3, '--without', 'tables'),
+    seconds: 80,
+    shows: /^(overlay|published port, task on the node).*median$/,
+  },
+  {
+    name: 'programs',
+    args: ['--scale', '0.5'],
+    seconds: 15,
+    shows: /^the command line/,
+  },
+  {
+    name: 'compose',
+    args: ['--scale', '0.3'],
+    seconds: 35,
+    peer: 'docker compose',
+    title: 'compose',
+    note: "Docker's command line and `docker compose` talk to skepd here, so only the clients differ.",
+  },
+  {
+    name: 'http-cpu',
+    args: ['--scale', '0.4', '--without', 'versions'],
+    seconds: 45,
+    title: 'reverse proxy',
+    shows: /HTTPS, CPU per/,
+    note: "skep's proxy pays for its [retries](https.md#retries): it buffers each request, and opens a new connection for each POST.",
+  },
+  {
+    name: 'writes',
+    args: ['--peer', 'etcd', '--scale', '0.25'],
+    seconds: 35,
+    peer: 'etcd',
+    title: 'Raft',
+    shows: /, writes$/,
+  },
+]
