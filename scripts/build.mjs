@@ -1,6 +1,6 @@
-// Bundles the two programs into dist/skep and dist/skepd. Packages with native code cannot be bundled, so they are
-// copied to dist/node_modules. dist/ still works after it was moved. Each bundle has a <name>.LICENSES.txt beside it, and
-// inputs.json lists the files that went into each, for the packages.
+// Bundles the two programs into dist/skep and dist/skepd.js, which dist/skepd launches. Packages with native code cannot
+// be bundled, so they are copied to dist/node_modules. dist/ still works after it was moved. Each bundle has a
+// <name>.LICENSES.txt beside it, and inputs.json lists the files that went into each, for the packages.
 //   node scripts/build.mjs [skep] [skepd] [FOLDER]     both programs into dist/ by default
 import { build } from 'esbuild'
 import { spawnSync } from 'node:child_process'
@@ -9,7 +9,7 @@ import { createRequire } from 'node:module'
 import { dirname, join, relative, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { buildDashboard, webSocketsApart } from './build-dashboard.mjs'
-import { asciiOnly, firstLine, lateModules, writeCached } from './fast-start.mjs'
+import { firstLine, lateModules, writeCached, writeCachedDaemon } from './fast-start.mjs'
 import { findComponents, listBundledFiles } from './licences/components.mjs'
 import { collectLicences } from './licences/notices.mjs'
 import { copyNativePackages, native } from './native-packages.mjs'
@@ -65,7 +65,11 @@ function install() {
     if (existsSync(join(out, name))) renameSync(join(out, name), join(staging, `old-${name}`))
     renameSync(join(staging, name), join(out, name))
   }
-  const files = entries.flatMap(({ name, startsOften }) => (startsOften ? [`${name}.cache`, name] : [name]))
+  const files = entries.flatMap(({ name, startsOften }) => [
+    `${name}.cache`,
+    ...(startsOften ? [] : [`${name}.js`]),
+    name,
+  ])
   const notices = bundles.map((name) => `${name}.LICENSES.txt`)
   for (const name of ['package.json', 'inputs.json', ...notices, library, ...files])
     renameSync(join(staging, name), join(out, name))
@@ -140,7 +144,7 @@ await Promise.all(
     const path = join(staging, name)
     const text = readFileSync(path, 'utf8')
     if (startsOften) writeCached(path, text, `skep version ${version}, build ${commit()}`)
-    else writeFileSync(path, asciiOnly(text))
+    else writeCachedDaemon(path, text)
     chmodSync(path, 0o755)
   }),
 )

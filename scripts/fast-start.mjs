@@ -49,20 +49,49 @@ const headerBytes = hashCharacters + 8
 /** Keeps the line numbers of the file in errors. */
 const linesOfLauncher = 25
 
+const asFunction = (body) => `(function(exports,require,module,__filename,__dirname){${asciiOnly(body)}\n})`
+const hashOf = (source) => createHash('sha256').update(source).digest('hex').slice(0, hashCharacters)
+
 /**
- * Writes a program (its first line, and the rest as the body of a CommonJS module) and `<path>.cache` with V8's
- * compiled code beside it. The program is compiled as usual if that file is missing or incomplete, belongs to another
- * program, version or flags of Node.js, or could have been written by others than the program's owner. The program's
- * text is in comments, because Node.js would compile it a second time otherwise.
+ * The part of a launcher that reads `cachedData`. It stays undefined if the file is missing or incomplete, belongs to a
+ * program with another hash, or could have been written by others than the program's owner. V8 itself refuses the code
+ * of another version or other flags. In all these cases, the program is compiled as usual.
+ */
+const readingOfCode = (hashExpression) => `let cachedData
+try {
+  const file = openSync(__filename + '.cache', 0o4000)
+  const { uid, mode } = fstatSync(file)
+  if (uid === statSync(__filename).uid && (mode & 0o170022) === 0o100000) {
+    const found = readFileSync(file)
+    let sum = 0
+    for (let at = ${headerBytes}; at + 4 <= found.length; at += ${summedBytes}) sum = (sum + found.readInt32LE(at)) | 0
+    if (found.latin1Slice(0, ${hashCharacters}) === ${hashExpression} && found.readInt32LE(${hashCharacters}) === sum) cachedData = found.subarray(${headerBytes})
+  }
+  closeSync(file)
+} catch {}`
+
+function writeCode(path, hash, data) {
+  let sum = 0
+  for (let at = 0; at + 4 <= data.length; at += summedBytes) sum = (sum + data.readInt32LE(at)) | 0
+  const header = Buffer.alloc(headerBytes)
+  header.write(hash)
+  header.writeInt32LE(sum, hashCharacters)
+  writeFileSync(`${path}.cache`, Buffer.concat([header, data]))
+  // Independent of the umask, because every user who runs the program must be able to read it.
+  chmodSync(`${path}.cache`, 0o644)
+}
+
+/**
+ * Writes the command line (its first line, and the rest as the body of a CommonJS module) and `<path>.cache` with V8's
+ * compiled code beside it. The program's text is in comments, because Node.js would compile it a second time otherwise.
  *
  * `versionLine` answers `--version`, without the program.
  */
 export function writeCached(path, text, versionLine) {
   const [first, ...lines] = text.split('\n')
   // Reading it as latin1 takes no time.
-  const body = asciiOnly(lines.join('\n'))
-  const source = `(function(exports,require,module,__filename,__dirname){${body}\n})`
-  const hash = createHash('sha256').update(source).digest('hex').slice(0, hashCharacters)
+  const source = asFunction(lines.join('\n'))
+  const hash = hashOf(source)
   const place = { filename: basename(path), lineOffset: linesOfLauncher }
   const launcher = `${first}
 'use strict'
@@ -75,35 +104,66 @@ if (process.argv.length === 3 && /^(-v|--version)$/.test(process.argv[2])) {
 const { Script } = require('node:vm')
 const text = readFileSync(__filename, 'latin1')
 const source = text.slice(text.indexOf('\\n${mark}\\n') + ${mark.length + 4}).replaceAll('\\n//', '\\n')
-let cachedData
-try {
-  const file = openSync(__filename + '.cache', 0o4000)
-  const { uid, mode } = fstatSync(file)
-  if (uid === statSync(__filename).uid && (mode & 0o170022) === 0o100000) {
-    const found = readFileSync(file)
-    let sum = 0
-    for (let at = ${headerBytes}; at + 4 <= found.length; at += ${summedBytes}) sum = (sum + found.readInt32LE(at)) | 0
-    if (found.latin1Slice(0, ${hashCharacters}) === '${hash}' && found.readInt32LE(${hashCharacters}) === sum) cachedData = found.subarray(${headerBytes})
-  }
-  closeSync(file)
-} catch {}
+${readingOfCode(`'${hash}'`)}
 new Script(source, { ...${JSON.stringify(place)}, cachedData }).runInThisContext()(exports, require, module, __filename, __dirname)
 ${mark}`
   if (source.includes('\r')) throw new Error(`${path}: a comment ends with a carriage return`)
   writeFileSync(path, `${launcher}\n//${source.replaceAll('\n', '\n//')}`)
-  const data = compiled(source, place)
-  let sum = 0
-  for (let at = 0; at + 4 <= data.length; at += summedBytes) sum = (sum + data.readInt32LE(at)) | 0
-  const header = Buffer.alloc(headerBytes)
-  header.write(hash)
-  header.writeInt32LE(sum, hashCharacters)
-  writeFileSync(`${path}.cache`, Buffer.concat([header, data]))
-  // Independent of the umask, because every user who runs the program must be able to read it.
-  chmodSync(`${path}.cache`, 0o644)
+  writeCode(path, hash, compileCommands(source, place))
+}
+
+/**
+ * Writes the daemon as a launcher, `<path>.js` with the program, and `<path>.cache` with V8's compiled code. In one file,
+ * the program would be in memory twice. It ends with its hash, so that a launcher can run the program of any build, even
+ * while an upgrade replaces the files one by one.
+ */
+export function writeCachedDaemon(path, text) {
+  const firstLength = text.indexOf('\n')
+  const program = asFunction(text.slice(firstLength))
+  const hash = hashOf(program)
+  writeFileSync(`${path}.js`, `${program}//${hash}`)
+  writeFileSync(
+    path,
+    `${text.slice(0, firstLength)}
+'use strict'
+// The heap is set up, so these flags have done their work. With any flag set, V8 refuses the code that was compiled
+// without it: the program's, and that of the modules of Node.js, which every thread would compile again.
+require('node:v8').setFlagsFromString('--min-semi-space-size=0 --max-semi-space-size=0')
+const { closeSync, fstatSync, openSync, readFileSync, statSync } = require('node:fs')
+const { Script } = require('node:vm')
+const filename = __filename + '.js'
+const source = readFileSync(filename, 'latin1')
+${readingOfCode(`source.slice(-${hashCharacters})`)}
+new Script(source, { filename, cachedData }).runInThisContext()(exports, require, module, __filename, __dirname)
+`,
+  )
+  writeCode(path, hash, compileDaemon(path))
+}
+
+/**
+ * V8's compiled code after the daemon has loaded its modules. Compiling other functions at their first call takes a
+ * twentieth of a first deployment, and storing them all would take 10 MB of memory.
+ */
+function compileDaemon(path) {
+  const script = `
+    const { readFileSync, writeFileSync } = require('node:fs')
+    const path = process.argv[1]
+    const script = new (require('node:vm').Script)(readFileSync(path + '.js', 'latin1'), { filename: path + '.js' })
+    process.on('exit', () => writeFileSync(3, script.createCachedData()))
+    // The code must be stored with the flags that the launcher loads it with.
+    require('node:v8').setFlagsFromString = () => undefined
+    script.runInThisContext()({}, require('node:module').createRequire(path), {}, path, require('node:path').dirname(path))`
+  const { status, stderr, output } = spawnSync(process.execPath, ['-e', script, path, 'load-modules'], {
+    stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
+    maxBuffer: 2 ** 28,
+  })
+  // Other systems cannot load the daemon's native packages.
+  if (status !== 0 && process.platform === 'linux') throw new Error(`${basename(path)} cannot load: ${stderr}`)
+  return output[3]
 }
 
 /** V8's compiled code after `ps` and `build` without a daemon. It contains the functions that most commands use. */
-function compiled(source, place) {
+function compileCommands(source, place) {
   const script = `
     const script = new (require('node:vm').Script)(require('node:fs').readFileSync(0, 'latin1'), ${JSON.stringify(place)})
     process.on('exit', () => require('node:fs').writeSync(3, script.createCachedData()))

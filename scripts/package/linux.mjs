@@ -88,7 +88,7 @@ function tree(work, arch) {
     env: { ...process.env, SKEP_INTERPRETER: `${home}/node` },
   })
   if (!runsHere) {
-    rmSync(at(`${home}/skep.cache`), { force: true })
+    for (const name of ['skep.cache', 'skepd.cache']) rmSync(at(`${home}/${name}`), { force: true })
     rmSync(at(`${home}/node_modules`), { recursive: true })
     copyNativePackages(project, at(`${home}/.`))
   }

@@ -23,6 +23,8 @@ import { commit, version } from '#sys/version.js'
 
 /** `skepd stop-containers [OPTIONS]`: what the unit `skep-containers.service` runs at the shutdown of the host. */
 const stopContainersCommand = 'stop-containers'
+/** The build runs it, and stores the code that V8 has compiled by then (scripts/fast-start.mjs). */
+const loadModulesCommand = 'load-modules'
 
 /** Parses the command line, starts the daemon, and stops it on SIGTERM or SIGINT. */
 async function main(words: readonly string[]): Promise<number> {
@@ -44,6 +46,11 @@ async function main(words: readonly string[]): Promise<number> {
     const replaced = new AbortController()
     process.on('SIGTERM', () => replaced.abort())
     await serveSavedNames(words[1], new ClusterNames(), systemClock, systemRng, replaced.signal)
+    return 0
+  }
+  if (words[0] === loadModulesCommand) {
+    const [{ x509 }] = await Promise.all([import('#pki/x509.js'), import('./daemon.js')])
+    await x509()
     return 0
   }
   if (words[0] === checkHostCommand) {
@@ -176,6 +183,23 @@ function outliveTerminal(): void {
   for (const signal of ['SIGHUP', 'SIGINT', 'SIGQUIT'] as const) process.on(signal, () => undefined)
 }
 
+/** Node.js has compiled code for its modules, which V8 refuses once a flag is set. */
+function loadNodeModules(): void {
+  const names = [
+    'child_process',
+    'dgram',
+    'dns',
+    'fs/promises',
+    'http2',
+    'https',
+    'stream/promises',
+    'worker_threads',
+    'zlib',
+  ]
+  for (const name of names) process.getBuiltinModule(name)
+}
+
+if (!Object.values<unknown>(HiddenCommand).includes(process.argv[2])) loadNodeModules()
 holdYoungGeneration()
 main(process.argv.slice(2)).then(
   (code) => process.exit(code),

@@ -1,4 +1,4 @@
-// The tests start skepd many hundred times, and each start would spend a second of CPU time on compiling it.
+// The tests start skepd many hundred times, with flags of V8 that make it refuse the code that the build has stored.
 //   node compiled-daemon.cjs SKEPD              stores V8's code for all functions of SKEPD, unless it is stored
 //   node --require compiled-daemon.cjs SKEPD    runs SKEPD with the stored code, or as usual if none fits
 const { existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } = require('node:fs')
@@ -11,14 +11,14 @@ const folder = join(__dirname, '../../.cache/compiled-daemon')
 
 /** V8 compares only the length of the source, so the name has to tell builds apart. The tag covers V8's flags. */
 function codePathOf(program) {
-  const { ino, mtimeMs } = statSync(program)
+  const { ino, mtimeMs } = statSync(`${program}.js`)
   return join(folder, `${cachedDataVersionTag()}-${ino}-${mtimeMs}`)
 }
 
-/** The build writes only ASCII. The program's first line becomes a comment. */
+/** The build writes only ASCII. */
 function compile(program, cachedData) {
-  const source = `(function(exports,require,module,__filename,__dirname){//${readFileSync(program, 'latin1')}\n})`
-  return new Script(source, { filename: program, cachedData })
+  const filename = `${program}.js`
+  return new Script(readFileSync(filename, 'latin1'), { filename, cachedData })
 }
 
 function storeCode(program) {

@@ -54,15 +54,16 @@ const shortLifeFlags = [
   // Later versions of V8 lack this flag.
   ...(process.versions.v8.startsWith('11.') ? ['--interrupt-budget=1000000'] : []),
 ]
-const node = [process.execPath, ...(isPlain ? [] : shortLifeFlags)]
+const node = [process.execPath, ...shortLifeFlags]
 
-/** The command of the daemon in `dist/`, with the code that `compileDaemon` has stored. */
-export const builtDaemon: readonly string[] = [...node, '--require', compiler, skepd]
-/** The same daemon without that code and those flags, which take memory. */
+/** The command of the daemon in `dist/` without the lab's code and flags, which take memory. */
 export const plainDaemon: readonly string[] = [process.execPath, skepd]
+/** The same daemon with those flags, and with the code that `compileDaemon` has stored. */
+export const builtDaemon: readonly string[] = isPlain ? plainDaemon : [...node, '--require', compiler, skepd]
 
 /** One process compiles, and the others wait for it. If it fails, daemons only start slower. */
 export async function compileDaemon(): Promise<void> {
+  if (isPlain) return
   compiled ??= exec('flock', [compiler, ...node, compiler, skepd], { env: { PATH: process.env['PATH'] } })
   await compiled
 }
