@@ -25,7 +25,7 @@ export const isWorse = (value: number, than: number, unit: Figure['unit']): bool
 
 /** The name of a row. Every time is a median, or was taken once. */
 export function titleOf({ subject, figure }: Comparison, prefix?: string): string {
-  const name = ['median', 'time'].includes(figure) ? subject : `${subject}, ${figure}`
+  const name = ['median', 'one sample', 'time'].includes(figure) ? subject : `${subject}, ${figure}`
   return prefix === undefined ? name : `${prefix}: ${name.replace(':', ',')}`
 }
 

@@ -86,8 +86,8 @@ export const plan: readonly PlannedBench[] = [
   },
   {
     name: 'writes',
-    args: ['--peer', 'etcd', '--scale', '0.25'],
-    seconds: 35,
+    args: ['--peer', 'etcd', '--scale', '0.5'],
+    seconds: 45,
     peer: 'etcd',
     title: 'Raft',
     shows: /, writes$/,
