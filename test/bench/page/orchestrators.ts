@@ -65,7 +65,7 @@ export function renderReadmeTable(run: PageRun): string {
     `One host with ${machine.cores} cores, Docker ${versions['Docker']}, Nomad ${versions['Nomad']} and Kubernetes ${versions['Kubernetes']}. ` +
       'Each system replaces all replicas at once, and skep, Swarm and Nomad restart without a delay.\n' +
       'Nomad has smaller reservations, no `min_healthy_time` and no cloud fingerprints. Kubernetes is the upstream programs without kube-proxy, DNS and RBAC, not k3s.\n' +
-      '[Performance](docs/reference/performance.md) has all changes, more figures, and [where skep loses](docs/reference/performance.md#where-skep-loses).',
+      '[Performance](docs/reference/performance.md) has all changes, more figures, and every loss.',
   )
 }
 
