@@ -1,4 +1,3 @@
-import { networkInterfaces } from 'node:os'
 import type { SwarmInitOptions, SwarmJoinOptions } from '#api/swarm/backend.js'
 import type { SwarmRestoreOptions } from '#api/swarm/backups.js'
 import { watchWallClock } from '#base/clock-watch.js'
@@ -9,6 +8,7 @@ import type { NodePorts } from '#model/engine-api/swarm.js'
 import type { SwarmRestoreResult } from '#model/data/swarm-backup.js'
 import { AddressChoice } from './address-choice.js'
 import { AddressWatch } from './address-watch.js'
+import { KnownInterfaces } from './known-interfaces.js'
 import { splitAddress } from './addresses.js'
 import type { FormerStates } from './former-states.js'
 import { leaveGroup, leavingManager } from './leaving-manager.js'
@@ -29,6 +29,7 @@ export class SwarmNode implements AsyncDisposable {
   private readonly resumer: SwarmResumer
   private readonly entry: SwarmEntry
   private readonly clockWatch: Disposable
+  private readonly interfaces = new KnownInterfaces()
   private readonly addresses: AddressWatch
 
   constructor(private readonly deps: SwarmNodeDeps) {
@@ -36,7 +37,7 @@ export class SwarmNode implements AsyncDisposable {
     this.clockWatch = watchWallClock(deps.clock, (byMs) => this.resumer.onClockSet(byMs))
     this.addresses = new AddressWatch({
       // A daemon without root learns its host's addresses only when it starts. A swarm of one host uses an inner one.
-      interfaces: () => ({ ...networkInterfaces(), ...deps.outside?.interfaces }),
+      interfaces: () => ({ ...this.interfaces.read(), ...deps.outside?.interfaces }),
       engineId: deps.engineId,
       member: () => this.node.membership,
       onChange: () => this.node.work.run(() => this.resumer.restartMembership()),
@@ -168,6 +169,7 @@ export class SwarmNode implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.clockWatch[Symbol.dispose]()
     this.addresses[Symbol.dispose]()
+    this.interfaces[Symbol.dispose]()
     await this.node.work.run(() => this.node.stopMembership())
   }
 }
