@@ -22,7 +22,7 @@ const earlyMaxMs = 3
 /**
  * The delay before the next round of periodic work: until the next multiple of `periodMs` on the monotonic clock, but at
  * least half a period. Waking a process costs more than most checks do, and rounds that are aligned share their wake-ups.
- * So choose a period that is a multiple of 2 s or of 5 s.
+ * Most periods are multiples of 2 s or of 5 s.
  */
 export function alignedDelayMs(clock: Clock, periodMs: number): number {
   const leftMs = periodMs - ((clock.monotonicMs() + earlyMaxMs) % periodMs) + earlyMaxMs

@@ -42,10 +42,8 @@ export class ClosedPorts implements Disposable {
     const found = await this.findAll()
     this.confirmed = [...found].flatMap(([key, closed]) => (this.last.has(key) ? [closed] : []))
     this.last = found
-    if (this.timer)
-      this.scheduleCheck(
-        found.size > this.confirmed.length ? confirmAfterMs : alignedDelayMs(this.deps.clock, checkPeriodMs),
-      )
+    const hasNew = found.size > this.confirmed.length
+    if (this.timer) this.scheduleCheck(hasNew ? confirmAfterMs : alignedDelayMs(this.deps.clock, checkPeriodMs))
   }
 
   private async findAll(): Promise<Map<string, ClosedPort>> {

@@ -29,11 +29,8 @@ export function superviseContainers(context: EngineContext): () => void {
         context.log.error('cannot check a container: retrying', { container: container.id, err })
       }
     }
-    if (!stopped)
-      timer = context.clock.setTimer(
-        due.length > 0 ? 0 : alignedDelayMs(context.clock, checkPeriodMs),
-        checkSupervisors,
-      )
+    const delayMs = due.length > 0 ? 0 : alignedDelayMs(context.clock, checkPeriodMs)
+    if (!stopped) timer = context.clock.setTimer(delayMs, checkSupervisors)
   }
   return () => {
     stopped = true
