@@ -13,6 +13,7 @@ import { foundCluster } from '#manager/trust/ca/found-cluster.js'
 import { createUnlockKey } from '#manager/trust/keys/unlock-key.js'
 import { defaults } from '#model/defaults.js'
 import type { SwarmRestoreResult } from '#model/data/swarm-backup.js'
+import { builtInAuthorities } from '#sys/built-in-authorities.js'
 import type { AddressChoice } from '../address-choice.js'
 import { joinAddress, splitAddress } from '../addresses.js'
 import { PortChoice } from '../beside-docker/port-choice.js'
@@ -52,6 +53,8 @@ export class SwarmEntry {
           known,
         )
       this.assertInNone()
+      // Its thread works while the certificates are created.
+      void builtInAuthorities()
       const ports = await PortChoice.read(this.deps.hostPorts)
       const { isBesideDocker } = ports
       const dataPathPort = options.dataPathPort || ports.replaceDataPathPort(defaults.dataPathPort)
