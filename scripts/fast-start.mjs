@@ -162,18 +162,22 @@ function compileDaemon(path) {
   return output[3]
 }
 
-/** V8's compiled code after `ps` and `build` without a daemon. It contains the functions that most commands use. */
+/**
+ * V8's compiled code after `ps`, `build` and `stack deploy` without a daemon. Every command loads all of it, so each
+ * further one makes the others slower.
+ */
 function compileCommands(source, place) {
   const script = `
     const script = new (require('node:vm').Script)(require('node:fs').readFileSync(0, 'latin1'), ${JSON.stringify(place)})
     process.on('exit', () => require('node:fs').writeSync(3, script.createCachedData()))
     process.exit = () => undefined
-    for (const command of [['ps'], ['build', '--progress', 'plain', '-t', 'one', '.']]) {
-      process.argv = [process.execPath, 'skep', '-H', 'unix:///nowhere', ...command]
+    for (const command of ['ps', 'build --progress plain -t one .', 'stack deploy -c stack.yml one']) {
+      process.argv = [process.execPath, 'skep', '-H', 'unix:///nowhere', ...command.split(' ')]
       script.runInThisContext()({}, require, {}, '/', '/')
     }`
   const folder = mkdtempSync(join(tmpdir(), 'skep-compile-'))
   writeFileSync(join(folder, 'Dockerfile'), 'FROM scratch\n')
+  writeFileSync(join(folder, 'stack.yml'), 'services:\n  web:\n    image: one\n    ports: ["80:80"]\n')
   const { output } = spawnSync(process.execPath, ['-e', script], {
     input: source,
     cwd: folder,
