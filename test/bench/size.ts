@@ -6,14 +6,14 @@ import { SimulatedNodes } from './size/simulated-nodes.js'
 import type { Size, SizedSwarm } from './size/sized-swarm.js'
 import { rounded, summarise } from './statistics.js'
 
-/** They fill the service's history of tasks, so that each measured update also removes old ones. */
-const warmUpdates = 5
+/** They have V8 optimise the code of an update, and fill the history of tasks, so that each later one removes old tasks. */
+const warmUpdates = 12
 const usualUpdates = 5
 /** The removal of old tasks and the verdict follow the end of an update, and count for its CPU time. */
 const afterUpdateMs = 500
 /** V8 goes on compiling and collecting garbage for a while after work. */
-const settleMs = 5_000
-/** A multiple of the periods of the daemons' timers. */
+const settleMs = 3_000
+/** A multiple of the periods of most timers in the daemons. */
 const restMs = 10_000
 
 /** Whether the cost of one service's update, and the cost at rest, grow with the number of other services. */
@@ -43,7 +43,7 @@ async function measureSizes(context: BenchContext, swarm: SizedSwarm): Promise<F
   const updates = repetitions(context, usualUpdates)
 
   const restAtSize = await restAt('at size')
-  await measureUpdates(swarm, warmUpdates)
+  for (let round = 0; round < warmUpdates; round++) await swarm.updateOne(0)
   const atSize = await measureUpdates(swarm, updates)
   add('CPU at rest, ratio to a tenth', 'times', restAtSize / (await restAt('at a tenth')))
   await restAt('alone')
@@ -74,7 +74,7 @@ async function measureUpdates(swarm: SizedSwarm, count: number): Promise<{ tookM
   const cpuMs: number[] = []
   for (let round = 0; round < count; round++) {
     const [startCpuMs, startMs] = [await swarm.cpuMs(), performance.now()]
-    await swarm.updateOne()
+    await swarm.updateOne(1)
     tookMs.push(performance.now() - startMs)
     await wait(afterUpdateMs)
     cpuMs.push((await swarm.cpuMs()) - startCpuMs)

@@ -145,8 +145,8 @@ const calls = {
     })
   },
 
-  /** Replaces the tasks of one service, one after another. Resolves when the store has the end of the update. */
-  async updateService(name: string): Promise<void> {
+  /** Replaces the tasks of one service. Resolves when the store has the end of the update. */
+  async updateService({ name, parallelism }: { name: string; parallelism: number }): Promise<void> {
     const { control, store } = manager()
     const { id, meta, spec } = must(store.view().byName('service', name), 'the service exists')
     using ends = store.watch(
@@ -156,7 +156,7 @@ const calls = {
         change.object.spec.task.forceUpdate > spec.task.forceUpdate,
     )
     const task = { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 }
-    const update = { ...must(spec.update, 'it has settings for updates'), parallelism: 1, monitorNs: 1e6 }
+    const update = { ...must(spec.update, 'it has settings for updates'), parallelism, monitorNs: 1e6 }
     await control.updateService(id, meta.version, { ...spec, task, update }, false)
     await ends.takeAll()
   },

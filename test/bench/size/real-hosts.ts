@@ -7,6 +7,7 @@ import { systemClock } from '#sys/system-clock.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { Lab } from '../../lab/lab.js'
 import { busyboxArchive } from '../../support/images/busybox-image.js'
+import { eventually } from '../../support/eventually.js'
 import type { BenchContext } from '../bench.js'
 import { mountExecRoot } from '../exec-root.js'
 import { cpuMs } from '../measured-engine.js'
@@ -32,7 +33,7 @@ export class RealHosts implements SizedSwarm {
   private running: RunningContainers | undefined
 
   private constructor(
-    readonly lab: Lab,
+    private readonly lab: Lab,
     private readonly say: BenchContext['say'],
   ) {
     this.engines = lab.hosts.map((host) => new SkepEngine(host))
@@ -49,17 +50,20 @@ export class RealHosts implements SizedSwarm {
     }
     if (size === 'at a tenth') {
       await this.manager.skep('stack', 'rm', ...stacks.slice(1))
+      await this.whenOnlyLeft(`${stacks[0]}_`)
       return this.whenRunning(taskCount + addedTasks)
     }
     const names = (await this.manager.skep('service', 'ls', '--format', '{{.Name}}')).split('\n')
     await this.manager.skep('service', 'rm', ...names.filter((name) => name !== updated))
+    await this.whenOnlyLeft(`${updated}.`)
     return this.whenRunning(updatedReplicas)
   }
 
-  async updateOne(): Promise<void> {
+  async updateOne(parallelism: number): Promise<void> {
     const { system } = new EngineApi(new Client({ host: `unix://${this.manager.socketPath}` }))
     const events = await system.events({ filters: { type: ['service'] } }, AbortSignal.timeout(timeoutMs))
-    await this.manager.skep('service', 'update', '--detach', '--force', '--update-monitor', '1ms', updated)
+    const flags = ['--update-parallelism', String(parallelism), '--update-monitor', '1ms']
+    await this.manager.skep('service', 'update', '--detach', '--force', ...flags, updated)
     for await (const { Actor } of events) if (Actor?.Attributes?.['updatestate.new'] === 'completed') return
     throw new Error(`the events ended before the update of ${updated}`)
   }
@@ -96,6 +100,15 @@ export class RealHosts implements SizedSwarm {
       await this.whenRunning((copy + 1) * taskCount)
     }
     await manager.skep('service', 'scale', '--detach', `${updated}=${updatedReplicas}`)
+  }
+
+  /** Removing containers goes on long after they have ended, and must not count as rest. */
+  private async whenOnlyLeft(prefix: string): Promise<void> {
+    for (const host of this.lab.hosts) {
+      const areOthersGone = async (): Promise<boolean> =>
+        (await host.getJson<{ Names: string[] }[]>('/containers/json?all=1')).every(({ Names: [name] }) => name?.startsWith(`/${prefix}`))
+      await eventually(`only containers of ${prefix} are left`, areOthersGone, { timeoutMs, everyMs: 1_000 })
+    }
   }
 
   private async whenRunning(count: number): Promise<number> {

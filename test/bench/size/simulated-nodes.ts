@@ -13,7 +13,7 @@ const updated = 'service-0'
 export class SimulatedNodes implements SizedSwarm {
   readonly subject = `${names.length * replicas} tasks on ${nodeCount} simulated nodes`
 
-  private constructor(readonly swarm: ScaleSwarm) {}
+  private constructor(private readonly swarm: ScaleSwarm) {}
 
   static async create(): Promise<SimulatedNodes> {
     return new SimulatedNodes(await ScaleSwarm.start(1))
@@ -25,8 +25,8 @@ export class SimulatedNodes implements SizedSwarm {
     return serviceCounts[size] * replicas
   }
 
-  updateOne(): Promise<void> {
-    return this.swarm.leader.call('updateService', updated)
+  updateOne(parallelism: number): Promise<void> {
+    return this.swarm.leader.call('updateService', { name: updated, parallelism })
   }
 
   /** The agents' time is left out, because they apply nothing to a host. */

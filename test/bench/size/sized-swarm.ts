@@ -7,8 +7,8 @@ export interface SizedSwarm extends AsyncDisposable {
   readonly subject: string
   /** Resolves with the number of tasks when only these run. */
   resize(size: Size): Promise<number>
-  /** Replaces the tasks of one service, one after another. Resolves at the event that ends the update. */
-  updateOne(): Promise<void>
+  /** Replaces the tasks of one service, so many at a time, or all with 0. Resolves at the event that ends the update. */
+  updateOne(parallelism: number): Promise<void>
   /** The CPU time that the daemons have used. */
   cpuMs(): Promise<number>
 }
