@@ -106,7 +106,9 @@ export class RealHosts implements SizedSwarm {
   private async whenOnlyLeft(prefix: string): Promise<void> {
     for (const host of this.lab.hosts) {
       const areOthersGone = async (): Promise<boolean> =>
-        (await host.getJson<{ Names: string[] }[]>('/containers/json?all=1')).every(({ Names: [name] }) => name?.startsWith(`/${prefix}`))
+        (await host.getJson<{ Names: string[] }[]>('/containers/json?all=1')).every(({ Names: [name] }) =>
+          name?.startsWith(`/${prefix}`),
+        )
       await eventually(`only containers of ${prefix} are left`, areOthersGone, { timeoutMs, everyMs: 1_000 })
     }
   }

@@ -5,11 +5,15 @@ import type { Size, SizedSwarm } from './sized-swarm.js'
 const nodeCount = 50
 const replicas = 10
 const names = Array.from({ length: 250 }, (_, at) => `service-${at}`)
-const serviceCounts: Record<Size, number> = { 'at size': names.length, 'at a tenth': names.length / 10, alone: 1 }
-/** The first service has a published port, as every tenth does. */
-const updated = 'service-0'
+/** It has no published port, which all nodes would hear of even when the service is alone. */
+const updated = 'service-1'
+const kept: Record<Size, string[]> = {
+  'at size': names,
+  'at a tenth': names.slice(0, names.length / 10),
+  alone: [updated],
+}
 
-/** One real manager, and simulated nodes. Ten services share each overlay network. */
+/** One real manager, and simulated nodes. Ten services share each overlay network, and one of them publishes a port. */
 export class SimulatedNodes implements SizedSwarm {
   readonly subject = `${names.length * replicas} tasks on ${nodeCount} simulated nodes`
 
@@ -21,8 +25,12 @@ export class SimulatedNodes implements SizedSwarm {
 
   async resize(size: Size): Promise<number> {
     if (size === 'at size') await this.deployAll()
-    else await this.swarm.leader.call('removeServices', names.slice(serviceCounts[size]))
-    return serviceCounts[size] * replicas
+    else
+      await this.swarm.leader.call(
+        'removeServices',
+        names.filter((name) => !kept[size].includes(name)),
+      )
+    return kept[size].length * replicas
   }
 
   updateOne(parallelism: number): Promise<void> {
