@@ -144,8 +144,8 @@ export class RequestMeter {
 
   private takeRates(loadOf: (serviceId: string, taskId: string) => TaskLoad): void {
     const nowMs = this.deps.clock.monotonicMs()
-    // The first report may come right after the first request.
-    const seconds = Math.max(usagePeriodMinMs, nowMs - this.measuredMs) / 1_000
+    // The first report may come right after the first request. Later ones are at least half a period apart.
+    const seconds = Math.max(usagePeriodMinMs / 2, nowMs - this.measuredMs) / 1_000
     this.measuredMs = nowMs
     for (const byTask of this.tallies.values()) {
       for (const tally of byTask.values()) {

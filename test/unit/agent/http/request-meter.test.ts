@@ -129,6 +129,15 @@ withPrograms(describe, 'haproxy')('the access log and the request figures of a p
     assert.deepEqual([idle.counts, idle.loads], [[], []])
   })
 
+  it('keeps a steady rate when a late report is followed by a punctual one', async () => {
+    const meter = newMeter()
+    for (const afterMs of [2_750, 1_250]) {
+      appendLines(afterMs / 250)
+      await proxy.clock.advance(afterMs)
+      assert.equal((await meter.measure()).loads[0]?.perSecond, 4)
+    }
+  })
+
   it('repeats a batch until it is taken, and counts the time without a daemon once and in no rate', async () => {
     const meter = newMeter()
     appendLines(2)
