@@ -28,8 +28,9 @@ case "${1:-install}" in
       echo "install.sh: the programs of this archive do not run on this host. skep supports $supported_systems." >&2
       exit 1
     fi
-    # Replaced by renames: the programs may be running.
-    files | while read -r path; do
+    # Replaced by renames: the programs may be running. In this order, the launcher skepd comes after skepd.js, so an
+    # installation that is cut short leaves no launcher without a program.
+    files | sort -r | while read -r path; do
       mkdir -p "$(dirname "$path")"
       cp -P ".$path" "$path.new"
       mv -f "$path.new" "$path"

@@ -74,8 +74,12 @@ describe('old programs and libraries', () => {
   })
 
   describe("and the archive's install.sh", () => {
-    /** The script ends where it would first change this machine. */
-    async function install(PATH: string, hasSkep = false): Promise<ExecResult> {
+    /** `stubs` keep the script from changing this machine. By default, it ends where it would first do so. */
+    async function install(
+      PATH: string,
+      hasSkep = false,
+      stubs = 'mkdir() { echo installs; exit; }',
+    ): Promise<ExecResult> {
       const scripts = join(repositoryRoot, 'scripts')
       const checks = await execOk(process.execPath, [join(scripts, 'host-programs.mjs'), 'checks'])
       const installer = readFileSync(join(scripts, 'package/install.sh'), 'utf8').replace(
@@ -83,7 +87,7 @@ describe('old programs and libraries', () => {
         hasSkep ? '/' : '/nowhere',
       )
       mkdirSync(join(folder, 'files'), { recursive: true })
-      writeFileSync(join(folder, 'install.sh'), `set -e\n${checks}\nmkdir() { echo installs; exit; }\n${installer}`)
+      writeFileSync(join(folder, 'install.sh'), `set -e\n${checks}\n${stubs}\n${installer}`)
       return exec('sh', [join(folder, 'install.sh')], { env: { PATH } })
     }
 
@@ -95,6 +99,15 @@ describe('old programs and libraries', () => {
       const warned = await install(PATH, true)
       assert.equal(warned.stdout, 'installs\n')
       assert.match(warned.stderr, /has conmon 2.0.25/)
+    })
+
+    it("puts the daemon's launcher in place after its program", async () => {
+      const stubs = `find() { printf './usr/lib/skep/%s\\n' skepd skepd.js skepd.cache; }
+mkdir() { [ "$2" != /etc/skep ] || exit 0; }
+cp() { :; }
+mv() { basename "$3"; }`
+      const { stdout } = await install(pathWithDebian11(), true, stubs)
+      assert.equal(stdout, 'skepd.js\nskepd.cache\nskepd\n')
     })
 
     it('refuses any host on which containers would fail', async () => {
