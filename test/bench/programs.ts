@@ -16,6 +16,12 @@ const usualRuns = 30
 /** The kernel makes a container wait longer if none was started just before, which is the usual case. */
 const pauseMs = 30
 const [skepPs, dockerPs] = ['the command line, ps', 'docker ps']
+const [skepVersion, dockerVersion] = ['skep --version', 'docker --version']
+/** Docker's command for each of skep's. */
+const peerCommands = new Map([
+  [skepPs, dockerPs],
+  [skepVersion, dockerVersion],
+])
 
 /**
  * The time of programs alone: the command line, and what no engine can save of `docker run`, which is the client's own
@@ -28,9 +34,9 @@ export const benchPrograms: Bench = async (context) => {
   const empty = join(host.folder, 'empty.cjs')
   writeFileSync(empty, '')
   const commands = new Map([
-    ['skep --version', [join(programsFolder, 'skep'), '--version']],
+    [skepVersion, [join(programsFolder, 'skep'), '--version']],
     ['an empty program of Node.js', ['node', empty]],
-    ['docker --version', ['docker', '--version']],
+    [dockerVersion, ['docker', '--version']],
     [skepPs, [join(programsFolder, 'skep'), ...ps]],
     [dockerPs, ['docker', ...ps]],
   ])
@@ -49,18 +55,21 @@ export const benchPrograms: Bench = async (context) => {
     }
   }
   await engine.stop()
-  const besideDocker = { peer: summarise(tookMs.get(dockerPs) ?? []).median, peerName: 'Docker' }
-  tookMs.delete(dockerPs)
-  return [...tookMs].map(
-    ([subject, values]): Figure => ({
-      bench: 'programs',
-      subject,
-      figure: 'median',
-      unit: 'ms',
-      skep: summarise(values).median,
-      ...(subject === skepPs && besideDocker),
-    }),
-  )
+  const medianOf = (subject: string): number => summarise(tookMs.get(subject) ?? []).median
+  const ofDocker = new Set(peerCommands.values())
+  return [...commands.keys()]
+    .filter((subject) => !ofDocker.has(subject))
+    .map((subject): Figure => {
+      const peerCommand = peerCommands.get(subject)
+      return {
+        bench: 'programs',
+        subject,
+        figure: 'median',
+        unit: 'ms',
+        skep: medianOf(subject),
+        ...(peerCommand !== undefined && { peer: medianOf(peerCommand), peerName: 'Docker' }),
+      }
+    })
 }
 
 /** The command for a container with crun's example settings: no overlay, network, filter of system calls or log. */
