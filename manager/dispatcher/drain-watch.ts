@@ -60,8 +60,8 @@ export class DrainWatch {
   }
 
   /**
-   * Resolves when these nodes have applied the changes that their feeds require, as far as each is waited for, but not before
-   * `ready`. Throws `unavailable` if this manager stops leading.
+   * Resolves when these nodes have applied the changes that their feeds require, as far as each is waited for,
+   * but not before `ready`. Throws `unavailable` if this manager stops leading.
    */
   done(ready: (ended: AbortSignal) => Promise<readonly string[]>, signal: AbortSignal): Promise<void> {
     return this.runWithLimit(async (ended) => {

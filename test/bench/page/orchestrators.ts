@@ -27,18 +27,18 @@ const changes = [
 ]
 
 const causes = [
-  '**This Kubernetes is not k3s.** It is etcd, the API server, the controller manager, the scheduler, kubelet and containerd as separate programs. k3s joins ' +
-    'most of them, and should need less memory. Its default rate limits apply, and kubelet looks for dead containers once a second.',
-  "Nomad's start includes a pause of 15 to 30 s if its client registers before its server is ready. Most of its memory with replicas is two log " +
+  '**This Kubernetes is not k3s.** The benchmark starts six upstream programs, each in its own process, so its memory says little about k3s. ' +
+    'The default rate limits apply, and kubelet takes up to a second to notice that a container has died.',
+  "If Nomad's server refuses the first registration of its client, the start takes 15 to 30 s longer. Nomad's memory includes two log " +
     'processes for each task. Its licence, the BUSL, is not open source.',
-  "skep uses crun and the others runc, so part of skep's lead is the runtime's.",
+  'The figures include the container runtime, which favours skep: its crun is faster than the runc of the others.',
 ]
 
 /** The section of the page about the bench `peers`. */
 export function renderOrchestrators(run: PageRun): string {
   return joinBlocks(
     '## Beside Swarm, Nomad and Kubernetes',
-    'Each system runs the same web server on one host. A replica counts once it answers an outside probe with the right version. CPU is that of the whole ' +
+    'Each system runs the same web server on one host. A step ends when a client outside has got the expected page from every replica. CPU is that of the whole ' +
       'system: at rest as a share of one core, and for a step until 6 s after it. Memory is the PSS of all processes but the replicas. The best figure is bold.',
     renderTable(run, figureOrder),
     describeBlocked(run),
@@ -63,9 +63,9 @@ export function renderReadmeTable(run: PageRun): string {
   return joinBlocks(
     renderTable(run, readmeFigures),
     `One host with ${machine.cores} cores, Docker ${versions['Docker']}, Nomad ${versions['Nomad']} and Kubernetes ${versions['Kubernetes']}. ` +
-      'Each system replaces all replicas at once, and skep, Swarm and Nomad restart without a delay.\n' +
+      'Each system replaces all replicas at once, and skep, Swarm and Nomad restart without a delay. skep runs crun, the others runc.\n' +
       'Nomad has smaller reservations, no `min_healthy_time` and no cloud fingerprints. Kubernetes is the upstream programs without kube-proxy, DNS and RBAC, not k3s.\n' +
-      '[Performance](docs/reference/performance.md) has all changes, more figures, and every loss.',
+      '[Performance](docs/reference/performance.md) has all changes, more figures, and every loss of that run.',
   )
 }
 

@@ -17,7 +17,8 @@ export function renderSizes(figures: readonly Figure[]): string {
   if (rows.size === 0) return ''
   return joinBlocks(
     '## Larger swarms',
-    'What one service costs beside many others. [Simulated nodes](cluster.md#large-swarms) run no containers.',
+    'What one service costs beside many others. The update replaces one task at a time, without a monitoring period. CPU is that of the daemons. ' +
+      '[Simulated nodes](cluster.md#large-swarms) run no containers, and only their manager is measured.',
     formatTable(
       ['', 'one service alone', 'a tenth of the size', 'full size'],
       [...rows].map(([title, cells]) => [title, ...cells]),

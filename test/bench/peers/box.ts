@@ -37,8 +37,8 @@ const logLines = 8
 
 /**
  * A host of the lab with its own root directory, processes, mounts and cgroups. A system in it keeps its default paths,
- * cannot set the machine's sysctls, and reaches no other machine. The first process is a shell that reads commands
- * from this one. When its input closes, also because this process was killed, the kernel ends all others in the box.
+ * cannot set the machine's sysctls, and reaches no other machine. Commands go through a pipe to a shell, which is
+ * process 1 there. So nothing in the box outlives the benchmark, even if that is killed.
  */
 export class Box implements AsyncDisposable {
   /** The root directory, without what is mounted in the box. */

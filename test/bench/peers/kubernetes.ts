@@ -27,7 +27,7 @@ const token = 'bench'
 const ports = { etcd: 2379, api: 6443 }
 const deploymentPath = '/apis/apps/v1/namespaces/default/deployments/web?fieldManager=bench'
 
-/** Negative OOM scores need a capability that the machine may lack. */
+/** Without CAP_SYS_RESOURCE, a sandbox starts only with `restrict_oom_score_adj`. */
 const containerdConfig = `version = 2
 [plugins."io.containerd.grpc.v1.cri"]
 sandbox_image = "${sandboxImage}"

@@ -51,7 +51,7 @@ export const nomad: System = {
         Name: 'web',
         Driver: 'docker',
         Config: { image: webImage, args: [version] },
-        // With the default reservation, the replicas would not fit on a small machine.
+        // By default, 30 replicas would reserve 9 GB.
         Resources: { CPU: 20, MemoryMB: 64 },
       }
       const group = {

@@ -19,8 +19,8 @@ const pauseShare = 0.02
 const answerTimeoutMs = 250
 
 /**
- * Judges every system alike, and asks none of them. A replica counts once its web server has answered with the right
- * version, and for as long as that process lives.
+ * Finds the replicas among a box's processes, so that no system spends time on being watched. Each web server is asked
+ * for its version until it first answers.
  */
 export class Probe {
   /** The version of each server that was asked. Undefined until it has answered. */
