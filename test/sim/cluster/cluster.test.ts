@@ -3,6 +3,7 @@ import { SimCluster } from './cluster.js'
 import {
   outlivesCut,
   promotesAfterStop,
+  reportsAfterCut,
   restartsWithoutManager,
   returnsWithVolume,
   stopsOnDisconnect,
@@ -78,6 +79,8 @@ describe('a simulated swarm', () => {
   it('opens a volume only after its old task has stopped, on a node that returns', returnsWithVolume)
 
   it('stops a task with --stop-on-disconnect before it runs elsewhere', stopsOnDisconnect)
+
+  it('repeats a report that was lost with its session', reportsAfterCut)
 
   it('restarts a container on a node without a manager, by its policy', restartsWithoutManager)
 

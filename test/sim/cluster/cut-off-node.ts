@@ -4,7 +4,7 @@ import type { ContainerSpec } from '#model/containers/container-spec.js'
 import { CopyLabel, mountsWithCopies } from '#model/data/copy-labels.js'
 import type { RestartPolicy } from '#model/service.js'
 import { stopOnDisconnectLabel } from '#model/services/stop-on-disconnect.js'
-import { taskStateName } from '#model/task-state.js'
+import { TaskState, taskStateName } from '#model/task-state.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import { SimCluster } from './cluster.js'
 import type { SimHost } from './host.js'
@@ -93,6 +93,20 @@ export function returnsWithVolume(): Promise<void> {
     await cluster.until('the next task runs', 60_000, () =>
       cluster.containers.all.some((one) => one !== old && one.host === host.name),
     )
+  })
+}
+
+/** A container crashes during a short cut, in which the connection breaks. Throws unless the manager hears of it. */
+export function reportsAfterCut(): Promise<void> {
+  const restart = { condition: 'none', delayNs: 0, maxAttempts: 0, windowNs: 0 } as const
+  return cutOff({ restart }, async (cluster, host) => {
+    host.engine.crashAll()
+    await cluster.run(1_000)
+    cluster.wire.reset(host.name, 'n1')
+    await cluster.run(1_000)
+    cluster.wire.heal()
+    const hasFailed = (): boolean => cluster.leader?.store.view().list('task')[0]?.status.state === TaskState.failed
+    await cluster.until('the report of the crash', 30_000, hasFailed)
   })
 }
 

@@ -47,7 +47,12 @@ import { createTestStore } from '#test/support/cluster/memory-cluster.js'
 import { service, task } from '#test/support/cluster/objects.js'
 import type { NetworkChange } from '#wire/services/dispatcher-service.js'
 import { replaceMethod, type PlantedFault } from './fault.js'
-import { restartsWithoutManager, returnsWithVolume, stopsOnDisconnect } from '../cluster/cut-off-node.js'
+import {
+  reportsAfterCut,
+  restartsWithoutManager,
+  returnsWithVolume,
+  stopsOnDisconnect,
+} from '../cluster/cut-off-node.js'
 import type { Feature } from '../cluster/features.js'
 import { fillsNode } from '../cluster/full-node.js'
 import { survivesLeaderAtEveryStep } from '../cluster/interrupted-rollouts.js'
@@ -113,7 +118,7 @@ export const clusterFaults: readonly PlantedFault[] = [
   {
     name: 'a new leader forgets which addresses tasks have',
     plant: () => replaceMethod(Allocations.prototype, 'restoreAttachment', nothing),
-    check: life(5),
+    check: allocatesAtNewLeader,
   },
   {
     name: 'a port is published by two services',
@@ -260,7 +265,7 @@ export const clusterFaults: readonly PlantedFault[] = [
       ]
       return () => removals.forEach((remove) => remove())
     },
-    check: life(104),
+    check: reportsAfterCut,
   },
   {
     name: 'an agent does not come back after its session broke',
