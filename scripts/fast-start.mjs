@@ -126,9 +126,6 @@ export function writeCachedDaemon(path, text) {
     path,
     `${text.slice(0, firstLength)}
 'use strict'
-// The heap is set up, so these flags have done their work. With any flag set, V8 refuses the code that was compiled
-// without it: the program's, and that of the modules of Node.js, which every thread would compile again.
-require('node:v8').setFlagsFromString('--min-semi-space-size=0 --max-semi-space-size=0')
 const { closeSync, fstatSync, openSync, readFileSync, statSync } = require('node:fs')
 const { Script } = require('node:vm')
 const filename = __filename + '.js'
@@ -137,23 +134,22 @@ ${readingOfCode(`source.slice(-${hashCharacters})`)}
 new Script(source, { filename, cachedData }).runInThisContext()(exports, require, module, __filename, __dirname)
 `,
   )
-  writeCode(path, hash, compileDaemon(path))
+  writeCode(path, hash, compileDaemon(path, text.slice(0, firstLength).match(/--[a-z]\S+/g) ?? []))
 }
 
 /**
  * V8's compiled code after the daemon has loaded its modules. Compiling other functions at their first call takes a
- * twentieth of a first deployment, and storing them all would take 10 MB of memory.
+ * twentieth of a first deployment, and storing them all would take 10 MB of memory. V8 accepts the code only with the
+ * same `flags`.
  */
-function compileDaemon(path) {
+function compileDaemon(path, flags) {
   const script = `
     const { readFileSync, writeFileSync } = require('node:fs')
     const path = process.argv[1]
     const script = new (require('node:vm').Script)(readFileSync(path + '.js', 'latin1'), { filename: path + '.js' })
     process.on('exit', () => writeFileSync(3, script.createCachedData()))
-    // The code must be stored with the flags that the launcher loads it with.
-    require('node:v8').setFlagsFromString = () => undefined
     script.runInThisContext()({}, require('node:module').createRequire(path), {}, path, require('node:path').dirname(path))`
-  const { status, stderr, output } = spawnSync(process.execPath, ['-e', script, path, 'load-modules'], {
+  const { status, stderr, output } = spawnSync(process.execPath, [...flags, '-e', script, path, 'load-modules'], {
     stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
     maxBuffer: 2 ** 28,
   })

@@ -183,24 +183,8 @@ function outliveTerminal(): void {
   for (const signal of ['SIGHUP', 'SIGINT', 'SIGQUIT'] as const) process.on(signal, () => undefined)
 }
 
-/** Node.js has compiled code for its modules, which V8 refuses once a flag is set. */
-function loadNodeModules(): void {
-  const names = [
-    'child_process',
-    'dgram',
-    'dns',
-    'fs/promises',
-    'http2',
-    'https',
-    'stream/promises',
-    'worker_threads',
-    'zlib',
-  ]
-  for (const name of names) process.getBuiltinModule(name)
-}
-
-if (!Object.values<unknown>(HiddenCommand).includes(process.argv[2])) loadNodeModules()
-holdYoungGeneration()
+// V8 stores its flags with the code, and a start loads that code before this line.
+if (process.argv[2] !== loadModulesCommand) holdYoungGeneration()
 main(process.argv.slice(2)).then(
   (code) => process.exit(code),
   (thrown: unknown) => {

@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { repositoryRoot } from '../../lab/lab-paths.js'
 
-/** Sets a flag of V8 while it runs, as skepd does. */
-const programOf = (word: string): string => `#!/usr/bin/env -S node --min-semi-space-size=2 --max-semi-space-size=32 --
-require('node:v8').setFlagsFromString('--semi-space-growth-factor=1')
+const ownFlag = '--max-semi-space-size=32'
+const programOf = (word: string): string => `#!/usr/bin/env -S node ${ownFlag} --
+'use strict'
 function fail() { throw new Error('on line three') }
 if (process.argv[2] === 'throw') fail()
 process.stdout.write('${word} ' + require('node:path').basename(__filename))
@@ -32,7 +32,7 @@ describe("the daemon's launcher", () => {
     })
   }
   const run = (...flags: string[]): string =>
-    execFileSync(process.execPath, [...flags, '--require', join(folder, 'spy.cjs'), path], { encoding: 'utf8' })
+    execFileSync(process.execPath, [ownFlag, ...flags, '--require', join(folder, 'spy.cjs'), path], { encoding: 'utf8' })
 
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'skep-launcher-'))
@@ -42,8 +42,8 @@ describe("the daemon's launcher", () => {
   })
   afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
-  it('uses the stored code with and without the flags of its first line, also through a link', () => {
-    assert.equal(run('--min-semi-space-size=2', '--max-semi-space-size=32'), 'stored, old daemon')
+  it('uses the stored code with the flags of its first line, also through a link', () => {
+    assert.equal(run(), 'stored, old daemon')
     symlinkSync(path, join(folder, 'link'))
     path = join(folder, 'link')
     assert.equal(run(), 'stored, old daemon')
