@@ -1,5 +1,6 @@
 import { chmodSync, chownSync, existsSync, lstatSync, mkdirSync } from 'node:fs'
 import { chmod, mkdir, readdir, rename } from 'node:fs/promises'
+import { release } from 'node:os'
 import { isAbsolute, join } from 'node:path'
 import type { IdSource } from '#base/id.js'
 import type { Bucket, KeyValueStore } from '#base/key-value.js'
@@ -10,6 +11,7 @@ import { isInUserNamespace } from '../kernel/own-users.js'
 import { mountMapped } from '../kernel/mapped-mount.js'
 import { mount, mountDataBytesMax, mountsBelow, unmountAll, unmountAside } from '../kernel/mount.js'
 import { syncFileSystem } from '../kernel/files.js'
+import { kernelAtLeast } from '../runtime/bundle/seccomp.js'
 import { FileRecords, type FileBucket } from './file-records.js'
 import type { FuseOverlay } from './fuse-overlay.js'
 import { inheritFolders } from './inherit-folders.js'
@@ -43,6 +45,8 @@ interface WritableRecord {
 
 /** Docker's limit. One page of mount options has room for this many short names. */
 const layersDeepMax = 125
+/** The first kernel with volatile mounts (Documentation/filesystems/overlayfs.rst). */
+const volatileKernel = '5.10'
 /** Fewer bytes than this are not synced early, because the sync at the end of the build writes them quickly. */
 const syncedBytesMin = 16 * 1024 * 1024
 /** The directory where all layers are mounted with other owners, while an overlay of them is mounted. */
@@ -535,8 +539,10 @@ export class OverlaySnapshotter implements Snapshotter {
   }
 
   private async probe(): Promise<void> {
+    // Unless the mount is volatile, its end waits until all that other programs have written is on the disk.
+    const ephemeral = kernelAtLeast(release(), volatileKernel)
     try {
-      await this.tryMount((record, merged, lowers) => this.mountOverlay(record, merged, lowers))
+      await this.tryMount(({ id }, merged, lowers) => this.mountOverlay({ id, ephemeral }, merged, lowers))
     } catch (thrown) {
       const why = errnoOf(thrown) === 'ENODEV' ? 'the kernel has no overlayfs (modprobe overlay)' : messageOf(thrown)
       const kernel = isInUserNamespace() ? 'Without root, it needs Linux 5.11 or later. ' : ''
