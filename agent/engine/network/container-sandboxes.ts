@@ -88,8 +88,6 @@ export class ContainerSandboxes {
         )
     }
     const isHeld = this.holdIfCrowded(containerId, connected)
-    // The kernel removes the interfaces with the namespace in the background, which is faster than to delete them.
-    namespaces.remove(containerId)
     const deleted = [
       ...connected.map((endpoint) => {
         const network = networks.get(endpoint.networkId)
@@ -99,6 +97,9 @@ export class ContainerSandboxes {
       }),
       endpoints.deleteSandbox(containerId),
     ]
+    // The kernel removes the interfaces with the namespace in the background, which is faster than to delete them. It
+    // comes last, because all other changes of interfaces and neighbours wait for that work.
+    namespaces.remove(containerId)
     await Promise.all([...deleted, ...connected.map(({ networkId }) => connections.applyLinks(networkId))])
     networks.changed()
   }
