@@ -51,11 +51,16 @@ const linesOfLauncher = 25
 
 const asFunction = (body) => `(function(exports,require,module,__filename,__dirname){${asciiOnly(body)}\n})`
 const hashOf = (source) => createHash('sha256').update(source).digest('hex').slice(0, hashCharacters)
+/**
+ * The start of a file with compiled code. It has the version of Node.js, because V8 may accept the code of another and
+ * crash (nodejs/node#62781). Launchers get the text of this function.
+ */
+const labelOf = (hash) => (hash.slice(0, 20) + process.version).padEnd(hash.length).slice(0, hash.length)
 
 /**
  * The part of a launcher that reads `cachedData`. It stays undefined if the file is missing or incomplete, belongs to a
- * program with another hash, or could have been written by others than the program's owner. V8 itself refuses the code
- * of another version or other flags. In all these cases, the program is compiled as usual.
+ * program with another hash or to another Node.js, or could have been written by others than the program's owner. V8
+ * itself refuses the code of other flags. In all these cases, the program is compiled as usual.
  */
 const readingOfCode = (hashExpression) => `let cachedData
 try {
@@ -65,7 +70,7 @@ try {
     const found = readFileSync(file)
     let sum = 0
     for (let at = ${headerBytes}; at + 4 <= found.length; at += ${summedBytes}) sum = (sum + found.readInt32LE(at)) | 0
-    if (found.latin1Slice(0, ${hashCharacters}) === ${hashExpression} && found.readInt32LE(${hashCharacters}) === sum) cachedData = found.subarray(${headerBytes})
+    if (found.latin1Slice(0, ${hashCharacters}) === (${labelOf})(${hashExpression}) && found.readInt32LE(${hashCharacters}) === sum) cachedData = found.subarray(${headerBytes})
   }
   closeSync(file)
 } catch {}`
@@ -74,7 +79,7 @@ function writeCode(path, hash, data) {
   let sum = 0
   for (let at = 0; at + 4 <= data.length; at += summedBytes) sum = (sum + data.readInt32LE(at)) | 0
   const header = Buffer.alloc(headerBytes)
-  header.write(hash)
+  header.write(labelOf(hash))
   header.writeInt32LE(sum, hashCharacters)
   writeFileSync(`${path}.cache`, Buffer.concat([header, data]))
   // Independent of the umask, because every user who runs the program must be able to read it.

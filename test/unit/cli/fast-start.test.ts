@@ -101,16 +101,18 @@ describe('programs with compiled code beside them', () => {
     assert.equal(run('--no-opt', '--stack-size=900'), output)
   })
 
-  it('ignore compiled code that others than its owner can have written', function () {
+  it('ignore compiled code of another Node.js, or that others than its owner can have written', function () {
     assert.equal(statSync(`${path}.cache`).mode & 0o777, 0o644)
-    const isUsed = (): boolean => {
+    const isUsed = (...flags: string[]): boolean => {
       const spied = `require('node:vm').Script = class extends require('node:vm').Script { constructor(text, options) { super(text, options); process.stdout.write(options.cachedData ? 'used' : 'compiled') } }`
       writeFileSync(join(folder, 'spy.cjs'), spied)
-      const printed = run('--require', join(folder, 'spy.cjs'))
+      const printed = run(...flags, '--require', join(folder, 'spy.cjs'))
       assert.ok(printed.endsWith(output))
       return printed.startsWith('used')
     }
     assert.equal(isUsed(), true)
+    writeFileSync(join(folder, 'other.cjs'), "Object.defineProperty(process, 'version', { value: 'v20.0.1' })")
+    assert.equal(isUsed('--require', join(folder, 'other.cjs')), false)
     for (const mode of [0o664, 0o646]) {
       chmodSync(`${path}.cache`, mode)
       assert.equal(isUsed(), false)
