@@ -19,7 +19,7 @@ const besideDocker = (scale: number, ...args: string[]): Pick<PlannedBench, 'arg
   peer: 'Docker',
 })
 
-/** In the order of the run and of the page. Together they take less than half an hour. */
+/** In the order of the run and of the page. Together they take about half an hour. */
 export const plan: readonly PlannedBench[] = [
   { name: 'peers', args: ['--peer', 'docker', '--peer', 'nomad', '--peer', 'kubernetes'], seconds: 750 },
   {
@@ -83,6 +83,14 @@ export const plan: readonly PlannedBench[] = [
     title: 'reverse proxy',
     shows: /HTTPS, CPU per/,
     note: "skep's proxy pays for its [retries](https.md#retries): it buffers each request, and opens a new connection for each POST.",
+  },
+  {
+    name: 'move',
+    args: ['--scale', '0.2'],
+    seconds: 70,
+    peer: 'rsync',
+    shows: /ext4, (first pass|pause), beside TLS$/,
+    note: "A volume always moves through TLS. Its pause lasts from the task's end to its next start, and stands beside a second pass of rsync with `--checksum`.",
   },
   {
     name: 'writes',

@@ -88,7 +88,7 @@ function renderMethod({ machine, build, versions }: PageRun): string {
     `The machine has ${machine.cores} cores (${machine.cpu}), ${Math.round(machine.memoryMb / 1_000)} GB of memory, ${machine.system} and Linux ${kernel}. ` +
       `Its load was ${machine.loadBefore} before the run.\nskep is commit ${build}, with ${programs.join(', ')}.`,
     formatList([
-      'A time is the median of a few repetitions, or was taken once. Between runs, times vary by up to a half, and factors by up to a fifth.',
+      'A time is the median of a few repetitions, or was taken once. Another run gives other times, so a factor near 1 is a tie.',
       ...plan.flatMap(({ note }) => note ?? []),
       '`npm run bench -- NAME --peer docker` runs one benchmark. [bench.sh](../../scripts/bench.sh) lists them, also for builds, volumes, failover and thousands of nodes.',
     ]),

@@ -6,33 +6,16 @@ import type { LabHost } from '../../lab/lab-host.js'
 import { eventually } from '../../support/eventually.js'
 import { BoxCgroup } from './box-cgroup.js'
 import { blockOutside } from './box-firewall.js'
+import { scriptToEnter } from './box-root.js'
 
 /** The directory of a box with its system's programs. It is the first on the PATH. */
 export const programsPath = '/opt/bin'
-const directories = [
-  'usr',
-  programsPath,
-  'dev',
-  'proc',
-  'sys',
-  'run',
-  'tmp',
-  'old',
-  'root',
-  'var/lib',
-  'var/log',
-  'var/tmp',
-]
+const directories = [programsPath, 'root', 'tmp', 'var/lib', 'var/log', 'var/tmp']
 /** What the programs of the machine's /usr need outside of it. */
 const fromMachine = {
   files: ['/etc/ld.so.cache', '/etc/os-release', '/etc/protocols'],
   links: ['/bin', '/sbin', '/lib', '/lib64', '/etc/alternatives'],
 }
-/** kubelet does not start unless it can set these, which belong to the whole machine. A box has plain files instead. */
-const machineSysctls = [
-  ...['vm/overcommit_memory', 'vm/panic_on_oom', 'kernel/panic', 'kernel/panic_on_oops'],
-  ...['kernel/keys/root_maxkeys', 'kernel/keys/root_maxbytes'],
-]
 const logLines = 8
 
 /**
@@ -93,7 +76,7 @@ export class Box implements AsyncDisposable {
     this.ended = new Promise((resolve) => shell.once('exit', resolve).once('error', resolve))
     // A shell that has ended shows as a step that fails.
     shell.stdin?.on('error', () => undefined)
-    this.run(this.setUpScript())
+    this.run(scriptToEnter(this, this.cgroup))
     const isOpen = (): boolean => existsSync(join(this.folder, 'open'))
     await eventually('the box opens', () => isOpen() || shell.exitCode !== null, { timeoutMs: 60_000 })
     if (!isOpen()) throw new Error(`the box did not open: its shell ended with code ${String(shell.exitCode)}`)
@@ -133,36 +116,5 @@ export class Box implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.shell?.kill('SIGKILL')
     await this.ended
-  }
-
-  private setUpScript(): string {
-    return `set -e
-echo ${this.host.name} >/proc/sys/kernel/hostname
-mount --bind '${this.folder}' '${this.folder}'
-cd '${this.folder}'
-mount -o bind,ro /usr usr
-mount -t tmpfs run run
-mount -t tmpfs dev dev
-cp -a --parents /dev/{null,zero,full,random,urandom,tty,kmsg,net/tun} .
-mkdir dev/shm
-ln -s /proc/self/fd dev/fd
-mount -t sysfs -o ro sys sys
-${this.cgroup.mountScript}
-mount -t proc proc proc
-# The sysctls of the network belong to the host's namespace, and stay writable.
-mount --bind proc/sys/net proc/sys/net
-mount --rbind proc/sys proc/sys
-mount -o remount,bind,ro proc/sys
-for name in ${machineSysctls.join(' ')}; do
-  cat proc/sys/$name >tmp/$(basename $name)
-  mount --bind tmp/$(basename $name) proc/sys/$name
-done
-pivot_root . old
-cd /
-hash -r
-umount -l /old
-mount --make-rshared /
-set +e
-touch /open`
   }
 }

@@ -1,5 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs'
+import { isIPv4 } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { Links } from '#engine/kernel/link.js'
+import { inNetns } from '#engine/kernel/netns.js'
 import { memoryOf, type Memory } from '../measured-engine.js'
 import { stepTimeoutMs } from './api-client.js'
 import type { Box } from './box.js'
@@ -63,20 +66,32 @@ export class Probe {
     return pids
       .filter((pid) => pid > 1)
       .flatMap((pid) => {
-        const [, name, state, parent] = /\((.*)\) (\S) (\d+)/.exec(this.read(pid, 'stat')) ?? []
-        return name === undefined || state === 'Z' ? [] : [{ pid, name, parent: Number(parent) }]
+        const text = this.read(pid, 'stat')
+        const nameEnd = text.lastIndexOf(')')
+        const [state, parent] = text.slice(nameEnd + 2).split(' ', 2)
+        const name = text.slice(text.indexOf('(') + 1, nameEnd)
+        return text === '' || state === 'Z' ? [] : [{ pid, name, parent: Number(parent) }]
       })
   }
 
   private ask(pid: number): void {
-    // The routing table of the server's namespace lists its own addresses as local.
-    const address = /-- (?!127\.)([\d.]+)\n\s+\/32 host LOCAL/.exec(this.read(pid, 'net/fib_trie'))?.[1]
+    const address = this.findAddress(pid)
     if (address === undefined) return
     this.answers.set(pid, undefined)
     this.box.host.http(`http://${address}/`, { timeoutMs: answerTimeoutMs }).then(
       ({ body }) => this.answers.set(pid, body),
       () => this.answers.delete(pid),
     )
+  }
+
+  /** Undefined until its interface has one, and if the process has just ended. */
+  private findAddress(pid: number): string | undefined {
+    try {
+      using links = inNetns(this.box.pathOf(`/proc/${pid}/ns/net`), () => Links.open())
+      return links.addresses().find(({ address }) => isIPv4(address) && address !== '127.0.0.1')?.address
+    } catch {
+      return undefined
+    }
   }
 
   /** Empty if the process has just ended. */
