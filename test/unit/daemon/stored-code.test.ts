@@ -32,7 +32,9 @@ describe("the daemon's launcher", () => {
     })
   }
   const run = (...flags: string[]): string =>
-    execFileSync(process.execPath, [ownFlag, ...flags, '--require', join(folder, 'spy.cjs'), path], { encoding: 'utf8' })
+    execFileSync(process.execPath, [ownFlag, ...flags, '--require', join(folder, 'spy.cjs'), path], {
+      encoding: 'utf8',
+    })
 
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'skep-launcher-'))
