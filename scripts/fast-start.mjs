@@ -70,7 +70,7 @@ try {
     const found = readFileSync(file)
     let sum = 0
     for (let at = ${headerBytes}; at + 4 <= found.length; at += ${summedBytes}) sum = (sum + found.readInt32LE(at)) | 0
-    if (found.latin1Slice(0, ${hashCharacters}) === (${labelOf})(${hashExpression}) && found.readInt32LE(${hashCharacters}) === sum) cachedData = found.subarray(${headerBytes})
+    if (found.latin1Slice(0, ${hashCharacters}) === (${labelOf.toString()})(${hashExpression}) && found.readInt32LE(${hashCharacters}) === sum) cachedData = found.subarray(${headerBytes})
   }
   closeSync(file)
 } catch {}`
