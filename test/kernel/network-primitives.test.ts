@@ -13,6 +13,7 @@ import { Nft } from '#engine/kernel/nft.js'
 import { openSocket, PortSocket } from '#engine/kernel/socket.js'
 import { spawnWithFds } from '#engine/kernel/spawn.js'
 import { readSysctl, writeSysctl, writeSysctlIfPresent } from '#engine/kernel/sysctl.js'
+import { KnownInterfaces } from '#node/known-interfaces.js'
 
 const identity = (): string => {
   using current = Netns.current()
@@ -165,6 +166,21 @@ describe('network primitives', () => {
         links.addresses().filter((one) => one.index === index && one.address.includes('.')),
         [],
       )
+    })
+
+    it('are read again for a node only after a change, also after more changes than its socket holds', () => {
+      createNetns(path('a'))
+      using interfaces = inNetns(path('a'), () => new KnownInterfaces())
+      using links = inNetns(path('a'), () => Links.open())
+      const read = (): ReturnType<KnownInterfaces['read']> => inNetns(path('a'), () => interfaces.read())
+      const countAdded = (): number | undefined =>
+        read()['lo']?.filter(({ address }) => address.startsWith('10.')).length
+      assert.equal(read(), read())
+      const addresses = Array.from({ length: 100 }, (_, n) => ({ index: 1, address: `10.0.0.${n}`, prefixLength: 32 }))
+      for (const address of addresses) links.apply(new LinkBatch().addAddress(address))
+      assert.equal(countAdded(), 100)
+      links.apply(new LinkBatch().deleteAddress({ index: 1, address: '10.0.0.7', prefixLength: 32 }))
+      assert.equal(countAdded(), 99)
     })
 
     it('set policy rules', () => {
