@@ -1,4 +1,4 @@
-import { kernelAtLeast } from '#engine/runtime/bundle/seccomp.js'
+import { kernelAtLeast } from '#engine/kernel/kernel-release.js'
 
 /** The versions that `findOutdatedComponents` checks. */
 export interface HostVersions {

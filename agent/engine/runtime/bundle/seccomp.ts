@@ -1,4 +1,5 @@
 import { invalid, messageOf } from '#base/errors.js'
+import { kernelAtLeast } from '../../kernel/kernel-release.js'
 import {
   allowedByCapability,
   allowedPersonalities,
@@ -145,11 +146,4 @@ function parseProfile(json: string): Profile {
     throw invalid(`decoding seccomp profile failed: ${messageOf(cause)}`, cause)
   }
   throw invalid('decoding seccomp profile failed: it is not a JSON object')
-}
-
-/** Compares the first two numbers of kernel releases. */
-export function kernelAtLeast(release: string, minimum: string): boolean {
-  const [major = 0, minor = 0] = release.split(/[.-]/).map(Number)
-  const [wantedMajor = 0, wantedMinor = 0] = minimum.split('.').map(Number)
-  return major > wantedMajor || (major === wantedMajor && minor >= wantedMinor)
 }
