@@ -1,4 +1,4 @@
-import { alignedDelayMs, withTimeout, type Timer } from '#base/clock.js'
+import { withTimeout, type Timer } from '#base/clock.js'
 import { invalid, StatusError, unavailable } from '#base/errors.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import { LenientBucket } from '#base/lenient-bucket.js'
@@ -66,7 +66,7 @@ export class NodeMoves {
 
   /** Starts to remove old copies. */
   begin(): void {
-    this.timer ??= this.deps.clock.setTimer(alignedDelayMs(this.deps.clock, sweepEveryMs), () => {
+    this.timer ??= this.deps.clock.setTimer(sweepEveryMs, () => {
       this.timer = undefined
       this.begin()
       this.sweep().catch((err: unknown) => this.deps.log.error('cannot remove old copies of volumes', { err }))
