@@ -60,7 +60,7 @@ export function machineFacts(): Machine {
   }
 }
 
-/** The same for a figure of each system and run. */
+/** A key that matches a figure with the same measurement of another system or run. */
 export const nameOf = ({ bench, subject, figure }: Figure): string => JSON.stringify([bench, subject, figure])
 
 /** Whether more is better. */

@@ -56,9 +56,9 @@ const shortLifeFlags = [
 ]
 const node = [process.execPath, ...shortLifeFlags]
 
-/** The command of the daemon in `dist/` without the lab's code and flags, which take memory. */
+/** The command of the daemon in `dist/` without the lab's compiled code and V8 flags, which take memory. */
 export const plainDaemon: readonly string[] = [process.execPath, skepd]
-/** The same daemon with those flags, and with the code that `compileDaemon` has stored. */
+/** The command of the daemon in `dist/` for tests: with `shortLifeFlags`, and the code that `compileDaemon` has stored. */
 export const builtDaemon: readonly string[] = isPlain ? plainDaemon : [...node, '--require', compiler, skepd]
 
 /** One process compiles, and the others wait for it. If it fails, daemons only start slower. */

@@ -12,7 +12,7 @@ import { watchSilence } from './silence.js'
 
 /** The most processes that are working and making progress. */
 const processesMax = 4
-/** While jobs wait, one more process starts after each such time. A start costs as much CPU as hundreds of usual jobs. */
+/** Jobs wait this long before each further process starts, because a start costs as much CPU as hundreds of usual jobs. */
 const growAfterMs = 250
 /** The most processes that wait for a disk or server that does not answer, and were replaced. */
 const silentMax = 32

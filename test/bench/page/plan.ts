@@ -10,7 +10,7 @@ export interface PlannedBench {
   title?: string
   /** The figures that the page shows, by `subject, figure`. All by default. It shows each loss in any case. */
   shows?: RegExp
-  /** What a reader must know about its figures. */
+  /** A remark on its figures, for the page's section on the method. */
   note?: string
 }
 

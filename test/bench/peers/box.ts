@@ -11,7 +11,7 @@ import { scriptToEnter } from './box-root.js'
 /** The directory of a box with its system's programs. It is the first on the PATH. */
 export const programsPath = '/opt/bin'
 const directories = [programsPath, 'root', 'tmp', 'var/lib', 'var/log', 'var/tmp']
-/** What the programs of the machine's /usr need outside of it. */
+/** A box uses the machine's /usr. These files and links are copied too, because its programs need them. */
 const fromMachine = {
   files: ['/etc/ld.so.cache', '/etc/os-release', '/etc/protocols'],
   links: ['/bin', '/sbin', '/lib', '/lib64', '/etc/alternatives'],

@@ -50,6 +50,7 @@ export class Steps {
     })
     await this.scale(0)
     if (takes('rest')) await this.measureRest(0)
+    // The work that follows the start must not count for the next step.
     else if (takes('scale')) await sleep(tailMs)
     if (takes('scale')) {
       await this.measure(`0 to ${replicas} replicas`, () => this.scale(replicas))

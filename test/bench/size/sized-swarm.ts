@@ -1,4 +1,4 @@
-/** What runs in the swarm: all services, a tenth of them, or only the one that is updated. */
+/** The services that run: all, a tenth of them, or only the one that is updated. */
 export type Size = 'at size' | 'at a tenth' | 'alone'
 
 /** A swarm that begins at its full size, and only shrinks. So its daemons are warm at every size. */
