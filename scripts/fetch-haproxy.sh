@@ -20,9 +20,10 @@ cp "$work/root/usr/sbin/haproxy" "$work/result/lib/program"
   grep -o "$libraries/[^ ]*" | xargs cp -t "$work/result/lib"
 cat >"$work/result/bin/haproxy" <<'END'
 #!/bin/bash
-# To reload, HAProxy executes its argument 0 again.
-lib=${0%/*}/../lib
-exec "$lib/haproxy" --library-path "$lib" --argv0 "$0" "$lib/program" "$@"
+# To reload, HAProxy executes its argument 0 again. skepd looks for that file, which may be a link, in the command line.
+self=$(readlink -f "$0")
+lib=${self%/*}/../lib
+exec -a "$0" "$lib/haproxy" --library-path "$lib" --argv0 "$0" "$lib/program" "$@"
 END
 chmod +x "$work/result/bin/haproxy"
 "$work/result/bin/haproxy" -v | sed -n 1p
