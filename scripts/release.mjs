@@ -67,8 +67,7 @@ try {
   const { packRelease } = await import('./package/release.mjs')
   // Before the tests, which take hours.
   for (const arch of wanted) download(work, arch)
-  npm('test', '--', 'all')
-  npm('test', '--', 'host')
+  npm('test', '--', 'all', 'host')
   refuse(findCloneFaults(commit))
   const out = join(root, `dist/release-${version}`)
   await packRelease(root, work, out, wanted)

@@ -113,7 +113,7 @@ export class Guest {
   /** Starts the machine with its disk as it is. Resolves when it accepts commands. */
   async power(options: readonly string[] = []): Promise<void> {
     const log = openSync(this.path('qemu'), 'w')
-    const machine = spawn('nice', [this.machine.emulator, ...this.machineOptions(), ...options], {
+    const machine = spawn(this.machine.emulator, [...this.machineOptions(), ...options], {
       cwd: this.folder,
       detached: true,
       stdio: ['ignore', log, log],

@@ -26,6 +26,7 @@ export interface PoolOptions {
 
 const oneJobMaxMs = 6 * 3_600_000
 const suiteOf = (job: Job): Suite | undefined => ('suite' in job ? job.suite : undefined)
+const isWholeSuite = (job: Job): boolean => suiteOf(job)?.isOneJob === true
 const computes = (job: Job): boolean => !('suite' in job) || job.suite.computes === true
 
 /** Runs jobs side by side, in processes that are used again for the next job of the same suite. */
@@ -67,11 +68,11 @@ export class Pool {
 
   /** One job that computes always runs, to use the CPU time that the others leave while they wait. */
   private takeNext(queue: Job[]): Job | undefined {
-    const computing = [...this.running.keys()].filter(computes).length
-    const index =
-      computing === 0 && queue.some(computes)
-        ? queue.findIndex(computes)
-        : queue.findIndex((job) => computing < availableParallelism() || !computes(job))
+    const running = [...this.running.keys()]
+    const computing = running.filter(computes).length
+    const hasRoomFor = (job: Job): boolean =>
+      computes(job) ? computing < availableParallelism() : !(isWholeSuite(job) && running.some(isWholeSuite))
+    const index = queue.findIndex(computing === 0 && queue.some(computes) ? computes : hasRoomFor)
     return index < 0 ? undefined : queue.splice(index, 1)[0]
   }
 
@@ -86,7 +87,7 @@ export class Pool {
     }
     this.running.set(job, worker)
     const started = performance.now()
-    const limitMs = suite?.isOneJob ? oneJobMaxMs : jobMaxMs
+    const limitMs = isWholeSuite(job) ? oneJobMaxMs : jobMaxMs
     const limit = new AbortController()
     const reportHang = (seconds: number): void =>
       limit.abort(`not over after ${Math.round(seconds)} s, in: ${worker.current}`)

@@ -20,7 +20,7 @@ export interface Suite {
   /** The version of Node.js, if it is not the runner's. */
   nodeVersion?: string
   env?: NodeJS.ProcessEnv
-  /** All its files are one job, which runs alone and may take hours. */
+  /** All its files are one job, which may take hours. Two such jobs never run at once: their machines use the same ports. */
   isOneJob?: boolean
 }
 
@@ -45,7 +45,7 @@ export const aloneMark = '@alone'
 
 export const needsRoot = (job: Job): boolean => 'suite' in job && job.suite.needsRoot === true
 
-export const runsAlone = (job: Job): boolean => 'suite' in job && (job.marked === true || job.suite.isOneJob === true)
+export const runsAlone = (job: Job): boolean => 'suite' in job && job.marked === true
 
 /** Prefers the current docker client that `setup.sh` installs. The other suites use the machine's, which is often older. */
 const withCurrentDocker = { PATH: [join(root, '.cache/docker-29/bin'), process.env['PATH']].join(delimiter) }
@@ -82,7 +82,7 @@ const suites: Suite[] = [
     env: { PATH: pathWithDebian11('rsync', 'crun') },
   },
   { name: 'e2e', paths: ['test/e2e'], timeoutMs: 600_000, usualSeconds: 120, needsRoot: true, env: withCurrentDocker },
-  { name: 'host', paths: ['test/host'], timeoutMs: 60_000, usualSeconds: 1800, needsRoot: true, isOneJob: true },
+  { name: 'host', paths: ['test/host'], timeoutMs: 60_000, usualSeconds: 5400, needsRoot: true, isOneJob: true },
   { name: 'arm64', paths: ['test/arm64'], timeoutMs: 60_000, usualSeconds: 600, needsRoot: true, isOneJob: true },
 ]
 

@@ -40,7 +40,7 @@ describe('npm run release', function () {
     ...prefix: string[]
   ): Promise<{ code: unknown; stderr: string; suites: string }> {
     writeFileSync(at('suites'), '')
-    writeFileSync(at('test.sh'), `echo "$1 $SKEP_REQUIRE_PROGRAMS" >>../suites\n${during}\n`)
+    writeFileSync(at('test.sh'), `echo "$* $SKEP_REQUIRE_PROGRAMS" >>../suites\n${during}\n`)
     const PATH = [process.env['PATH'], at('bin')].join(delimiter)
     const env = { ...process.env, PATH, CI: 'true', SKEP_DEB_COMPRESSION: 'none', SKEP_REQUIRE_PROGRAMS: '' }
     const { code, stderr } = await exec('env', [...prefix, process.execPath, 'scripts/release.mjs', arch], {
@@ -80,7 +80,7 @@ describe('npm run release', function () {
     assertRefused(release('true', 'unshare', '--map-user=1000', '--map-group=1000'), /need root/))
 
   it('refuses changes that are not committed, also if they appear during the tests', async () => {
-    await assertRefused(release('touch stray'), /not committed.*\n\?\? stray/, 'all 1\nhost 1\n')
+    await assertRefused(release('touch stray'), /not committed.*\n\?\? stray/, 'all host 1\n')
     await assertRefused(release(), /not committed.*\n\?\? stray/)
     rmSync(at('clone/stray'))
   })
@@ -92,10 +92,7 @@ describe('npm run release', function () {
     await git('tag', '-d', `v${currentRelease}`)
   })
 
-  it('stops at a suite that fails', async () => {
-    await assertRefused(release('false'), /"npm test -- all" failed/, 'all 1\n')
-    await assertRefused(release('[ "$1" = all ]'), /"npm test -- host" failed/, 'all 1\nhost 1\n')
-  })
+  it('stops if a test fails', () => assertRefused(release('false'), /"npm test -- all host" failed/, 'all host 1\n'))
 
   describe('after the tests have passed', () => {
     const linux = { bundles: ['skep', 'skepd', 'dashboard'], hasNode: true }
