@@ -59,9 +59,9 @@ export class DataPathWatch {
     const { probe, swarm, nodeId } = this
     if (!probe || !swarm || processes.length === 0) return
     const { execRoot, clock } = this.deps
-    await startStandIn(execRoot, probe.descriptor, { nodeId, address: swarm.dataPathAddress, processes }, clock)
-    // The port on the host stays open for it.
+    // The port on the host stays open for it, also if it is slow to start.
     this.exposed = undefined
+    await startStandIn(execRoot, probe.descriptor, { nodeId, address: swarm.dataPathAddress, processes }, clock)
   }
 
   end(): void {

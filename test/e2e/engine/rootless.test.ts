@@ -5,13 +5,15 @@ import { once } from 'node:events'
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
+import { readBootRecord } from '#engine/kernel/boot-record.js'
 import { inNetns } from '#engine/kernel/netns.js'
+import type { ProcessIdentity } from '#engine/kernel/process.js'
 import { openSocket } from '#engine/kernel/socket.js'
 import { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { firstSubordinateId, OrdinaryUser, userId } from '../../lab/ordinary-user.js'
 import { busyboxArchive } from '../../support/images/busybox-image.js'
-import { eventually } from '../../support/eventually.js'
+import { eventually, stretchByLoad } from '../../support/eventually.js'
 
 const image = '127.0.0.1:9/web:1'
 /** It writes the address of each client to its log. */
@@ -22,7 +24,7 @@ const server = {
 }
 
 describe('a daemon without root', function () {
-  this.timeout(120_000)
+  this.timeout(300_000)
   let lab: Lab
   let host: LabHost
   let user: OrdinaryUser
@@ -54,6 +56,17 @@ describe('a daemon without root', function () {
     const ended = once(daemon, 'exit')
     daemon.kill(signal)
     await ended
+  }
+
+  /** On an overloaded host, the process that answers probes starts more slowly than the daemon waits for. */
+  async function endBeforeStandInAnswers(): Promise<void> {
+    const ended = end('SIGTERM')
+    const record = join(user.runtimeFolder, 'skep/probe-stand-in.json')
+    const readPid = (): number | undefined => readBootRecord<{ standIn?: ProcessIdentity }>(record)?.standIn?.pid
+    const pid = await eventually('the stand-in is started', readPid, { everyMs: 10 })
+    process.kill(pid, 'SIGSTOP')
+    await ended
+    process.kill(pid, 'SIGCONT')
   }
 
   it('is found at Docker’s path too, and says what it is', async () => {
@@ -182,7 +195,7 @@ describe('a daemon without root', function () {
     // While its daemon is away, names resolve, and the managers' probes are answered.
     const pid = await skep('inspect', '-f', '{{.State.Pid}}', await skep('ps', '-q', '--filter', 'name=here'))
     const state = (): Promise<string> => other.docker('node', 'inspect', '-f', '{{.Status.State}}', id)
-    await end('SIGTERM')
+    await endBeforeStandInAnswers()
     assert.equal(await state(), 'disconnected')
     assert.equal(await host.runOk('nsenter', ['-t', pid, '-n', '-m', '/bin/wget', '-qO-', 'there']), 'served')
     const probe = Buffer.concat([Buffer.from('skep-dp1\x01'), Buffer.alloc(8), Buffer.from(id.padEnd(40, '\0'))])
@@ -190,7 +203,7 @@ describe('a daemon without root', function () {
     const fd = inNetns(other.netns, () => openSocket({ protocol: 'udp', family: 4, bind }))
     const socket = createSocket('udp4').bind({ fd })
     socket.send(probe, 7946, host.ipv4)
-    await once(socket, 'message', { signal: AbortSignal.timeout(15_000) }).finally(() => socket.close())
+    await once(socket, 'message', { signal: AbortSignal.timeout(stretchByLoad(15_000)) }).finally(() => socket.close())
     daemon = await user.startDaemon(log)
     await eventually('the node is back', async () => (await state()) === 'ready')
 
@@ -223,7 +236,7 @@ describe('a daemon without root', function () {
 })
 
 describe('a daemon without root that has neither slirp4netns nor the kernel’s overlayfs', function () {
-  this.timeout(120_000)
+  this.timeout(300_000)
   let lab: Lab
   let host: LabHost
   let user: OrdinaryUser
