@@ -148,8 +148,11 @@ mount -t overlay overlay -o "lowerdir=$1/home,upperdir=$1/home-upper,workdir=$1/
 
   /** The control groups that the daemon has made. */
   groups(): string[] {
-    const folder = `/proc/${this.machine.pid}/root/sys/fs/cgroup/${this.cgroup}`
-    return readdirSync(folder).filter((name) => name.startsWith('skep-'))
+    return readdirSync(this.cgroupFolder).filter((name) => name.startsWith('skep-'))
+  }
+
+  private get cgroupFolder(): string {
+    return `/proc/${this.machine.pid}/root/sys/fs/cgroup/${this.cgroup}`
   }
 
   /** Kills the user's processes that run a program. */
@@ -163,7 +166,8 @@ mount -t overlay overlay -o "lowerdir=$1/home,upperdir=$1/home-upper,workdir=$1/
     await eventually('the processes of an ordinary user end', () => {
       const left = this.processes()
       for (const { pid } of left) kill(pid)
-      return left.length === 0
+      // The threads of a killed process stay in its group for a while after its main thread.
+      return left.length === 0 && readFileSync(join(this.cgroupFolder, 'cgroup.events'), 'utf8').includes('populated 0')
     })
     const ended = once(this.machine, 'exit')
     this.machine.stdin?.end()
