@@ -119,6 +119,9 @@ export class Guest {
       stdio: ['ignore', log, log],
     })
     machine.unref()
+    // The nice value of its session (sched(7), "autogroup"). Beside other tests, the guests take the longest.
+    const share = `/proc/${machine.pid}/autogroup`
+    if (existsSync(share)) writeFileSync(share, '-5')
     await eventually(
       'the guest accepts commands',
       async () => machine.exitCode !== null || (await this.run('true')).code === 0,
