@@ -13,7 +13,7 @@ import { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { firstSubordinateId, OrdinaryUser, userId } from '../../lab/ordinary-user.js'
 import { busyboxArchive } from '../../support/images/busybox-image.js'
-import { eventually, stretchByLoad } from '../../support/eventually.js'
+import { eventually } from '../../support/eventually.js'
 
 const image = '127.0.0.1:9/web:1'
 /** It writes the address of each client to its log. */
@@ -24,7 +24,7 @@ const server = {
 }
 
 describe('a daemon without root', function () {
-  this.timeout(300_000)
+  this.timeout(120_000)
   let lab: Lab
   let host: LabHost
   let user: OrdinaryUser
@@ -203,7 +203,7 @@ describe('a daemon without root', function () {
     const fd = inNetns(other.netns, () => openSocket({ protocol: 'udp', family: 4, bind }))
     const socket = createSocket('udp4').bind({ fd })
     socket.send(probe, 7946, host.ipv4)
-    await once(socket, 'message', { signal: AbortSignal.timeout(stretchByLoad(15_000)) }).finally(() => socket.close())
+    await once(socket, 'message', { signal: AbortSignal.timeout(15_000) }).finally(() => socket.close())
     daemon = await user.startDaemon(log)
     await eventually('the node is back', async () => (await state()) === 'ready')
 
@@ -236,7 +236,7 @@ describe('a daemon without root', function () {
 })
 
 describe('a daemon without root that has neither slirp4netns nor the kernel’s overlayfs', function () {
-  this.timeout(300_000)
+  this.timeout(120_000)
   let lab: Lab
   let host: LabHost
   let user: OrdinaryUser
