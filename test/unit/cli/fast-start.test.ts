@@ -13,7 +13,6 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { Script } from 'node:vm'
 import { repositoryRoot } from '../../lab/lab-paths.js'
 import { skipBecause } from '#test/support/skip.js'
 
@@ -41,6 +40,15 @@ describe('programs with compiled code beside them', () => {
   afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
   const run = (...flags: string[]): string => execFileSync(process.execPath, [...flags, path], { encoding: 'utf8' })
+
+  /** Whether V8 has accepted the compiled code. It refuses it in this process once another test has set a flag. */
+  function isUsed(...flags: string[]): boolean {
+    const spied = `require('node:vm').Script = class extends require('node:vm').Script { constructor(text, options) { super(text, options); process.stdout.write(this.cachedDataRejected === false ? 'used' : 'compiled') } }`
+    writeFileSync(join(folder, 'spy.cjs'), spied)
+    const printed = run(...flags, '--require', join(folder, 'spy.cjs'))
+    assert.ok(printed.endsWith(output))
+    return printed.startsWith('used')
+  }
 
   it('run directly, through a link, from a read-only directory, and without the compiled code', () => {
     assert.equal(execFileSync(path, { encoding: 'utf8' }), output)
@@ -73,10 +81,8 @@ describe('programs with compiled code beside them', () => {
   })
 
   it('need no compilation', () => {
-    const text = readFileSync(path, 'latin1')
-    const source = text.slice(text.indexOf('\n//program\n//') + '\n//program\n//'.length).replaceAll('\n//', '\n')
-    const compiled = new Script(source, { cachedData: readFileSync(`${path}.cache`).subarray(40) })
-    assert.equal(compiled.cachedDataRejected, false)
+    assert.equal(isUsed(), true)
+    assert.equal(isUsed('--no-opt'), false)
   })
 
   it('run even if the compiled code is damaged, or for another program or other flags', () => {
@@ -103,13 +109,6 @@ describe('programs with compiled code beside them', () => {
 
   it('ignore compiled code of another Node.js, or that others than its owner can have written', function () {
     assert.equal(statSync(`${path}.cache`).mode & 0o777, 0o644)
-    const isUsed = (...flags: string[]): boolean => {
-      const spied = `require('node:vm').Script = class extends require('node:vm').Script { constructor(text, options) { super(text, options); process.stdout.write(options.cachedData ? 'used' : 'compiled') } }`
-      writeFileSync(join(folder, 'spy.cjs'), spied)
-      const printed = run(...flags, '--require', join(folder, 'spy.cjs'))
-      assert.ok(printed.endsWith(output))
-      return printed.startsWith('used')
-    }
     assert.equal(isUsed(), true)
     writeFileSync(join(folder, 'other.cjs'), "Object.defineProperty(process, 'version', { value: 'v20.0.1' })")
     assert.equal(isUsed('--require', join(folder, 'other.cjs')), false)
