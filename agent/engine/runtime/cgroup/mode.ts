@@ -1,8 +1,9 @@
-import { mkdirSync, readFileSync, existsSync } from 'node:fs'
+import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { mount } from '../../kernel/mount.js'
 import { isInUserNamespace } from '../../kernel/own-users.js'
 import { errnoOf, internal, messageOf } from '#base/errors.js'
+import { readIfPresent } from '#sys/files.js'
 import { delegatedMode } from './delegated.js'
 import { cgroupRoot } from './root.js'
 
@@ -105,13 +106,15 @@ export function prepareCgroups(): CgroupMode {
   return plan.mode
 }
 
-function readFacts(): CgroupFacts {
-  const unified = [join(cgroupRoot, 'cgroup.controllers'), join(cgroupRoot, 'unified/cgroup.controllers')].find(
-    (path) => existsSync(path),
-  )
+/**
+ * Another daemon on this kernel may move a controller from the unified hierarchy to a mount of its own meanwhile. So the
+ * mounts are read last, or that controller would be missing from both.
+ */
+export function readFacts(read: (path: string) => string | undefined = readIfPresent): CgroupFacts {
+  const unified = read(join(cgroupRoot, 'cgroup.controllers')) ?? read(join(cgroupRoot, 'unified/cgroup.controllers'))
   return {
-    mountInfo: readFileSync('/proc/self/mountinfo', 'utf8'),
-    controllers: readFileSync('/proc/cgroups', 'utf8'),
-    unifiedControllers: unified === undefined ? '' : readFileSync(unified, 'utf8').trim(),
+    unifiedControllers: unified?.trim() ?? '',
+    controllers: read('/proc/cgroups') ?? '',
+    mountInfo: read('/proc/self/mountinfo') ?? '',
   }
 }

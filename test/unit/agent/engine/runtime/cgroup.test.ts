@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { Cgroups, groupPath } from '#engine/runtime/cgroup/cgroup.js'
-import { planCgroups, type CgroupMode } from '#engine/runtime/cgroup/mode.js'
+import { planCgroups, readFacts, type CgroupMode } from '#engine/runtime/cgroup/mode.js'
 import { FlatKeyedFile, parseFlatKeyed, parseLimit } from '#engine/runtime/cgroup/stats.js'
 import { parseBlkio } from '#engine/runtime/cgroup/v1.js'
 import { parseIoStat } from '#engine/runtime/cgroup/v2.js'
@@ -40,6 +40,25 @@ describe('cgroups', () => {
       unifiedControllers: '',
     })
     assert.deepEqual(done.toMount, [])
+  })
+
+  it('include a hierarchy that another daemon mounts between two reads', () => {
+    const before = `${line('/sys/fs/cgroup/cpu', 'cgroup', 'rw,cpu')}\n${line('/sys/fs/cgroup/unified', 'cgroup2', 'rw')}`
+    const after = `${before}\n${line('/sys/fs/cgroup/hugetlb', 'cgroup', 'rw,hugetlb')}`
+    for (let readsBefore = 0; readsBefore <= 4; readsBefore++) {
+      let reads = 0
+      const facts = readFacts((path) => {
+        const isMounted = reads++ >= readsBefore
+        const files: Record<string, string> = {
+          '/proc/cgroups': table,
+          '/proc/self/mountinfo': isMounted ? after : before,
+          '/sys/fs/cgroup/unified/cgroup.controllers': isMounted ? '\n' : 'hugetlb\n',
+        }
+        return files[path]
+      })
+      const { mode } = planCgroups(facts)
+      assert.ok(mode.version === 1 && mode.hierarchies.has('hugetlb'), `mounted after ${readsBefore} reads`)
+    }
   })
 
   it('stay inside their hierarchy, whatever their parent is called', () => {
