@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { rmSync, statfsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Locator, Page } from 'playwright-core'
-import { converged, hostnames, nodes, printLogs, startSwarm } from '../../lab/swarm.js'
+import { converged, nodes, printLogs, startSwarm } from '../../lab/swarm.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import type { Lab } from '../../lab/lab.js'
 import {
@@ -113,6 +113,8 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
   })
 
   it('drains a node after showing the plan, and activates it', async () => {
+    const [home, other] = [manager, third]
+    await manager.skep('node', 'update', '--availability', 'pause', other.name)
     await createService(
       'db',
       '--mount',
@@ -122,9 +124,8 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
       '--reserve-memory',
       '64M',
     )
-    const [task] = await converged(manager, 'db', 1, patience.timeoutMs)
-    const isOnThird = (await hostnames(manager)).get(task?.NodeID ?? '') === third.name
-    const [home, other] = isOnThird ? [third, manager] : [manager, third]
+    await converged(manager, 'db', 1, patience.timeoutMs)
+    await manager.skep('node', 'update', '--availability', 'active', other.name)
     await createService('pinned', '--constraint', `node.hostname==${home.name}`)
     await openNode(home)
     await findRow('pinned.1', 'running').waitFor()
