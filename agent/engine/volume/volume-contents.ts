@@ -81,7 +81,10 @@ export class VolumeContents {
    */
   async measure(name: string, signal: AbortSignal, captured?: ContentSample): Promise<void> {
     await this.takeSample(name, true, signal, captured)
-    if (this.vanished.has(name)) await this.checkPresent(name)
+    if (!this.vanished.has(name)) return
+    // Waits for a removal, which takes the directory before the record.
+    await this.deps.change(name, () => Promise.resolve(undefined))
+    await this.checkPresent(name)
   }
 
   /** Measures the volume unless that takes long. After a failure, the last size stands. */
@@ -191,8 +194,19 @@ export class VolumeContents {
     return isReplaced ? undefined : folder
   }
 
+  /** Undefined if the volume was removed or has vanished meanwhile. */
+  private async walk(name: string, atMs: number, signal: AbortSignal): Promise<ContentSample | undefined> {
+    try {
+      const { contentBytes } = await surveyTree(this.deps.folderOf(name), process.env, signal)
+      return { atMs, isEmpty: false, bytes: contentBytes }
+    } catch (thrown) {
+      if (signal.aborted || (await this.inspectFolder(name))) throw thrown
+      return undefined
+    }
+  }
+
   private takeSample(name: string, isForCopy: boolean, signal: AbortSignal, captured?: ContentSample): Promise<void> {
-    const { clock, recordOf, folderOf } = this.deps
+    const { clock, recordOf } = this.deps
     return this.measurements.run(name, async () => {
       const [createdMs, atMs] = [recordOf(name)?.createdMs, clock.nowMs()]
       const folder = await this.inspectFolder(name)
@@ -200,10 +214,8 @@ export class VolumeContents {
       const { isEmpty, id: folderId } = folder
       // After a later sample of a volume that grows, the captured one would look like a loss.
       const isNewest = captured && captured.atMs >= (recordOf(name)?.content?.atMs ?? 0)
-      const sample =
-        isNewest && !isEmpty
-          ? captured
-          : { atMs, isEmpty, bytes: isEmpty ? 0 : (await surveyTree(folderOf(name), process.env, signal)).contentBytes }
+      const sample = isEmpty ? { atMs, isEmpty, bytes: 0 } : isNewest ? captured : await this.walk(name, atMs, signal)
+      if (!sample) return
       await this.deps.change(name, async (record) => {
         if (!record || record.createdMs !== createdMs) return undefined
         const { history, loss } = addSample(record.content, sample, isForCopy)
