@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import { delay, type Clock } from '#base/clock.js'
 import { conflict, errnoOf } from '#base/errors.js'
@@ -150,7 +150,7 @@ export class Cgroups {
   /** Kills the remaining processes of the group and removes it, if it exists. */
   async remove(path: string): Promise<void> {
     for (let tries = 0; ; tries++) {
-      const busy = this.folders(path).filter((folder) => !removeTree(folder))
+      const busy = this.foldersToClean(path).filter((folder) => !removeTree(folder))
       if (busy.length === 0) return
       for (const pid of this.processes(path)) {
         const process = identify(pid)
@@ -163,7 +163,7 @@ export class Cgroups {
 
   /** Removes the group if it is empty. */
   removeIfEmpty(path: string): void {
-    for (const folder of this.folders(path)) {
+    for (const folder of this.foldersToClean(path)) {
       try {
         rmdirSync(folder)
       } catch (thrown) {
@@ -175,7 +175,20 @@ export class Cgroups {
 
   /** Names of the groups directly below a path, in any hierarchy. */
   children(path: string): string[] {
-    return [...new Set(this.folders(path).flatMap((folder) => childGroups(folder)))]
+    return [...new Set(this.foldersToClean(path).flatMap((folder) => childGroups(folder)))]
+  }
+
+  /**
+   * Adds the group's directories in hierarchies that another program has mounted since this daemon's start. A runtime
+   * puts each container into all hierarchies that it finds at that moment.
+   */
+  private foldersToClean(path: string): string[] {
+    const known = this.folders(path)
+    if (this.mode.version === 2 || this.mode.isForbidden) return known
+    const later = childGroups(cgroupRoot)
+      .map((hierarchy) => join(cgroupRoot, hierarchy, groupPath(path)))
+      .filter((folder) => !known.includes(folder) && existsSync(folder))
+    return [...later, ...known]
   }
 
   private hierarchy(...controllers: string[]): string {
