@@ -41,7 +41,7 @@ export const deploy = verb({
     lifetime: flag.string(
       'Remove the stack this long after its last deployment (7d, "7d,volumes" to delete its volumes too, or "none"); later deployments keep it',
     ),
-    prune: flag.bool('Prune services that are no longer referenced'),
+    prune: flag.bool('Prune services, networks, secrets and configs that are no longer referenced'),
     'resolve-image': flag.string(
       'Query the registry to resolve image digest and supported platforms ("always", "changed", "never")',
       { default: 'always' },
