@@ -59,6 +59,9 @@ export class VolumeContents {
 
   /** Throws `conflict` if the volume has vanished. */
   async checkPresent(name: string): Promise<void> {
+    if (!(await this.hasVanished(name))) return
+    // Waits for a removal, which takes the directory before the record.
+    await this.deps.change(name, () => Promise.resolve(undefined))
     if (await this.hasVanished(name)) throw conflict(`${this.describeVanished(name)}. ${vanishedRemedy(name)}`)
   }
 
@@ -81,10 +84,7 @@ export class VolumeContents {
    */
   async measure(name: string, signal: AbortSignal, captured?: ContentSample): Promise<void> {
     await this.takeSample(name, true, signal, captured)
-    if (!this.vanished.has(name)) return
-    // Waits for a removal, which takes the directory before the record.
-    await this.deps.change(name, () => Promise.resolve(undefined))
-    await this.checkPresent(name)
+    if (this.vanished.has(name)) await this.checkPresent(name)
   }
 
   /** Measures the volume unless that takes long. After a failure, the last size stands. */
@@ -196,11 +196,16 @@ export class VolumeContents {
 
   /** Undefined if the volume was removed or has vanished meanwhile. */
   private async walk(name: string, atMs: number, signal: AbortSignal): Promise<ContentSample | undefined> {
+    const { folderOf, recordOf } = this.deps
+    const createdMs = recordOf(name)?.createdMs
+    const isStillThere = async (): Promise<boolean> =>
+      (await this.inspectFolder(name)) !== undefined && recordOf(name)?.createdMs === createdMs
     try {
-      const { contentBytes } = await surveyTree(this.deps.folderOf(name), process.env, signal)
-      return { atMs, isEmpty: false, bytes: contentBytes }
+      const { contentBytes } = await surveyTree(folderOf(name), process.env, signal)
+      // The walk also succeeds in the empty directory under a disk that was just unmounted.
+      return (await isStillThere()) ? { atMs, isEmpty: false, bytes: contentBytes } : undefined
     } catch (thrown) {
-      if (signal.aborted || (await this.inspectFolder(name))) throw thrown
+      if (signal.aborted || (await isStillThere())) throw thrown
       return undefined
     }
   }

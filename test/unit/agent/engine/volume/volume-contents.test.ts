@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { mkdtempSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, renameSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -59,5 +59,29 @@ describe('the measurement of a volume whose directory goes just before the walk'
   it('says that the volume has vanished otherwise', async () => {
     beforeWalk = () => removeTree(volumes.folder('data'))
     await assert.rejects(measure(), /volume data has vanished/)
+  })
+
+  it('records no loss if an empty directory stands in for a while, as under an unmounted disk', async () => {
+    const folder = volumes.folder('data')
+    writeFileSync(join(folder, 'rows'), Buffer.alloc(60e6, 1))
+    await measure()
+    const before = volumes.contents.dataOf('data')
+    beforeWalk = async () => {
+      renameSync(folder, `${folder}.disk`)
+      mkdirSync(folder)
+    }
+    await assert.rejects(measure(), /volume data, last seen with .* has vanished/)
+    renameSync(`${folder}.disk`, folder)
+    await measure()
+    assert.deepEqual(volumes.labelsOf('data'), {})
+    assert.deepEqual(volumes.contents.dataOf('data'), before)
+  })
+
+  it('tells a reader of a volume under removal that there is no such volume', async () => {
+    const isTreeGone = new Promise<void>((resolve) => (onTreeRemoved = resolve))
+    const removed = volumes.remove('data', false)
+    await isTreeGone
+    const read = volumes.use('data', 'reader', () => Promise.resolve())
+    await Promise.all([assert.rejects(read, /no such volume/), removed])
   })
 })
