@@ -1,7 +1,8 @@
-import { existsSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import { delay, type Clock } from '#base/clock.js'
 import { conflict, errnoOf } from '#base/errors.js'
+import { isWritable } from '#sys/files.js'
 import { identify, sendSignal } from '../../kernel/process.js'
 import { GroupFiles } from './group-files.js'
 import type { CgroupMode } from './mode.js'
@@ -163,6 +164,8 @@ export class Cgroups {
 
   /** Removes the group if it is empty. */
   removeIfEmpty(path: string): void {
+    // Its directories are mount points, which belong to the host.
+    if (groupPath(path) === '/') return
     for (const folder of this.foldersToClean(path)) {
       try {
         rmdirSync(folder)
@@ -187,7 +190,7 @@ export class Cgroups {
     if (this.mode.version === 2 || this.mode.isForbidden) return known
     const later = childGroups(cgroupRoot)
       .map((hierarchy) => join(cgroupRoot, hierarchy, groupPath(path)))
-      .filter((folder) => !known.includes(folder) && existsSync(folder))
+      .filter((folder) => !known.includes(folder) && isWritable(folder))
     return [...later, ...known]
   }
 

@@ -1,5 +1,5 @@
 import { mkdirSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { mount } from '../../kernel/mount.js'
 import { isInUserNamespace } from '../../kernel/own-users.js'
 import { errnoOf, internal, messageOf } from '#base/errors.js'
@@ -60,7 +60,8 @@ export function planCgroups(facts: CgroupFacts): { mode: CgroupMode; toMount: st
   for (const one of mounts) {
     if (one.type !== 'cgroup') continue
     for (const option of one.options)
-      if (names.has(option) || option.startsWith('name=')) hierarchies.set(option, one.folder)
+      if ((names.has(option) || option.startsWith('name=')) && !hierarchies.has(option))
+        hierarchies.set(option, one.folder)
   }
   if (hierarchies.size === 0) {
     throw internal(`no cgroups are mounted on ${cgroupRoot}; mount them: mount -t cgroup2 cgroup2 ${cgroupRoot}`)
@@ -71,6 +72,7 @@ export function planCgroups(facts: CgroupFacts): { mode: CgroupMode; toMount: st
   return { mode: { version: 1, hierarchies, ...(unified !== undefined && { unified }) }, toMount }
 }
 
+/** The usual mounts come first. A further one, as in another program's container, may show only a part of its hierarchy. */
 function parseCgroupMounts(mountInfo: string): CgroupMount[] {
   const mounts: CgroupMount[] = []
   for (const line of mountInfo.split('\n')) {
@@ -79,7 +81,8 @@ function parseCgroupMounts(mountInfo: string): CgroupMount[] {
     const folder = before.split(' ')[4] ?? ''
     if (type === 'cgroup' || type === 'cgroup2') mounts.push({ folder, type, options: superOptions.split(',') })
   }
-  return mounts
+  const isUsual = ({ folder }: CgroupMount): boolean => dirname(folder) === cgroupRoot
+  return [...mounts.filter(isUsual), ...mounts.filter((one) => !isUsual(one))]
 }
 
 /**

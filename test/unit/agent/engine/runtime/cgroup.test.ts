@@ -42,6 +42,17 @@ describe('cgroups', () => {
     assert.deepEqual(done.toMount, [])
   })
 
+  it('use the usual mount of a hierarchy that is mounted several times', () => {
+    const mountInfo = ['/srv/jail', '/sys/fs/cgroup', '/srv/box/sys/fs/cgroup']
+      .flatMap((root) => [line(`${root}/cpu`, 'cgroup', 'rw,cpu'), line(`${root}/unified`, 'cgroup2', 'rw')])
+      .join('\n')
+    assert.deepEqual(planCgroups({ mountInfo, controllers: table, unifiedControllers: '' }).mode, {
+      version: 1,
+      hierarchies: new Map([['cpu', '/sys/fs/cgroup/cpu']]),
+      unified: '/sys/fs/cgroup/unified',
+    })
+  })
+
   it('include a hierarchy that another daemon mounts between two reads', () => {
     const before = `${line('/sys/fs/cgroup/cpu', 'cgroup', 'rw,cpu')}\n${line('/sys/fs/cgroup/unified', 'cgroup2', 'rw')}`
     const after = `${before}\n${line('/sys/fs/cgroup/hugetlb', 'cgroup', 'rw,hugetlb')}`
