@@ -9,10 +9,13 @@ let growthFactor = 1
 
 const applyGrowthFactor = (): void => setFlagsFromString(`--semi-space-growth-factor=${growthFactor}`)
 
-/** Call it first when the program starts. */
+/**
+ * Call it first when the program starts. With this flag, Node.js 24 compiles its own modules again for each thread, which
+ * takes some 80 ms. Lifting the flag for threads would cost up to 60 MB instead.
+ */
 export function holdYoungGeneration(): void {
   applyGrowthFactor()
-  // V8 resets the flag to 2 for the whole process when it starts a thread. That suits the work that threads are for.
+  // Node.js 20 resets the flag to 2 for the whole process when it starts a thread.
   process.on('worker', (worker) => worker.once('exit', applyGrowthFactor))
 }
 
