@@ -22,6 +22,7 @@ import { makeDataFolder } from './capture/subvolumes.js'
 import { surveyTree } from './tree-size.js'
 import type { FolderState, VolumeFiles } from './volume-files.js'
 import { localDriver, type VolumeRecord } from './volume-record.js'
+import { noVolume } from './volume-records.js'
 
 export interface VolumeContentsDeps {
   /** Undefined unless the volume is a plain directory. */
@@ -57,10 +58,15 @@ export class VolumeContents {
     return this.vanished.has(name)
   }
 
-  /** Throws `conflict` if the volume has vanished. */
+  /** Throws `conflict` if the volume has vanished, and `notFound` if its directory went with its removal. */
   async checkPresent(name: string): Promise<void> {
     if (!(await this.hasVanished(name))) return
-    // Waits for a removal, which takes the directory before the record.
+    await this.checkNotVanished(name)
+    if (!this.deps.recordOf(name)) throw noVolume(name)
+  }
+
+  /** Waits for a removal first, which takes the directory before the record. */
+  private async checkNotVanished(name: string): Promise<void> {
     await this.deps.change(name, () => Promise.resolve(undefined))
     if (await this.hasVanished(name)) throw conflict(`${this.describeVanished(name)}. ${vanishedRemedy(name)}`)
   }
@@ -84,7 +90,7 @@ export class VolumeContents {
    */
   async measure(name: string, signal: AbortSignal, captured?: ContentSample): Promise<void> {
     await this.takeSample(name, true, signal, captured)
-    if (this.vanished.has(name)) await this.checkPresent(name)
+    if (this.vanished.has(name)) await this.checkNotVanished(name)
   }
 
   /** Measures the volume unless that takes long. After a failure, the last size stands. */

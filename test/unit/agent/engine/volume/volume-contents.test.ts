@@ -82,6 +82,7 @@ describe('the measurement of a volume whose directory goes just before the walk'
     const removed = volumes.remove('data', false)
     await isTreeGone
     const read = volumes.use('data', 'reader', () => Promise.resolve())
-    await Promise.all([assert.rejects(read, /no such volume/), removed])
+    const checked = volumes.contents.checkPresent('data')
+    await Promise.all([assert.rejects(read, /no such volume/), assert.rejects(checked, /no such volume/), removed])
   })
 })
