@@ -1,4 +1,4 @@
-import { decodeJwt, errors, jwtVerify, type JWTPayload } from 'jose'
+import { decodeJwt, errors, jwtVerify, type JWTPayload, type JWTVerifyResult } from 'jose'
 import type { SignInRequest } from '#api/users/backend.js'
 import type { Clock } from '#base/clock.js'
 import { invalid, messageOf, StatusError } from '#base/errors.js'
@@ -25,6 +25,7 @@ import type { ProxySettings } from '#registry/proxies.js'
 import { Transport } from '#registry/transport.js'
 import { TrustStore } from '#registry/trust-store.js'
 import { version } from '#sys/version.js'
+import { hashAccessToken } from './access-token-hash.js'
 import { IssuerClient } from './issuer-client.js'
 
 /** Neither `none` nor a shared secret (RFC 8725, section 3.1). */
@@ -85,7 +86,7 @@ export class TokenVerifier implements Disposable {
     const { idToken, accessToken, publicKeyPem, keyName } = request
     const issuer = findIssuer(tx, idToken)
     const client = await this.clientOf(issuer)
-    const payload = await this.verifyJwt(idToken, issuer, client)
+    const { payload, protectedHeader } = await this.verifyJwt(idToken, issuer, client)
     const { sub: subject, iat = 0, exp = 0 } = payload
     const identity = identityOf(payload)
     // People are told apart by it, so it must be stored whole. The specification allows 255 ASCII characters.
@@ -97,11 +98,17 @@ export class TokenVerifier implements Disposable {
     // One signature can be written in several ways, so it is left out.
     const id = sha256(idToken.slice(0, idToken.lastIndexOf('.')))
     checkTokenIsUnused(tx, id)
-    // Many issuers tell a person's groups only at their UserInfo endpoint.
-    const userInfo = isPerson && accessToken ? await client.readUserInfo(accessToken, subject) : {}
+    // Many issuers tell a person's groups only at their UserInfo endpoint. It answers for the client that got the access
+    // token, so the token of another application would bring that application's roles (section 16.11).
+    const offersUserInfo = isPerson && accessToken !== ''
+    const isPair = offersUserInfo && payload['at_hash'] === hashAccessToken(accessToken, protectedHeader.alg)
+    const userInfo = isPair ? await client.readUserInfo(accessToken, subject) : {}
     const claims = { ...withoutUnverifiedEmail(userInfo), ...withoutUnverifiedEmail(payload) }
     const rules = matchRules(issuer.rules, claims, isPerson)
-    if (rules.length === 0) throw refused(explainMismatch(issuer, claims, 'email' in payload || 'email' in userInfo))
+    if (rules.length === 0) {
+      const mismatch = explainMismatch(issuer, claims, 'email' in payload || 'email' in userInfo)
+      throw refused(offersUserInfo && !isPair ? `${mismatch}. ${explainUnusedUserInfo(payload)}` : mismatch)
+    }
     return {
       origin: { issuer: issuer.id, ruleIds: rules.map((rule) => rule.id), identity },
       token: { id, expiresAtMs: Math.min(exp * 1000, iat * 1000 + tokenMaxAgeMs) + clockToleranceMs },
@@ -111,9 +118,9 @@ export class TokenVerifier implements Disposable {
     }
   }
 
-  private async verifyJwt(token: string, issuer: Issuer, client: IssuerClient): Promise<JWTPayload> {
+  private async verifyJwt(token: string, issuer: Issuer, client: IssuerClient): Promise<JWTVerifyResult> {
     try {
-      const { payload } = await jwtVerify(token, client.findKey, {
+      return await jwtVerify(token, client.findKey, {
         algorithms,
         issuer: issuer.url,
         requiredClaims: ['sub', 'aud', 'exp', 'iat'],
@@ -121,7 +128,6 @@ export class TokenVerifier implements Disposable {
         clockTolerance: clockToleranceMs / 1000,
         currentDate: new Date(this.clock.nowMs()),
       })
-      return payload
     } catch (thrown) {
       throw thrown instanceof StatusError ? thrown : refused(explainInvalid(thrown))
     }
@@ -180,6 +186,14 @@ function explainInvalid(thrown: unknown): string {
   return thrown.reason === 'check_failed' && ['nbf', 'iat'].includes(thrown.claim)
     ? 'this token is not valid yet: check the clocks of the issuer and the managers'
     : `the claim "${thrown.claim}" of this token is not valid`
+}
+
+function explainUnusedUserInfo(payload: JWTPayload): string {
+  const cause =
+    'at_hash' in payload
+      ? 'its claim "at_hash" is not that of the access token'
+      : 'it has no claim "at_hash" that ties the access token to it'
+  return `Only the ID token counts, and not UserInfo, because ${cause}. If a claim is missing, an admin can make the issuer put it into the ID token`
 }
 
 /** Explains why a token matches no rule, without revealing the rules to the caller. */

@@ -1,9 +1,9 @@
-import { generateKeyPairSync, randomUUID } from 'node:crypto'
+import { createHash, generateKeyPairSync, randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer as createHttpServer, type IncomingMessage, type RequestListener, type Server } from 'node:http'
 import { createServer, request } from 'node:https'
 import type { AddressInfo } from 'node:net'
-import { SignJWT } from 'jose'
+import { decodeJwt, SignJWT } from 'jose'
 import Provider from 'oidc-provider'
 import { inNetns } from '#engine/kernel/netns.js'
 import type { LabHost } from '../../lab/lab-host.js'
@@ -15,12 +15,18 @@ export const clientId = 'skep-cli'
 /** As Google's clients for desktop apps. */
 export const clientWithSecret = { id: 'skep-desktop', secret: 'not-confidential' }
 
+/** The claim `at_hash` of an ID token that is signed with RS256. */
+export const atHashOf = (accessToken: string): string =>
+  createHash('sha256').update(accessToken).digest().toString('base64url', 0, 16)
+
 /** A real OpenID provider. People sign in with any password, and it signs the tokens of jobs with the same key. */
 export class OidcIssuer implements Disposable {
   /** The claims of each person by their subject, which is also their login. */
   readonly people = new Map<string, Claims>()
   /** The path of each request. */
   readonly requests: string[] = []
+  /** Whether the ID token of a sign-in has `at_hash`. Keycloak's and Google's have it, and this library's do not. */
+  givesAtHash = true
   /** Answers in the provider's place. */
   standIn: RequestListener | undefined
   /** The statuses with which the next requests for a GitHub job's token fail. */
@@ -129,7 +135,7 @@ export class OidcIssuer implements Disposable {
   }
 
   private createProvider(): Provider {
-    return new Provider(this.url, {
+    const provider = new Provider(this.url, {
       clients: [
         {
           client_id: clientId,
@@ -151,6 +157,14 @@ export class OidcIssuer implements Disposable {
       ttl: { AccessToken: 600, Grant: 600, IdToken: 600, Interaction: 600, Session: 600 },
       findAccount: (_context, sub) => ({ accountId: sub, claims: () => ({ ...this.people.get(sub), sub }) }),
     })
+    provider.use(async (context, next) => {
+      await next()
+      const tokens = context.body as { id_token?: string; access_token?: string } | undefined
+      if (!tokens?.id_token || !tokens.access_token) return
+      const hash = this.givesAtHash ? atHashOf(tokens.access_token) : undefined
+      tokens.id_token = await this.sign({ ...decodeJwt(tokens.id_token), at_hash: hash })
+    })
+    return provider
   }
 }
 

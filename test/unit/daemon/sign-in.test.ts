@@ -15,6 +15,7 @@ import { signInWithBrowser } from '#cli/commands/context/browser-sign-in.js'
 import { ensureJobKey } from '#client/config/contexts/job-key.js'
 import { createKey } from '#client/config/contexts/new-key.js'
 import { askSignIn, exchangeToken } from '#client/config/contexts/token-exchange.js'
+import { hashAccessToken } from '#daemon/users/access-token-hash.js'
 import { ApiPort } from '#daemon/users/api-port.js'
 import { keysMaxAgeMs, keysPauseMs } from '#daemon/users/issuer-client.js'
 import { TokenVerifier } from '#daemon/users/token-verifier.js'
@@ -28,7 +29,7 @@ import { formatSwarmAddress, keyBinding, type SwarmAddress } from '#model/access
 import { sha256 } from '#pki/user-certificate.js'
 import { systemClock } from '#sys/system-clock.js'
 import { fakeDeps } from '#test/support/api/fake-backends.js'
-import { clientId, clientWithSecret, OidcIssuer } from '#test/support/api/oidc-issuer.js'
+import { atHashOf, clientId, clientWithSecret, OidcIssuer } from '#test/support/api/oidc-issuer.js'
 import { eventually } from '#test/support/eventually.js'
 import { freePort } from '#test/support/free-port.js'
 import { refused } from '../manager/control/fixture.js'
@@ -72,6 +73,20 @@ describe('the claims of a rule', () => {
   })
 })
 
+describe('the hash of an access token', () => {
+  it('is that of the example in OpenID Connect Core 1.0, appendix A.3', () => {
+    assert.equal(hashAccessToken('jHkWEdUXMU1BwAsC4vtUsZwnNvTIxEl0z9K3vx5KF0Y', 'RS256'), '77QmUPtjPfzWtF2AnpK9RQ')
+  })
+
+  it("uses the hash function of the ID token's algorithm", () => {
+    // The left halves of the digests of "abc", from the examples of FIPS 180.
+    const sha512 = 'ddaf35a193617abacc417349ae20413112e6fa4e89a97ea20a9eeee64b55d39a'
+    const halves = { ES384: 'cb00753f45a35e8bb5a03d699ac65007272c32ab0eded163', PS512: sha512, EdDSA: sha512 }
+    for (const [algorithm, half] of Object.entries(halves))
+      assert.equal(hashAccessToken('abc', algorithm), Buffer.from(half, 'hex').toString('base64url'), algorithm)
+  })
+})
+
 describe('signing in with a token', function () {
   this.timeout(60_000)
   let issuer: OidcIssuer
@@ -97,10 +112,9 @@ describe('signing in with a token', function () {
   const signInPerson = async (sub: string, claims: Claims, inToken: Claims = {}, tokenOf = sub): Promise<SignedIn> => {
     issuer.people.set(tokenOf, claims)
     const nonce = sha256(keyBinding(address.caDigest, publicKeyPem))
-    return exchange(
-      await issuer.sign({ sub, aud: clientId, nonce, ...inToken }),
-      await issuer.issueAccessToken(tokenOf),
-    )
+    const accessToken = await issuer.issueAccessToken(tokenOf)
+    const idToken = await issuer.sign({ sub, aud: clientId, nonce, at_hash: atHashOf(accessToken), ...inToken })
+    return exchange(idToken, accessToken)
   }
   const userOf = (name: string) => swarm.store.view().get('user', name)
   const keyIdsOf = (name: string): string[] | undefined => userOf(name)?.keys.map(({ id }) => id)
@@ -114,6 +128,7 @@ describe('signing in with a token', function () {
     spec = { id: 'id', url: issuer.url, clientId, scopes: [], redirectPort: 0, caPem: issuer.caPem }
     address = { managers: ['127.0.0.1:2378'], caDigest: apiCaDigestIn(swarm.store.view()) }
     issuer.standIn = undefined
+    issuer.givesAtHash = true
     issuer.requests.length = 0
     await swarm.create()
     await swarm.control.addIssuer(spec, socket)
@@ -320,6 +335,20 @@ describe('signing in with a token', function () {
       assert.equal((await signInPerson('1', ada)).user, 'ci')
     })
 
+    it('gives no role for an access token that was not issued with the ID token', async () => {
+      const admin = { groups: ['ops'] }
+      const otherToken = { at_hash: atHashOf(await issuer.issueAccessToken('1')) }
+      await refused('unauthorized', '"at_hash" is not that of the access token', signInPerson('1', admin, otherToken))
+      await refused('unauthorized', 'no claim "at_hash"', signInPerson('1', admin, { at_hash: undefined }))
+      assert.ok(!issuer.requests.includes('/me'), 'UserInfo is not asked')
+    })
+
+    it('gives the role that the ID token alone has, if that lacks the hash of the access token', async () => {
+      await allow('roles=reader', { rights: { role: 'viewer', stacks: [] } })
+      const { user } = await signInPerson('1', { groups: ['ops'] }, { roles: ['reader'], at_hash: undefined })
+      assert.deepEqual(rightsOf(user), ['viewer', []])
+    })
+
     it("refuses another person's access token, another client's token, and roles for a job", async () => {
       const admin = { groups: ['ops'] }
       await refused('unauthorized', 'has not confirmed who you are', signInPerson('2', admin, {}, '1'))
@@ -433,6 +462,11 @@ describe('signing in with a token', function () {
       it('takes the pasted redirect, and not that of another sign-in', async () => {
         const paste = (redirect: string): string => `${redirect.replace('state=', 'state=x')}\n ${redirect}#`
         assert.equal(await signInByPasting(paste), 'ada@example.com')
+      })
+
+      it('names the remedy if only UserInfo has the claim, and the ID token has no at_hash', async () => {
+        issuer.givesAtHash = false
+        await refused('unauthorized', 'make the issuer put it into the ID token', signInByPasting(String))
       })
 
       it('refuses a redirect from another issuer', async () => {
