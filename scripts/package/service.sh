@@ -1,5 +1,14 @@
 # Steps of installing, removing and purging skep. scripts/package.mjs makes the scripts of the packages from them.
 
+# These steps inherit the settings of whoever runs apt or install.sh. After "su", PATH lacks nft, groupadd and dockerd.
+PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin
+export LC_ALL=C
+unset CDPATH COLUMNS NODE_OPTIONS
+umask 022
+
+# The command line for this host's daemon. Root's current context, DOCKER_HOST or SKEP_KEY may lead to another host.
+own_skep() { env -i PATH="$PATH" skep --host unix:///run/skep.sock "$@"; }
+
 has_systemd() { [ -d /run/systemd/system ]; }
 
 # Members of this group may use the API, as with Docker.
@@ -16,8 +25,8 @@ start_service() {
 
 stop_service() {
   # The daemon stops each container with its own signal and timeout.
-  running=$(skep ps -q 2>/dev/null || true)
-  [ -z "$running" ] || skep stop $running >/dev/null || true
+  running=$(own_skep ps -q 2>/dev/null || true)
+  [ -z "$running" ] || own_skep stop $running >/dev/null || true
   # The socket first: it would start skepd again.
   ! has_systemd || systemctl disable --now skepd.socket skepd.service
   stop_daemon
@@ -28,6 +37,8 @@ stop_service() {
 # Ends a daemon that no service manager started.
 stop_daemon() {
   pid=$(cat /run/skep.pid 2>/dev/null) || return 0
+  # The file outlives a daemon that was killed, and another process may have got its id.
+  grep -Eqsz '(^|/)skepd$' "/proc/$pid/cmdline" || return 0
   kill "$pid" 2>/dev/null || return 0
   while kill -0 "$pid" 2>/dev/null; do sleep 0.1; done
 }

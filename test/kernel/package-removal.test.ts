@@ -1,6 +1,12 @@
 import { strict as assert } from 'node:assert'
 import { execFileSync } from 'node:child_process'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { ContextStore } from '#client/config/contexts/store.js'
+import { execOk } from '#sys/exec.js'
+import { skepScript } from '#test/lab/ssh-hosts.js'
+import { FakeDaemon } from '#test/unit/cli/support/fake-daemon.js'
 import { NetworkHost } from '#test/support/networks/network-host.js'
 
 const steps = join(import.meta.dirname, '../../scripts/package/service.sh')
@@ -54,6 +60,60 @@ describe('removing the package', () => {
     shell('iptables-nft -t nat -A POSTROUTING -s 198.51.100.0/24 -j MASQUERADE')
     assert.match(cleanNetwork(), /^IP forwarding \(ipv4\) stays on: /)
     assert.equal(forwarding(), '1')
+  })
+})
+
+describe('stopping the service before the package is removed', () => {
+  let folder: string
+  let own: FakeDaemon
+  let other: FakeDaemon
+  const startDaemon = (): Promise<FakeDaemon> =>
+    FakeDaemon.start({ 'GET /containers/json': [{ Id: id }], [`POST /containers/${id.slice(0, 12)}/stop`]: null })
+  beforeEach(async () => {
+    folder = mkdtempSync(join(tmpdir(), 'skep-removal-'))
+    writeFileSync(join(folder, 'skep'), skepScript, { mode: 0o755 })
+    own = await startDaemon()
+    other = await startDaemon()
+  })
+  afterEach(async () => {
+    await Promise.all([own, other].map((daemon) => daemon[Symbol.asyncDispose]()))
+    rmSync(folder, { recursive: true })
+  })
+
+  /** Runs the commands with their own processes, cgroups, /run and home of root, so that this machine's stay untouched. */
+  function runOnHost(commands: string, variables: NodeJS.ProcessEnv = {}): Promise<string> {
+    const script = `mount -t tmpfs run /run; mount -t tmpfs none /sys/fs/cgroup
+      sed 's|^root:.*|root:x:0:0::${folder}:/bin/sh|' /etc/passwd >/run/passwd; mount --bind /run/passwd /etc/passwd
+      ln -s ${own.host.replace('unix://', '')} /run/skep.sock
+      CGROUP=skep-test; . ${steps}; ${commands}`
+    const env = { PATH: `${folder}:/usr/bin:/bin`, HOME: folder, ...variables }
+    return execOk('unshare', ['--pid', '--fork', '--mount-proc', 'sh', '-ec', script], { env })
+  }
+
+  it("stops this host's containers, whichever daemon root's context and variables name", async () => {
+    const contexts = new ContextStore(join(folder, '.skep'))
+    contexts.save({ name: 'prod', description: '', host: other.host })
+    contexts.use('prod')
+    const settings = [{}, { DOCKER_HOST: other.host, DOCKER_TLS_VERIFY: '1' }, { SKEP_KEY: '', SKEP_SWARM: '' }]
+    for (const variables of settings) await runOnHost('stop_service', variables)
+    assert.deepEqual(other.calls, [])
+    assert.equal(own.calls.filter(({ path }) => path.endsWith('/stop')).length, settings.length)
+  })
+
+  it('ends the process in the pidfile only if it is skepd', async () => {
+    const stop = (name: string): Promise<string> =>
+      runOnHost(`ln -s /bin/sleep /run/${name}; /run/${name} 600 & echo $! >/run/skep.pid
+        until [ "$(cat /proc/$!/comm)" = ${name} ]; do :; done
+        stop_daemon; if kill -0 $!; then echo runs; else echo ended; fi`)
+    assert.deepEqual([await stop('postgres'), await stop('skepd')], ['runs\n', 'ended\n'])
+  })
+
+  it("finds the host's programs and processes with any PATH and width of the terminal", async () => {
+    writeFileSync(join(folder, 'conmon'), '#!/bin/sh\necho $$ >/run/started; sleep 600', { mode: 0o755 })
+    const commands = `command -v groupadd; mkfifo /run/started; "$SUPERVISOR" -b /run/skep/1 &
+      read -r pid </run/started; container_processes | grep -cx "$pid"`
+    const variables = { COLUMNS: '20', SUPERVISOR: join(folder, 'conmon') }
+    assert.match(await runOnHost(commands, variables), /\/groupadd\n1\n$/)
   })
 })
 
