@@ -47,6 +47,9 @@ retried apt-get update -q || true
 is_half_installed || apt_install --download-only ./new.deb`
 
 const installScript = `${preamble}
+# The lock was free since the package was staged.
+echo "$3  new.deb" | sha256sum --check --status ||
+  { echo "another command has replaced the package on this host: wait for its end, and try again" >&2; exit 1; }
 before=$(systemctl show -p MainPID skepd)
 if is_half_installed; then
   # apt cannot reinstall such a package from a file.
@@ -75,12 +78,12 @@ export async function stagePackage(
 
 /** Installs the staged package, which restarts skepd. Containers keep running. */
 export async function installPackage(
-  context: Context,
+  context: Pick<Context, 'stdout'>,
   { name, host, facts }: ExaminedHost,
-  { version }: Package,
+  { version, sha256 }: Package,
 ): Promise<void> {
   report(context, name, `installing skep ${version}`)
-  await host.run(installScript, [version, facts.info?.ServerVersion ?? ''])
+  await host.run(installScript, [version, facts.info?.ServerVersion ?? '', sha256])
 }
 
 /** Whether the host runs this very package. Two builds of a clone may have the same version. */

@@ -2,7 +2,12 @@ import { strict as assert } from 'node:assert'
 import { once } from 'node:events'
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { PassThrough } from 'node:stream'
+import { readFacts } from '#cli/hosts/host-facts.js'
+import { installPackage } from '#cli/hosts/install.js'
+import { RemoteHost } from '#cli/hosts/remote-host.js'
 import { currentRelease } from '#model/release.js'
+import { systemClock } from '#sys/system-clock.js'
 import { converged, printLogs } from '../../lab/swarm.js'
 import { Lab } from '../../lab/lab.js'
 import { builtDaemon, environment, type LabHost } from '../../lab/lab-host.js'
@@ -60,6 +65,16 @@ describe('bare hosts, managed over ssh', function () {
     assert.match(said, /cut.deb: the package is incomplete/)
     assert.match(said, /host1: it has no address on "it's \$\(none\)".*10.77.0.1 on eth0/)
     assert.ok(isUntouched(lab.host(1)))
+  })
+
+  it('does not install a package that another command has staged meanwhile', async () => {
+    ssh.write(lab.host(1), { 'var/cache/skep/new.deb': 'the package of a colleague' })
+    const host = new RemoteHost({ clock: systemClock, environment: ssh.env }, 'ssh://host1')
+    const target = { name: 'host1', host, facts: await readFacts(host) }
+    const own = { version: currentRelease, content: Buffer.alloc(0), sha256: '0'.repeat(64) }
+    const context = { stdout: new PassThrough() }
+    await assert.rejects(installPackage(context, target, own), /another command has replaced the package/)
+    rmSync(ssh.path(lab.host(1), 'var/cache/skep'), { recursive: true })
   })
 
   it('creates a swarm and its context after an interrupt, and keeps both when the command is repeated', async () => {
