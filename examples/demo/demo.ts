@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { findHaproxy } from '#agent/http/proxy-program.js'
 import { messageOf } from '#base/errors.js'
+import { endpointVariables } from '#client/config/contexts/endpoint.js'
 import { findProgram } from '#engine/runtime/programs.js'
 import { Lab } from '#test/lab/lab.js'
 import type { LabHost } from '#test/lab/lab-host.js'
@@ -333,6 +334,8 @@ function env(host = 'h1'): void {
   if (current() === undefined) throw new Error('the demo is not up; start it with: npm run demo')
   const socket = state()?.sockets[host]
   if (socket === undefined) throw new Error(`no host ${host}: the hosts of the demo are h1, h2 and h3`)
+  // Some of them take precedence over DOCKER_HOST, and would send the commands for the demo to a real swarm.
+  console.log(`unset ${endpointVariables.join(' ')} DOCKER_CONTEXT`)
   console.log(`export DOCKER_HOST=unix://${socket}`)
 }
 

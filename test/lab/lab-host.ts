@@ -3,6 +3,7 @@ import type { ChildProcess, SpawnOptions } from 'node:child_process'
 import { mkdirSync } from 'node:fs'
 import { request } from 'node:http'
 import { join } from 'node:path'
+import { endpointVariables } from '#client/config/contexts/endpoint.js'
 import { inNetns } from '#engine/kernel/netns.js'
 import { exec } from '#sys/exec.js'
 import { pathWithDocker } from '../support/hosts/docker-client.js'
@@ -273,9 +274,8 @@ export function environment(folder: string): NodeJS.ProcessEnv {
     SKEP_CONFIG: join(folder, 'skep-config'),
   }
   for (const name of [
-    'DOCKER_HOST',
+    ...endpointVariables,
     'DOCKER_CONTEXT',
-    'SKEP_HOST',
     'NODE_OPTIONS',
     'NODE_EXTRA_CA_CERTS',
     'HTTP_PROXY',

@@ -100,9 +100,10 @@ async function callProvider(
   if (context.nounFlags?.['dry-run'] === true) return variables
   const program = programOf(type, context.environment)
   const environment = {
-    DOCKER_HOST: context.host,
     ...Object.fromEntries(project.environment),
     ...context.environment,
+    // The shell or the project's .env may name another daemon than this command uses.
+    DOCKER_HOST: context.host,
     COMPOSE_PROVIDER_MESSAGES: messageTypes.join(','),
   }
   const metadata = await metadataOf(program, environment)

@@ -2,6 +2,7 @@ import type { Duplex } from 'node:stream'
 import { invalid, messageOf, unavailable } from '#base/errors.js'
 import { joinWords } from '#base/words.js'
 import { Client } from '#client/client.js'
+import { endpointVariables } from '#client/config/contexts/endpoint.js'
 import { LoginError } from '#client/config/contexts/login-error.js'
 import { createSharedSshDialer, type SharedSshDialer } from '#client/config/contexts/shared-ssh.js'
 import { EngineApi } from '#client/engine.js'
@@ -11,8 +12,8 @@ import { prompt } from '../prompt.js'
 
 const outputCharactersMax = 1_000_000
 const quotedCharactersMax = 200
-/** Root's current context on the host may lead to another daemon. */
-const withOwnDaemon = ['sh', '-c', 'SKEP_CONTEXT=default exec skep "$@"', 'sh']
+/** Root's current context on the host may lead to another daemon, and so may the variables of its login. */
+const withOwnDaemon = ['sh', '-c', `unset ${endpointVariables.join(' ')}; SKEP_CONTEXT=default exec skep "$@"`, 'sh']
 const refusedSudo =
   /sudo(?:-rs)?: .*(?:required|not found|tty|afraid|incorrect|Authentication failed).*|.*(?:sudoers|not allowed to execute).*/
 /** The words of sudo and of sudo-rs. */

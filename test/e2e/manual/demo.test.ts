@@ -49,7 +49,10 @@ describe('the demo', function () {
     const again = await demo('up')
     assert.equal(again.code, 1)
     assert.match(again.stderr, /the demo is up already/)
-    assert.match((await demo('env', 'h2')).stdout, /^export DOCKER_HOST=unix:\/\/.*h2.*\n$/)
+    assert.match(
+      (await demo('env', 'h2')).stdout,
+      /^unset .*SKEP_HOST SKEP_KEY.*\nexport DOCKER_HOST=unix:\/\/.*h2.*\n$/,
+    )
     await demo('down')
   })
 

@@ -143,9 +143,10 @@ describe('skep compose', () => {
 services:
   db: {provider: {type: cloud, options: {size: 1}}}
   web: {image: x, depends_on: [db], environment: {REGION: us}}`,
+      '.env': 'DOCKER_HOST=unix:///nowhere',
       cloud: `#!/bin/sh
 [ "$2" = metadata ] && exit 1
-echo "$*" >> ${program}.calls
+echo "$* at $DOCKER_HOST" >> ${program}.calls
 echo '{"type": "get-service-config"}'; read -r config; echo "$config" >> ${program}.calls
 echo '{"type": "setenv", "message": "URL=there"}'
 echo '{"type": "rawsetenv", "message": "REGION=eu"}'`,
@@ -164,9 +165,9 @@ echo '{"type": "rawsetenv", "message": "REGION=eu"}'`,
     )
     await runLine(`compose -f ${file} down`, { host: daemon.host, environment })
     const calls = readFileSync(`${program}.calls`, 'utf8').split('\n')
-    assert.equal(calls[0], 'compose --project-name=shop up --size=1 db')
+    assert.equal(calls[0], `compose --project-name=shop up --size=1 db at ${daemon.host}`)
     assert.match(calls[1] ?? '', /"type":"cloud"/)
-    assert.equal(calls[2], 'compose --project-name=shop down --size=1 db')
+    assert.equal(calls[2], `compose --project-name=shop down --size=1 db at ${daemon.host}`)
   })
 
   it('completes commands, flags and services for shells', async () => {

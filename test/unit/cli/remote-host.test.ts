@@ -38,12 +38,13 @@ describe('a login on a host', () => {
     assert.match(await createHost('echo "$@"', 'remotecommand tmux').run('true'), /-o RemoteCommand=none .* -- host1/)
   })
 
-  it("reaches the host's own daemon, whatever root's current context is", async () => {
+  it("reaches the host's own daemon, whatever root's current context and variables name", async () => {
     symlinkSync('/bin/sh', join(folder, 'sh'))
     writeScript('id', 'echo 0')
-    writeScript('skep', 'echo "$* in $SKEP_CONTEXT" >&2; exit 1')
-    const { api } = createHost('while [ "$1" != -- ]; do shift; done; exec sh -c "$3"')
-    await assert.rejects(api.system.info(), /system dial-stdio in default/)
+    writeScript('skep', 'echo "$* in $SKEP_CONTEXT$DOCKER_HOST$SKEP_HOST$SKEP_KEY$SKEP_SWARM!" >&2; exit 1')
+    const login = 'export DOCKER_HOST=a SKEP_HOST=b SKEP_KEY=c SKEP_SWARM=d SKEP_CONTEXT=e'
+    const { api } = createHost(`${login}; while [ "$1" != -- ]; do shift; done; exec sh -c "$3"`)
+    await assert.rejects(api.system.info(), /system dial-stdio in default!/)
   })
 
   describe('whose sudo wants a password', () => {

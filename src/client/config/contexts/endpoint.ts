@@ -17,6 +17,16 @@ import { ContextStore, defaultContextName, type StoredContext } from './store.js
 /** With it, a CI job signs in with its ID token. */
 const swarmVariable = 'SKEP_SWARM'
 
+/** The variables that choose a daemon, or how to reach it. A script for one certain daemon unsets them. */
+export const endpointVariables = [
+  'DOCKER_HOST',
+  'DOCKER_TLS_VERIFY',
+  'SKEP_CONTEXT',
+  'SKEP_HOST',
+  keyVariable,
+  swarmVariable,
+] as const
+
 /** Flags that stand before the command. */
 export const globalFlags = {
   config: flag.string('Location of client config files (default "~/.skep")'),
