@@ -5,7 +5,7 @@ import type { Service, SlotAddresses } from '#model/service.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
 import { TaskState } from '#model/task-state.js'
-import { hasSlotAddress, isPlaced, taskName, type NetworkAttachment, type Task } from '#model/task.js'
+import { hasSlotAddress, isPlaced, isWanted, taskName, type NetworkAttachment, type Task } from '#model/task.js'
 import { memberKeyOf } from '../orchestrator/rules/members.js'
 import { othersInSlot } from '../orchestrator/rules/slot-tasks.js'
 import { managersBefore, useRelease } from '../store/releases.js'
@@ -151,5 +151,3 @@ function findUnkept(service: Service, task: Task, networkIds: readonly string[])
       addresses.length > 0 && networkIds.includes(id) && !keptAddressesOf(service, task, id),
   )
 }
-
-const isWanted = ({ desiredState }: Task): boolean => desiredState <= TaskState.running

@@ -38,10 +38,7 @@ export function runState(service: Pick<Service, 'spec'>): TaskState {
   return isJob(service) ? TaskState.complete : TaskState.running
 }
 
-/** Whether the task should still run, or for a job complete. */
-export function isWanted(task: Pick<Task, 'desiredState' | 'jobIteration'>): boolean {
-  return task.desiredState <= (task.jobIteration === undefined ? TaskState.running : TaskState.complete)
-}
+export { isWanted } from '#model/task.js'
 
 /** Whether the task has ended, or will never start. */
 export function isOver(task: Pick<Task, 'status' | 'desiredState'>): boolean {

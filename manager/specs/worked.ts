@@ -1,8 +1,8 @@
 import { hasActivity } from '#model/services/activity.js'
-import { defaults } from '#model/defaults.js'
 import { emptyEndpointOf } from '#model/networks/empty-endpoint.js'
 import { deepEqual, taskSpecsEqual, withoutCredentials } from '#model/schema/equality.js'
 import { UpdateState, type Service, type ServiceSpec } from '#model/service.js'
+import { defaultMonitorMs, monitorMsOf, trialMsOf } from '#model/services/lasting.js'
 import { isAsleep, maySleep } from '#model/services/sleep.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
@@ -15,9 +15,6 @@ import { missingReferences } from './service-conflicts.js'
  * The record of the last version that worked. Tasks are the evidence, so it is brought up to date before they may go: at
  * each change of the spec, and at the end of a rollout, of a scheduled run, and of a version's first wake.
  */
-
-/** Longer than a change of leader, during which a task that has crashed still seems to run. */
-const steadyAfterMs = 60_000
 
 /** The service with what its tasks show about its current version. */
 export function withWorked(tx: ReadTx, service: Service, nowMs: number): Service {
@@ -95,12 +92,12 @@ function hasWorkingTask(tx: ReadTx, service: Service, nowMs: number, wasMonitore
   // update or a first wake that has ended without a record had no task that lasted.
   const hadTrial = state === UpdateState.completed || (maySleep(spec) && workedOf(service).previous && !isRollingOut)
   const isSuspect = hadTrial || tasks.some(({ status }) => status.state === TaskState.failed)
-  const monitorMs = (spec.update?.monitorNs ?? defaults.monitorNs) / 1e6
-  // A task that has only just started may be about to crash, so it displaces no version that has worked.
-  const trialMs = wasMonitored || workedOf(service).previous ? monitorMs : -Infinity
-  // One that has lasted for the usual monitor time is better than one that is not known to have run.
-  const doubtMs = workedOf(service).previous ? steadyAfterMs : defaults.monitorNs / 1e6
-  const lastingMs = isSuspect && !wasMonitored ? Math.max(monitorMs, doubtMs) : trialMs
+  const monitorMs = monitorMsOf(spec.update)
+  // A task that has only just started may be about to crash, so it displaces no version that has worked. If none has, a
+  // task that runs is better than nothing, after crashes once it has lasted for the usual monitor time.
+  const firstMs = isSuspect ? Math.max(monitorMs, defaultMonitorMs) : -Infinity
+  const unwatchedMs = workedOf(service).previous ? trialMsOf(monitorMs, isSuspect) : firstMs
+  const lastingMs = wasMonitored ? monitorMs : unwatchedMs
   const works = (task: Task): boolean => {
     const { state, timestampMs, appliedAtMs = timestampMs } = task.status
     if (task.jobIteration !== undefined) return state === TaskState.complete

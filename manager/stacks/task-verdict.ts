@@ -1,8 +1,8 @@
 import { listSome } from '#base/list-some.js'
-import { defaults } from '#model/defaults.js'
 import { Availability, nodeName, NodeState } from '#model/node.js'
 import { UpdateState, type Service } from '#model/service.js'
 import { autoscaleOf, awakeReplicasMin } from '#model/services/autoscale.js'
+import { defaultMonitorMs, monitorMsOf, steadyAfterMs, trialMsOf } from '#model/services/lasting.js'
 import * as limits from '#model/services/start-limits.js'
 import { TaskState, isFailure } from '#model/task-state.js'
 import { waitsForStartOrder, type Task } from '#model/task.js'
@@ -25,9 +25,6 @@ export interface Verdict {
 export const completed: Verdict = { outcome: 'completed', message: '' }
 
 const { startFailures } = limits
-const monitorDefaultMs = defaults.monitorNs / 1e6
-/** A program that crashes soon after each start runs now and then, so a task that follows many failed ones has to last longer. */
-const steadyAfterMs = 30_000
 /** The orchestrator fills a slot again in a later step if the spec is new. */
 const refillMaxMs = 1_000
 
@@ -41,7 +38,7 @@ export function judgeTasks(tx: ReadTx, service: Service, watch: Watch): Verdict 
   const mayEnd = job || (service.spec.task.restart?.condition ?? 'any') !== 'any'
   const hasFailed = ({ status: { state } }: Task): boolean =>
     isFailure(state) || (!mayEnd && state === TaskState.complete)
-  const monitorMs = monitorMsOf(service)
+  const monitorMs = watchedMsOf(service)
   const slots = slotsOf(tx, service)
   const needed = countNeeded(service, slots.size)
   const counts = { up: 0, proven: 0 }
@@ -52,7 +49,8 @@ export function judgeTasks(tx: ReadTx, service: Service, watch: Watch): Verdict 
     const up = job ? undefined : current.find((task) => isWanted(task) && isBack(task))
     const failed = current.filter(hasFailed).sort(byStatusTime)
     if (!hasOld && (isDone || up)) counts.up++
-    if (!hasOld && (isDone || (up && hasLasted(tx, up, trialMsOf(up, failed, monitorMs), watch)))) counts.proven++
+    if (!hasOld && (isDone || (up && hasLasted(tx, up, trialMsOf(monitorMs, followsCrashes(up, failed)), watch))))
+      counts.proven++
     else if (!isDone) failure ??= findFailure(service, { key, current, failed, hasOld }, watch)
     obstacle ??= current.find((task) => isWanted(task) && task.status.err !== '')?.status.err
     obstacle ??= findWithheld(current)?.message
@@ -74,7 +72,7 @@ export function judgeTasks(tx: ReadTx, service: Service, watch: Watch): Verdict 
   }
   // Nodes need a moment for a change that starts no task, such as a new route or fewer replicas.
   const changedAtMs = service.specChangedAtMs ?? service.meta.createdAtMs
-  const leftMs = job ? 0 : Math.min(monitorMs, monitorDefaultMs) - watch.ageMs(changedAtMs)
+  const leftMs = job ? 0 : Math.min(monitorMs, defaultMonitorMs) - watch.ageMs(changedAtMs)
   if (leftMs <= 0) return { ...completed, message: describePausedNodes(tx, service) }
   watch.lookAgainIn(leftMs)
   return { outcome: 'running', message: 'it has just changed', isUp: true }
@@ -98,16 +96,17 @@ function describePausedNodes(tx: ReadTx, service: Service): string {
 }
 
 /** A period of 0 holds only for a rollout. Without one, no new task would be watched at all. */
-function monitorMsOf({ spec, updateStatus }: Service): number {
-  const config = updateStatus?.state === UpdateState.rollbackCompleted ? spec.rollback : spec.update
-  const monitorMs = (config?.monitorNs ?? defaults.monitorNs) / 1e6
-  return updateStatus ? monitorMs : monitorMs || monitorDefaultMs
+function watchedMsOf({ spec, updateStatus }: Service): number {
+  const monitorMs = monitorMsOf(updateStatus?.state === UpdateState.rollbackCompleted ? spec.rollback : spec.update)
+  return updateStatus ? monitorMs : monitorMs || defaultMonitorMs
 }
 
-function trialMsOf(task: Task, failed: readonly Task[], monitorMs: number): number {
+/** Whether the task has replaced the last of many failed ones. */
+function followsCrashes(task: Task, failed: readonly Task[]): boolean {
   const last = failed.at(-1)?.status
-  const followsFailure = last && Math.abs(task.meta.createdAtMs - (last.appliedAtMs ?? 0)) < steadyAfterMs
-  return followsFailure && failed.length >= limits.failuresMin ? Math.max(monitorMs, steadyAfterMs) : monitorMs
+  return (
+    failed.length >= limits.failuresMin && Math.abs(task.meta.createdAtMs - (last?.appliedAtMs ?? 0)) < steadyAfterMs
+  )
 }
 
 function hasLasted(tx: ReadTx, task: Task, durationMs: number, watch: Watch): boolean {

@@ -168,3 +168,8 @@ export function writtenSources({ spec }: Pick<Task, 'spec'>): string[] {
 
 /** The `appliedBy` of a status from before its host's reboot. The node's next news replaces it, and a repeated report does not. */
 export const ofEarlierBoot = 'an earlier boot'
+
+/** Whether the task should still run, or for a job complete. */
+export function isWanted(task: Pick<Task, 'desiredState' | 'jobIteration'>): boolean {
+  return task.desiredState <= (task.jobIteration === undefined ? TaskState.running : TaskState.complete)
+}

@@ -1,6 +1,7 @@
 import { goDuration } from '#base/human-duration.js'
 import { awakeReplicasMin } from '#model/services/autoscale.js'
-import { recommend, steadyAfterMs, type ServiceLoad } from './recommend.js'
+import { steadyAfterMs } from '#model/services/lasting.js'
+import { recommend, type ServiceLoad } from './recommend.js'
 
 export interface ScalingInput extends ServiceLoad {
   /** The tasks for which the scheduler has found no node. */

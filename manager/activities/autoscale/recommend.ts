@@ -1,3 +1,4 @@
+import { steadyAfterMs } from '#model/services/lasting.js'
 import {
   awakeReplicasMin,
   fullUsageOf,
@@ -38,8 +39,6 @@ export interface Recommendation {
 
 /** The default of Kubernetes. */
 const tolerance = 0.1
-/** A task that has run for this long has finished starting, and does not crash at once. */
-export const steadyAfterMs = 60_000
 /** Tasks that began to run within this time have started together. */
 const startSpreadMs = 2_000
 /** A task that uses this share of its CPU limit is throttled. */

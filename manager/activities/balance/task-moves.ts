@@ -1,4 +1,4 @@
-import { defaults } from '#model/defaults.js'
+import { monitorMsOf } from '#model/services/lasting.js'
 import type { NodeId } from '#model/ids.js'
 import { nodeName, NodeState } from '#model/node.js'
 import { TaskMoveDecision, type TaskMove } from '#model/services/rebalance.js'
@@ -89,7 +89,7 @@ export function judgeTaskMove(
   }
   if (isChanged) return { kind: 'cancelled', why: 'the service was changed' }
 
-  const monitorMs = (service.spec.update?.monitorNs ?? defaults.monitorNs) / 1e6
+  const monitorMs = monitorMsOf(service.spec.update)
   if (isBack(task) && node?.status.state === NodeState.ready)
     return runningMs >= monitorMs ? { kind: 'completed' } : { kind: 'waiting', forMs: monitorMs - runningMs }
   const limitMs = isUnplaced(task) ? placeTimeoutMs : startLimitMsOf(task.spec)

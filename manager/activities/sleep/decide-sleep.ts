@@ -2,7 +2,7 @@ import { goDuration } from '#base/human-duration.js'
 import { hasActivity, obstacleTo } from '#model/services/activity.js'
 import { autoscaleOf } from '#model/services/autoscale.js'
 import { imageVolumePathsOf } from '#model/data/task-data.js'
-import { defaults } from '#model/defaults.js'
+import { monitorMsOf } from '#model/services/lasting.js'
 import { taskSpecsEqual } from '#model/schema/equality.js'
 import { FailureAction, isUpdateOver, type Service } from '#model/service.js'
 import { isAsleep } from '#model/services/sleep.js'
@@ -117,7 +117,7 @@ function watchTrial(input: SleepInput): SleepStep {
     }
   }
   if (tasks.some(getsTraffic)) {
-    const leftMs = (service.spec.update?.monitorNs ?? defaults.monitorNs) / 1e6 - steadyMs
+    const leftMs = monitorMsOf(service.spec.update) - steadyMs
     return leftMs > 0 ? { kind: 'wait', forMs: leftMs } : { kind: 'pass-trial' }
   }
   const step = watchWake(input)

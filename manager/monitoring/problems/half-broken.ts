@@ -5,10 +5,10 @@ import { isOpenProblem, nodeSubject, type Fault } from '#model/monitoring/proble
 import type { ProblemCode } from '#model/monitoring/problem-codes.js'
 import { describeTime } from '#model/monitoring/problem-text.js'
 import { diskObstacleOf, nodeName, type Node } from '#model/node.js'
+import { isWanted } from '#model/task.js'
 import type { ReadTx } from '../../store/store.js'
 import type { JudgedFault } from './causes.js'
 import type { NodeAnswers } from './node-answers.js'
-import { isWanted } from './task-faults.js'
 
 /* The faults of nodes with a failed disk, a link that keeps dropping or too much load, and the faults that these cause. */
 

@@ -9,10 +9,10 @@ import { settingFaults } from '#model/settings/faults.js'
 import { preStartJobName, preStartOwnerOf } from '#model/settings/own-labels.js'
 import { limited, settingWarnings } from '#model/settings/warnings.js'
 import { stackLabel } from '#model/stacks/stack.js'
-import { waitsForStartOrder, type Task } from '#model/task.js'
+import { isWanted, waitsForStartOrder, type Task } from '#model/task.js'
 import { describeTaskFailure, describeUpdateFailure, explainRevisionFailure } from '#model/monitoring/failure-text.js'
 import type { ReadTx } from '../../store/store.js'
-import { isWanted, logsRemedy, taskFaults, turnWaitMaxMs, type ServiceFacts, type ServiceFault } from './task-faults.js'
+import { logsRemedy, taskFaults, turnWaitMaxMs, type ServiceFacts, type ServiceFault } from './task-faults.js'
 
 /** The earlier version serves after an automatic rollback, so nothing but time would end that problem. */
 const rollbackShownMs = 3600_000

@@ -1,7 +1,7 @@
 import { nodeName, type Node } from '#model/node.js'
 import type { Fault, Restart } from '#model/monitoring/problem.js'
 import { isJobMode, RestartCondition, type Service } from '#model/service.js'
-import { waitsForStartOrder, type Task } from '#model/task.js'
+import { isWanted, waitsForStartOrder, type Task } from '#model/task.js'
 import { TaskState, taskStateName, isFailure } from '#model/task-state.js'
 import { describeTaskFailure, explainWait } from '#model/monitoring/failure-text.js'
 import { hasCrashed, restartOf } from '../../orchestrator/rules/restart-count.js'
@@ -223,7 +223,6 @@ function slotsOf(facts: ServiceFacts, tasks: readonly Task[]): Slot[] {
 }
 
 const isJob = ({ spec: { mode }, runs }: Service): boolean => runs !== undefined || isJobMode(mode)
-export const isWanted = (task: Task): boolean => task.desiredState <= TaskState.complete
 const isDown = ({ nodes }: ServiceFacts, nodeId: string): boolean =>
   nodeId !== '' && (nodes.get(nodeId)?.status.state ?? 'down') === 'down'
 

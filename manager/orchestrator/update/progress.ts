@@ -1,4 +1,4 @@
-import { defaults } from '#model/defaults.js'
+import { monitorMsOf } from '#model/services/lasting.js'
 import { UpdateState, type Service } from '#model/service.js'
 import { isFailure, TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
@@ -29,7 +29,7 @@ export function findProgress(
     (latest, { task }) => (runs(task) ? Math.max(latest, statusTimeMs(task)) : latest),
     status?.startedAtMs ?? -Infinity,
   )
-  const monitorMs = (rolloutConfigOf(service).monitorNs ?? defaults.monitorNs) / 1e6
+  const monitorMs = monitorMsOf(rolloutConfigOf(service))
   const tolerated = new Set(status?.tolerated?.slots)
   const [running, starting, passed]: [Slots, Slots, Slots] = [[], [], []]
   for (const { slot, task } of updated) {

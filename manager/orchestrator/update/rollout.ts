@@ -1,7 +1,7 @@
 import { must } from '#base/assert.js'
-import { defaults } from '#model/defaults.js'
 import type { TaskId } from '#model/ids.js'
 import { FailureAction, UpdateState, type Service, type UpdateConfig } from '#model/service.js'
+import { monitorMsOf } from '#model/services/lasting.js'
 import { waitingMaxMs } from '#model/services/start-limits.js'
 import { isBack, trafficCheckOf } from '#model/services/traffic.js'
 import { isFailure, TaskState } from '#model/task-state.js'
@@ -243,7 +243,7 @@ export class Rollout {
   }
 
   private get monitorMs(): number {
-    return (this.config.monitorNs ?? defaults.monitorNs) / 1e6
+    return monitorMsOf(this.config)
   }
 
   private lastAction(): RolloutAction {

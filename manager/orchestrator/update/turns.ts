@@ -1,4 +1,4 @@
-import { defaults } from '#model/defaults.js'
+import { monitorMsOf } from '#model/services/lasting.js'
 import { Availability } from '#model/node.js'
 import { UpdateState, type Service } from '#model/service.js'
 import { hasActivity } from '#model/services/activity.js'
@@ -41,7 +41,7 @@ export function findUpdateWait(tx: ReadTx, tasks: readonly Task[], nowMs: number
 
 /** How long a member's task still has to run until its monitoring period is over. */
 export function trialLeftMs({ service, state, task }: Member, nowMs: number): number {
-  const monitorMs = (rolloutConfigOf(service).monitorNs ?? defaults.monitorNs) / 1e6
+  const monitorMs = monitorMsOf(rolloutConfigOf(service))
   return task && mayBeAtWork(state) ? leftMs(task, monitorMs, nowMs) : 0
 }
 

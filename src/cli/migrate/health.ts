@@ -1,9 +1,11 @@
-/** Judges whether services are healthy, in either swarm. */
-import { conflict } from '#base/errors.js'
+/** Waits for services to become healthy: in skep by the leader's verdict and their tasks, in Docker by their tasks alone. */
+import { conflict, kindOf } from '#base/errors.js'
 import { groupBy } from '#base/group.js'
-import type { SwarmTask } from '#model/engine-api/extensions.js'
+import type { RolloutJson, SwarmTask } from '#model/engine-api/extensions.js'
 import { isScheduleLabel } from '#model/jobs/job-schedule.js'
+import { defaultMonitorMs, trialMsOf } from '#model/services/lasting.js'
 import type { Side } from '#model/hosts/migration.js'
+import { monitorMsOf } from '../progress/task-states.js'
 import { waitUntil } from '../wait-until.js'
 import { inTime, type Swarms } from './hosts.js'
 import { findImage } from './images.js'
@@ -12,7 +14,7 @@ import { healthTimeoutMs, mergeHealthChecks, type HealthTiming } from './time-li
 import { printObstacles, waitWithProgress } from './wait.js'
 
 /** A task without a health check counts as running at once. This is how long Docker watches one in an update. */
-export const stableMs = 5_000
+export const stableMs = defaultMonitorMs
 /** `--timeout` may be short to give up on skep early. Docker is the last resort, and gets this much longer. */
 export const lastResortMs = 60_000
 const portsTimeoutMs = 10_000
@@ -25,8 +27,8 @@ export interface Health {
 }
 
 /**
- * Waits until the services have all their tasks, and these stay healthy. Throws `deadline` if fewer are healthy than at
- * their `places` in the other swarm. Without `givenMs`, the health checks decide how long that may take.
+ * Waits until the services have their verdicts and all their tasks, and these have lasted. Throws `deadline` if fewer are
+ * healthy than at their `places` in the other swarm. Without `givenMs`, the health checks decide how long that may take.
  */
 export async function waitUntilHealthy(
   swarms: Swarms,
@@ -43,7 +45,10 @@ export async function waitUntilHealthy(
   const health: Health = { sinceMs: startMs }
   const shown = new Set<string>()
   let tasks: SwarmTask[] = []
+  // The timeout is for tasks to start. Once all have, skep serves, and may watch them for as long as its rule asks.
+  const isOnTrial = (): boolean => side === 'skep' && services.every((one) => findShortfall(one, tasks) === undefined)
   const listObstacles = async (): Promise<string[]> => {
+    const verdicts = await readVerdicts(swarms, side, services)
     tasks = await swarms[side].tasks.list({ service: services.map(({ ID }) => ID) })
     const nowMs = context.clock.monotonicMs()
     for (const { ID } of tasks.filter(isWorking)) upSinceMs.set(ID, upSinceMs.get(ID) ?? nowMs)
@@ -55,12 +60,16 @@ export async function waitUntilHealthy(
       const before = countHealthyBefore(swarms, side, service, places)
       const wanted = Math.max(before, countWanted(service, own))
       const times = own.filter(isWorking).map(({ ID }) => upSinceMs.get(ID) ?? nowMs)
-      const stable = times.filter((timeMs) => nowMs - timeMs >= stableMs)
+      const outcome = verdicts.get(service.ID)
+      // Docker's swarm has no start order, so a service may fail until another has started, and then recover.
+      const stable = times.filter((timeMs) => nowMs - timeMs >= trialMsOf(stableMs, outcome === 'failed'))
       if (before > 0) health.sinceMs = Math.max(health.sinceMs, ...stable)
       isAsBefore &&= stable.length >= before
-      return stable.length >= wanted ? [] : describeShortfall(service, stable.length, wanted, own)
+      if (stable.length < wanted) return describeShortfall(service, stable.length, wanted, own)
+      // A job has its verdict at its end, which may be hours away.
+      return outcome === 'running' && wanted > 0 && !isJob(service) ? `${service.Spec.Name} has no verdict yet` : []
     })
-    if (obstacles.length === 0 || !isAsBefore || nowMs - startMs < timeoutMs + stableMs) return obstacles
+    if (obstacles.length === 0 || !isAsBefore || isOnTrial() || nowMs - startMs < timeoutMs + stableMs) return obstacles
     health.trouble = obstacles.join('; ')
     return []
   }
@@ -71,8 +80,23 @@ export async function waitUntilHealthy(
       shown.add(line)
     }
   }
-  await waitUntil(context, timeoutMs + stableMs + (side === 'docker' ? lastResortMs : 0), listObstacles, { onWait })
+  const wait = (limitMs: number): Promise<void> => waitUntil(context, limitMs, listObstacles, { onWait })
+  await wait(timeoutMs + stableMs + (side === 'docker' ? lastResortMs : 0)).catch((thrown: unknown) => {
+    if (kindOf(thrown) !== 'deadline' || !isOnTrial()) throw thrown
+    return wait(Math.max(...services.map((service) => trialMsOf(monitorMsOf(service), true))) + stableMs)
+  })
   return health
+}
+
+/** The outcome of each service's newest change, by its id. Docker gives no verdicts. */
+async function readVerdicts(
+  { skep }: Swarms,
+  side: Side,
+  services: readonly Service[],
+): Promise<Map<string | undefined, RolloutJson['Outcome'] | undefined>> {
+  if (side === 'docker') return new Map()
+  const present = await skep.services.list({ filters: { id: services.map(({ ID }) => ID) } })
+  return new Map(present.map(({ ID, Skep }) => [ID, Skep?.Rollouts?.at(-1)?.Outcome]))
 }
 
 /** By the names of the services that have one. A host that does not answer must not keep the others from serving. */

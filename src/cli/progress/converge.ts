@@ -142,7 +142,7 @@ class Wait {
       throw thrown
     })
     const { Outcome: outcome, Message: message } = read
-    // A leader of 0.3.0 lets a revision fail at the second crash, and complete later.
+    // A daemon of 0.3.0 lets a revision fail at the second crash, and complete later.
     const isVerdict = this.followers.some(({ hasVerdicts }) => hasVerdicts)
     if (outcome === 'completed' || (!isVerdict && (outcome === 'running' || outcome === 'failed'))) return true
     if (outcome === 'running') return false

@@ -4,8 +4,7 @@ import { taskIdIn } from '#model/services/rollout-record.js'
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
 import type { Context } from '../context.js'
 import { Names } from '../task-table.js'
-import { failureText, latestFailure } from './failed-attempts.js'
-import { isJob } from './task-states.js'
+import { failureText, isJob, latestFailure } from './task-states.js'
 
 /** How many lines of a failed task's log are shown, and how much of them is kept. */
 const logLinesMax = 10

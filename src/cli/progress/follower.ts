@@ -2,20 +2,20 @@ import { kindOf, messageOf } from '#base/errors.js'
 import type { RolloutJson, SwarmService } from '#model/engine-api/extensions.js'
 import type { Context } from '../context.js'
 import { CanaryWatch } from './canary-watch.js'
-import { DependencyWatch } from './dependency-watch.js'
+import { findAwaitedCanary } from './dependency-watch.js'
 import { describeSetback, type Setback } from './failure-report.js'
 import type { ProgressLines } from './lines.js'
-import { OwnJudgement } from './own-judgement.js'
 import type { Rounds } from './rounds.js'
 import { ServiceProgress } from './service-progress.js'
 import { isJob } from './task-states.js'
 import type { Snapshot } from './updater.js'
+import { WaitWithoutVerdict } from './without-verdict.js'
 
 /** A change that a command has made. */
 export interface FollowedChange {
   /** The service's name or id. */
   ref: string
-  /** Its `ID` in the service's `Skep.Rollouts`. Undefined if the managers have named none. */
+  /** Its `ID` in the service's `Skep.Rollouts`. Without one, the command follows the change that is under way. */
   rollout?: number | undefined
 }
 
@@ -41,25 +41,25 @@ export interface Result {
 export class Follower {
   readonly ref: string
   result: Result | undefined
-  /** Whether the leader gives verdicts. One of 0.3.0 does not, and may take over at any time. */
+  /** Whether the daemon gives verdicts. */
   hasVerdicts = false
   private readonly shown: ServiceProgress
   private readonly canary: CanaryWatch
-  private readonly dependencies: DependencyWatch
-  private judgement: OwnJudgement | undefined
+  private withoutVerdict: WaitWithoutVerdict | undefined
+  private rollout: number | undefined
   private serviceId: string | undefined
 
   constructor(
     private readonly context: Context,
     private readonly rounds: Rounds,
     lines: ProgressLines,
-    private readonly change: FollowedChange,
+    change: FollowedChange,
     private readonly options: FollowOptions,
   ) {
     this.ref = change.ref
+    this.rollout = change.rollout
     this.shown = new ServiceProgress(lines, options.isSummary)
     this.canary = new CanaryWatch(context, lines, options.awaitsCanary, options.isSummary)
-    this.dependencies = new DependencyWatch(rounds)
   }
 
   /** `web: 1 out of 2 tasks, waits until db is healthy` */
@@ -77,13 +77,13 @@ export class Follower {
     if (!read || read.service.ID !== this.serviceId)
       return void (this.result = { failure: `Service ${this.ref} was removed.` })
     const { service, atMs } = read
-    const judgement = (this.judgement ??= new OwnJudgement(service, this.options.wantsRollback))
-    const records = this.change.rollout === undefined ? undefined : service.Skep?.Rollouts
-    this.hasVerdicts = records !== undefined
-    const at = records?.findIndex(({ ID }) => ID === this.change.rollout) ?? -1
-    const [own, next] = at < 0 ? [] : (records?.slice(at) ?? [])
+    const records = service.Skep?.Rollouts ?? []
+    this.hasVerdicts = records.length > 0
+    if (!this.withoutVerdict) this.rollout ??= records.find(({ Outcome }) => Outcome === 'running')?.ID
+    const at = records.findIndex(({ ID }) => ID === this.rollout)
+    const [own, next] = at < 0 ? [] : records.slice(at)
     // A record that is gone has had many successors.
-    if (records ? !own || own.Outcome === 'superseded' : judgement.isSuperseded(service))
+    if (this.hasVerdicts && this.rollout !== undefined && (!own || own.Outcome === 'superseded'))
       return this.fail(service, { kind: 'superseded' })
     const isOpen = !own || own.Outcome === 'running'
     if (isOpen && service.Skep?.Canary?.State === 'waiting') return this.followCanary(service)
@@ -104,10 +104,15 @@ export class Follower {
     }
     const stableForMs = this.shown.update(snapshot, atMs)
     const verdict = own
-      ? await this.readVerdict(own, next, snapshot, atMs)
-      : await judgement.check(snapshot, stableForMs, atMs, this.dependencies)
+      ? await this.readVerdict(own, next, snapshot)
+      : this.ensureWaitWithoutVerdict(service).check(snapshot, stableForMs, atMs)
     if (verdict === 'completed') this.complete(service, own?.Message)
     else if (verdict) await this.fail(service, verdict)
+  }
+
+  private ensureWaitWithoutVerdict(service: SwarmService): WaitWithoutVerdict {
+    const warn = (text: string): unknown => this.context.stderr.write(`${text}\n`)
+    return (this.withoutVerdict ??= new WaitWithoutVerdict(service, this.options.wantsRollback, warn))
   }
 
   /** `next` is the record after the command's own. After an automatic rollback, the command waits for that too. */
@@ -115,14 +120,13 @@ export class Follower {
     own: RolloutJson,
     next: RolloutJson | undefined,
     snapshot: Snapshot,
-    nowMs: number,
   ): Promise<'completed' | Setback | undefined> {
     const { Outcome: outcome, Message: message = '', TaskID: task } = own
     if (outcome === 'completed') return 'completed'
     if (outcome === 'failed') return { kind: 'failed', message, task }
     if (outcome === 'running') {
-      const stop = await this.dependencies.check(snapshot, nowMs, { onlyCanaries: true })
-      return stop && { kind: 'failed', message: stop.text }
+      const canary = await findAwaitedCanary(this.rounds, snapshot)
+      return canary === undefined ? undefined : { kind: 'failed', message: canary }
     }
     if (next?.Outcome === 'running') return undefined
     return next?.Outcome === 'failed'

@@ -19,8 +19,6 @@ interface Round {
  * process's monotonic clock, because the daemon's clock may differ.
  */
 export class Rounds {
-  /** When the command began to wait. */
-  readonly beganMs: number
   /** The id for each name that the user gave, once it is known. */
   private readonly ids: Map<string, string | undefined>
   private round: Round = {}
@@ -29,7 +27,6 @@ export class Rounds {
     private readonly context: Context,
     refs: readonly string[],
   ) {
-    this.beganMs = context.clock.monotonicMs()
     this.ids = new Map(refs.map((ref) => [ref, undefined]))
   }
 

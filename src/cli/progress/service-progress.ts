@@ -1,8 +1,7 @@
 import { listSome } from '#base/list-some.js'
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
-import { failureText, isWaiting, latestFailure } from './failed-attempts.js'
 import { ProgressLines, type Progress } from './lines.js'
-import { isJob, isWanted, monitorMsOf } from './task-states.js'
+import { failureText, isJob, isWaiting, isWanted, latestFailure, monitorMsOf } from './task-states.js'
 import { updaterFor, type Snapshot, type Updater } from './updater.js'
 import { WaitingReasons } from './waiting-reasons.js'
 

@@ -1,13 +1,14 @@
 import type { SwarmTask } from '#model/engine-api/extensions.js'
 import { shortId } from '#base/short-id.js'
-import { failureText, latestFailure } from './failed-attempts.js'
 import type { ProgressLines } from './lines.js'
 import {
   barsMax,
   errorLine,
+  failureText,
   isDone,
   isRunning,
   isTerminal,
+  latestFailure,
   paddedState,
   runningNumber,
   stateNumber,

@@ -1,4 +1,6 @@
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
+import { defaultMonitorMs } from '#model/services/lasting.js'
+import { waitsForStartOrder } from '#model/task.js'
 
 /** The states of a task up to running, as numbers for bars. 10 and above are final states. */
 const numbers: Record<string, number> = {
@@ -53,7 +55,35 @@ export function isDone(service: SwarmService, task: SwarmTask): boolean {
 
 /** How long all tasks must keep running: `--update-monitor`, or 5 s. */
 export function monitorMsOf({ Spec: spec }: SwarmService): number {
-  return (spec?.UpdateConfig?.Monitor ?? 0) / 1e6 || 5_000
+  return (spec?.UpdateConfig?.Monitor ?? 0) / 1e6 || defaultMonitorMs
+}
+
+/** States in which a task ended by itself. The tasks of a service that is not a job should run until they are stopped. */
+const failedStates = new Set(['failed', 'rejected', 'complete'])
+
+/** Whether the task should start, and its error says why it cannot yet. */
+export function isWaiting(task: SwarmTask): boolean {
+  const { State: state = '', Err: error } = task.Status ?? {}
+  return isWanted(task) && Boolean(error) && state !== 'running' && !failedStates.has(state)
+}
+
+export const waitsForTurn = (task: SwarmTask): boolean => isWaiting(task) && task.Status?.Message === waitsForStartOrder
+
+/** The newest task of a slot that ended by itself. */
+export function latestFailure(slot: readonly SwarmTask[]): SwarmTask | undefined {
+  return slot
+    .filter((task) => failedStates.has(task.Status?.State ?? ''))
+    .reduce<SwarmTask | undefined>(
+      (latest, task) => (latest && (latest.Status?.Timestamp ?? '') > (task.Status?.Timestamp ?? '') ? latest : task),
+      undefined,
+    )
+}
+
+/** Why the task ended, in the words of `service ps`. */
+export function failureText(task: SwarmTask): string {
+  if (task.Status?.Err) return task.Status.Err
+  if (task.Status?.State === 'complete') return 'the command ended (exit code 0), but a service has to keep running'
+  return task.Status?.Message ?? 'unknown reason'
 }
 
 /** The state's name, padded to the longest. */

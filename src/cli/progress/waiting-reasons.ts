@@ -1,7 +1,6 @@
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
-import { isWaiting } from './failed-attempts.js'
 import type { ProgressLines } from './lines.js'
-import { barsMax, errorLengthMax } from './task-states.js'
+import { barsMax, errorLengthMax, isWaiting } from './task-states.js'
 
 /** Shorter waits are part of an ordinary update. */
 const waitedMinMs = 3_000

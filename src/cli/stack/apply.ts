@@ -66,8 +66,8 @@ export interface Deployed {
   specs: readonly ServiceSpec[]
   /** Absent if the managers have got the changes one by one. */
   applied?: AppliedChangesJson | undefined
-  /** The changes that are under way for services that it has not written, by their names. */
-  earlier?: ReadonlyMap<string, number | undefined>
+  /** The ids of the changes that `applied` does not name, by the names of their services. */
+  rollouts?: ReadonlyMap<string, number | undefined>
 }
 
 /** Whether the command returns at once. A timeout asks for waiting, unless `--detach` is given too. */
@@ -84,9 +84,9 @@ export async function followStack(context: Context, deployed: Deployed, flags: W
 
 /** Waits for the verdicts on the services and the revision. */
 export async function followApplied(context: Context, deployed: Deployed, options: WaitOptions): Promise<void> {
-  const { stack, specs, applied, earlier = [] } = deployed
+  const { stack, specs, applied, rollouts: others = [] } = deployed
   const written = (applied?.Changes ?? []).filter(({ Kind, Action }) => Kind === 'service' && Action !== 'remove')
-  const rollouts = new Map([...earlier, ...written.map(({ Name, Rollout }) => [Name, Rollout] as const)])
+  const rollouts = new Map([...others, ...written.map(({ Name, Rollout }) => [Name, Rollout] as const)])
   const changes = specs.map(({ Name: ref = '' }) => ({ ref, rollout: rollouts.get(ref) }))
   const revision = applied?.Revision === undefined ? {} : { revision: { stack, number: applied.Revision } }
   await followChanges(context, changes, { ...options, ...revision, isSummary: true })

@@ -63,13 +63,14 @@ export async function deployStack(
   // Requests for single objects cannot carry a lifetime.
   const needsApply = options.decide !== undefined || options.lifetime !== undefined
   const applied = await applyChanges(context, request, shown, options).catch(needsApply ? undefined : unlessUnavailable)
-  if (applied) printChanges(context, applied, await findUnpinned(context, prepared))
-  else {
-    const plan = shown ?? (await review())
-    if (typeof plan === 'number') return plan
-    await deployOneByOne(context, prepared, options.prune, plan)
+  const specs = prepared.targets.map(({ spec }) => spec)
+  if (applied) {
+    printChanges(context, applied, await findUnpinned(context, prepared))
+    return { stack, specs, applied }
   }
-  return { stack, specs: prepared.targets.map(({ spec }) => spec), applied }
+  const plan = shown ?? (await review())
+  if (typeof plan === 'number') return plan
+  return { stack, specs, rollouts: await deployOneByOne(context, prepared, options.prune, plan) }
 }
 
 function withBuilds(changes: Changes, builds: readonly PlannedBuild[]): Changes {

@@ -1,10 +1,10 @@
 import { strict as assert } from 'node:assert'
 import { PassThrough } from 'node:stream'
 import { drawnBar, ProgressLines } from '#cli/progress/lines.js'
-import { waitsForStartOrder } from '#model/task.js'
 import { bufferedText } from '../../support/buffered-text.js'
+import { ManualClock } from '../../support/clocks/manual-clock.js'
 import { FakeDaemon } from './support/fake-daemon.js'
-import { JumpingClock, runLine } from './support/run-line.js'
+import { runLine } from './support/run-line.js'
 
 interface Step {
   /** The state of each slot's task, or several of its fields. */
@@ -29,7 +29,7 @@ const failedStep = { state: 'failed', desired: 'shutdown', err: 'task: non-zero 
 const because = `due to failure or early termination of task ${failedTask.ID}`
 
 /** A daemon whose service advances one step each time it is inspected, and stays at the last one. */
-function daemonOf(mode: object, steps: readonly Step[], monitorNs = 0, condition = 'any', attempts = 0) {
+function daemonOf(mode: object, steps: readonly Step[], monitorNs = 0, condition = 'any') {
   let inspected = -1
   const step = (): Step => steps[Math.min(inspected, steps.length - 1)] as Step
   return FakeDaemon.start({
@@ -52,7 +52,7 @@ function daemonOf(mode: object, steps: readonly Step[], monitorNs = 0, condition
           Name: 'web',
           Mode: mode,
           UpdateConfig: { Monitor: monitorNs },
-          TaskTemplate: { RestartPolicy: { Condition: condition, MaxAttempts: attempts } },
+          TaskTemplate: { RestartPolicy: { Condition: condition } },
         },
         JobStatus: { JobIteration: { Index: 2 } },
         ...(update && { UpdateStatus: update }),
@@ -83,19 +83,27 @@ function daemonOf(mode: object, steps: readonly Step[], monitorNs = 0, condition
   })
 }
 
+/** Only polls pass time, so that `--timeout` comes when it is due. */
+class PollingClock extends ManualClock {
+  override setTimer(delayMs: number, callback: () => void): { cancel(): void } {
+    if (delayMs <= 200) setImmediate(() => void this.advance(delayMs))
+    return super.setTimer(delayMs, callback)
+  }
+}
+
 async function follow(
   mode: object,
   steps: readonly Step[],
-  { terminal = false, line = 'service create --no-resolve-image web:1', condition = 'any', attempts = 0 } = {},
+  { terminal = false, line = 'service create --no-resolve-image web:1', condition = 'any' } = {},
 ): Promise<{ code: number; lines: string[]; stderr: string }> {
-  await using daemon = await daemonOf(mode, steps, 0, condition, attempts)
-  const { code, stdout, stderr } = await runLine(line, { host: daemon.host, terminal })
+  await using daemon = await daemonOf(mode, steps, 0, condition)
+  const { code, stdout, stderr } = await runLine(line, { host: daemon.host, terminal, clock: new PollingClock() })
   return { code, lines: stdout.trimEnd().split('\n'), stderr: stderr.trimEnd() }
 }
 
 const replicated = (replicas: number): object => ({ Replicated: { Replicas: replicas } })
 
-describe('convergence of a service', () => {
+describe('convergence of a service on a daemon that gives no verdicts', () => {
   it('shows the progress of the tasks, and waits until they are stable', async () => {
     const { code, lines } = await follow(replicated(2), [
       { tasks: [] },
@@ -205,28 +213,6 @@ describe('convergence of a service', () => {
     assert.equal((await follow(replicated(1), steps, { condition: 'none' })).code, 0)
   })
 
-  it('ends with the reason when a service does not start', async () => {
-    const failed = (id: string) => ({ ...failedStep, id, slot: 1 })
-    const next = { slot: 1, state: 'ready', desired: 'ready' }
-    const steps = [1, 2, 3].map((count) => ({
-      tasks: [...Array.from({ length: count }, (_, i) => failed(`f${i}`)), next],
-    }))
-    const restarted = await follow(replicated(1), steps)
-    assert.equal(restarted.code, 1)
-    assert.ok(restarted.lines.includes('1/1: task: non-zero exit (1)'), 'the error is shown while the next task waits')
-    assert.match(
-      restarted.stderr,
-      /^service web does not start: a task failed 3 times, and is still being restarted\nweb\.1 on node1: task: non-zero exit \(1\)\n/,
-    )
-    const ended = await follow(replicated(1), [{ tasks: [failed('f1')] }])
-    assert.equal(ended.code, 1)
-    assert.match(ended.stderr, /^service web does not start: its tasks ended and are not restarted\n/)
-    const waiting = { slot: 1, state: 'pending', node: '', err: 'no suitable node (1 node drained)' }
-    const unassigned = await follow(replicated(1), [{ tasks: [waiting] }])
-    assert.equal(unassigned.code, 1)
-    assert.match(unassigned.stderr, /is not scheduled yet.*\nweb\.1: no suitable node \(1 node drained\)\n/)
-  })
-
   it('waits for a service that fails at first', async () => {
     const failed = { ...failedStep, id: 'f1', slot: 1 }
     const { code } = await follow(replicated(1), [
@@ -251,47 +237,20 @@ describe('convergence of a service', () => {
         ]
       }),
     }))
-  const stillRestarted = /a task failed \d times, and is still being restarted\nweb\.\w+ on node1: task: non-zero exit/
 
-  it('ends on a crash loop whose tasks run for a moment: of replicas, a global service, a job and a rollback', async () => {
+  it('never takes a crash loop for converged, and warns once that it does not end by itself', async () => {
     const three = [{ slot: 1 }, { slot: 2 }, { slot: 3 }]
     const rolledBack = { State: 'rollback_completed', Message: 'rollback completed' }
+    const line = 'service create --timeout 40s --no-resolve-image web:1'
     const results = [
-      await follow(replicated(3), crashLoop(three, 2)),
-      await follow(replicated(3), crashLoop(three, 40), { line: 'service scale svc1=3' }),
-      await follow({ Global: {} }, crashLoop([{ slot: 0 }], 2)),
-      await follow({ ReplicatedJob: {} }, crashLoop([{ slot: 0, iteration: 2 }], 2)),
-      await follow(replicated(3), crashLoop(three, 2, rolledBack), { line: 'service rollback svc1' }),
+      await follow(replicated(3), crashLoop(three, 40), { line }),
+      await follow({ Global: {} }, crashLoop([{ slot: 0 }], 2), { line }),
+      await follow({ ReplicatedJob: {} }, crashLoop([{ slot: 0, iteration: 2 }], 2), { line }),
+      await follow(replicated(3), crashLoop(three, 2, rolledBack), { line: 'service rollback --timeout 40s svc1' }),
     ]
-    for (const { code, stderr } of results) {
-      assert.match(stderr, stillRestarted)
-      assert.equal(code, 1)
-    }
-  })
-
-  it('ends when a failed task waits out a long delay', async () => {
-    const tasks = [
-      { ...failedStep, slot: 1 },
-      { slot: 1, state: 'ready', desired: 'ready' },
-    ]
-    assert.match((await follow(replicated(1), [{ tasks }])).stderr, /a task failed once, and is still being restarted/)
-  })
-
-  it('waits for a slow attempt, whatever failed before it', async () => {
-    const history = ['a', 'b', 'c'].map((id) => ({ ...failedStep, id, slot: 1 }))
-    const steps = Array.from({ length: 200 }, () => ({ tasks: [...history, { slot: 1, state: 'starting' }] }))
-    assert.equal(
-      (await follow(replicated(1), [...steps, { tasks: [...history, { slot: 1, state: 'running' }] }])).code,
-      0,
-    )
-  })
-
-  it('ends with the reason when a job has failed for good', async () => {
-    for (const mode of [{ ReplicatedJob: {} }, { GlobalJob: {} }]) {
-      const earlier = { slot: 0, state: 'complete', desired: 'complete', iteration: 1 }
-      const { code, stderr } = await follow(mode, [{ tasks: [earlier, { ...failedStep, slot: 0, iteration: 2 }] }])
-      assert.equal(code, 1)
-      assert.match(stderr, /^job web does not complete: its tasks ended and are not restarted\n.*non-zero exit \(1\)/)
+    for (const { code, lines, stderr } of results) {
+      assert.match(stderr, /^The daemon gives no verdict on web, .*--timeout\.\nStopped waiting after 40s/)
+      assert.deepEqual([code, lines.filter((one) => one.includes('converged'))], [124, []])
     }
   })
 
@@ -307,87 +266,32 @@ describe('convergence of a service', () => {
     assert.equal(code, 0)
   })
 
-  it('waits for all attempts of a job that has a limit', async () => {
-    const done = { tasks: [{ slot: 0, state: 'complete', desired: 'complete', iteration: 2 }] }
-    const steps = [...crashLoop([{ slot: 0, iteration: 2 }], 2).slice(0, 200), done]
-    assert.equal((await follow({ ReplicatedJob: {} }, steps, { attempts: 20 })).code, 0)
-  })
-
-  it('does not wait for nodes that have left a global service, and ends if no node is left', async () => {
+  it('does not wait for nodes that have left a global service', async () => {
     const left = [
       { slot: 0, state: 'running', desired: 'shutdown', node: 'gone' },
       { slot: 0, state: 'shutdown', desired: 'shutdown', node: 'node2' },
     ]
     assert.equal((await follow({ Global: {} }, [{ tasks: [...left, { slot: 0, state: 'running' }] }])).code, 0)
-    for (const mode of [{ Global: {} }, { GlobalJob: {} }])
-      assert.match((await follow(mode, [{ tasks: left }])).stderr, /no ready and active node meets its/)
   })
 
-  it('ends when a task was lost with its node and is not replaced', async () => {
-    const tasks = [{ state: 'running', desired: 'shutdown', node: 'gone' }]
-    assert.match((await follow(replicated(1), [{ tasks }], { condition: 'none' })).stderr, /are not restarted/)
-  })
-
-  it('shows the whole reason for which a task waits, while it waits and at the end', async () => {
+  it('shows the whole reason for which a task waits', async () => {
     const err = `node h2 holds its volume data and is drained: ${'do this or that, '.repeat(9)}or wait`
     for (const mode of [replicated(1), { ReplicatedJob: {} }]) {
       const tasks = [{ slot: 1, state: 'pending', node: '', err, iteration: 2 }]
-      const { code, lines, stderr } = await follow(mode, [{ tasks }])
-      assert.equal(code, 1)
+      const { lines } = await follow(mode, [{ tasks }], {
+        line: 'service create --timeout 10s --no-resolve-image web:1',
+      })
       assert.equal(lines.filter((line) => line === `A task is waiting: ${err}`).length, 1)
-      assert.ok(stderr.includes(`will start when a node can take it\nweb.1: ${err}\n`), stderr)
     }
   })
 
-  it('waits for the task of a completed update that has no node, and fails if it gets none', async () => {
+  it('waits for the task of a completed update that has no node', async () => {
     const line = 'service update --no-resolve-image --force svc1'
     const update = { State: 'completed' }
     const waiting = { tasks: [{ state: 'pending', node: '', err: 'h2 holds its volume' }], update }
-    const { code, stderr } = await follow(replicated(1), [waiting], { line })
-    assert.equal(code, 1)
-    assert.match(stderr, /^service web does not start: a task is not scheduled yet.*\nweb.1: h2 holds its volume\n/)
     const steps = [...Array.from({ length: 30 }, () => waiting), { tasks: ['running'], update }]
     const started = await follow(replicated(1), steps, { line })
     assert.deepEqual([started.code, started.lines.at(-1)], [0, 'verify: Service svc1 converged'])
-  })
-
-  it('ends when an update waits for a service that keeps failing, or that does not exist', async () => {
-    const waitingFor = async (dependency: string) => {
-      const Status = { State: 'pending', Message: waitsForStartOrder, Err: `waits until ${dependency} has completed` }
-      const failures = ['a', 'b', 'c'].map((ID) => ({ ...failedTask, ID, ServiceID: 'svc2', DesiredState: 'shutdown' }))
-      const app = {
-        ID: 'svc1',
-        Spec: { Name: 's_app', Skep: { DependsOn: [{ Service: 's_migrate' }, { Service: 's_missing' }] } },
-        UpdateStatus: { State: 'updating' },
-      }
-      await using daemon: FakeDaemon = await FakeDaemon.start({
-        'GET /services/svc1': app,
-        'POST /services/svc1/update': {},
-        'GET /services': [app, { ID: 'svc2', Spec: { Name: 's_migrate', Mode: { ReplicatedJob: {} } } }],
-        'GET /nodes': [],
-        'GET /tasks': () =>
-          daemon.calls.at(-1)?.query['filters']?.includes('svc2')
-            ? [...failures, { ID: 't2', ServiceID: 'svc2', Slot: 1, DesiredState: 'ready', Status: { State: 'ready' } }]
-            : [{ ID: 't1', ServiceID: 'svc1', Slot: 1, DesiredState: 'ready', Status }],
-      })
-      return (await runLine('service update svc1', { host: daemon.host })).stderr
-    }
-    assert.match(
-      await waitingFor('migrate'),
-      /^service s_app does not start: it waits for s_migrate, which does not start either \(a task failed 3 times/,
-    )
-    assert.match(
-      await waitingFor('missing'),
-      /^service s_app does not start: it waits for s_missing, which does not exist/,
-    )
-  })
-
-  it('waits once, not for each service, when it follows several that find no node', async () => {
-    await using daemon = await daemonOf(replicated(1), [{ tasks: [{ state: 'pending', node: '', err: 'no node' }] }])
-    const clock = new JumpingClock()
-    const { stderr } = await runLine('service scale svc1=1 svc1=1 svc1=1', { host: daemon.host, clock })
-    assert.equal(stderr.match(/is not scheduled yet/g)?.length, 3)
-    assert.ok(clock.monotonicMs() < 140_000, `${clock.monotonicMs()} ms`)
   })
 
   it('shows a rollback and its result', async () => {

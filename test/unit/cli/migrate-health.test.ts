@@ -5,6 +5,7 @@ import { findUnhealthy } from '#cli/migrate/service-checks.js'
 import type { Place, Service } from '#cli/migrate/services.js'
 import type { SwarmTask } from '#model/engine-api/extensions.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
+import { steadyAfterMs } from '#model/services/lasting.js'
 import { ManualClock } from '#test/support/clocks/manual-clock.js'
 
 const db = (spec: ServiceSpec = {}): Service => ({
@@ -23,14 +24,50 @@ describe('the health of migrated services', () => {
     clock = new ManualClock(0)
     printed = ''
     const context = { clock, stderr: { write: (text: string) => (printed += text) } }
-    const [result] = await Promise.all([work({ context, skep, hosts: [] } as unknown as Swarms), clock.advance(30_000)])
+    const [result] = await Promise.all([
+      work({ context, skep, hosts: [] } as unknown as Swarms),
+      clock.advance(120_000),
+    ])
     return result
   }
 
-  const wait = (service: Service, places: Place[], tasksAt: (ms: number) => SwarmTask[]): Promise<Health> =>
-    runWith({ tasks: { list: () => tasksAt(clock.monotonicMs()) } }, (swarms) =>
-      waitUntilHealthy(swarms, 'skep', [service], places, 20_000),
+  const wait = (
+    service: Service,
+    places: Place[],
+    tasksAt: (ms: number) => SwarmTask[],
+    verdictAt = (_ms: number): string => 'completed',
+  ): Promise<Health & { endMs: number }> => {
+    const list = (): object[] => [{ ...service, Skep: { Rollouts: [{ Outcome: verdictAt(clock.monotonicMs()) }] } }]
+    return runWith({ services: { list }, tasks: { list: () => tasksAt(clock.monotonicMs()) } }, async (swarms) => ({
+      ...(await waitUntilHealthy(swarms, 'skep', [service], places, 20_000)),
+      endMs: clock.monotonicMs(),
+    }))
+  }
+
+  it("waits for the leader's verdict, also beyond the timeout, but not for the end of a job", async () => {
+    const running = (): SwarmTask[] => [task('running')]
+    const verdictAt = (ms: number): string => (ms < 70_000 ? 'running' : 'completed')
+    const { trouble, endMs } = await wait(
+      db({ UpdateConfig: { Monitor: 70e9 } }),
+      placed('running'),
+      running,
+      verdictAt,
     )
+    assert.deepEqual([trouble, endMs >= 70_000], [undefined, true])
+    const job = await wait(db({ Mode: { ReplicatedJob: {} } }), placed('running'), running, () => 'running')
+    assert.equal(job.trouble, undefined)
+  })
+
+  it('accepts a service whose verdict is that it failed only once a task is steady', async () => {
+    const waitAfterFailure = (tasksAt: (ms: number) => SwarmTask[]) =>
+      wait(db(), placed('running'), tasksAt, () => 'failed')
+    await assert.rejects(
+      waitAfterFailure((ms) => [{ ...task('running'), ID: `t${Math.floor(ms / 8_000)}` }]),
+      /db has 0 of 1 healthy tasks/,
+    )
+    const { trouble, endMs } = await waitAfterFailure(() => [task('running')])
+    assert.deepEqual([trouble, endMs >= steadyAfterMs], [undefined, true])
+  })
 
   it('waits for a service that was starting in the other swarm, and says so', async () => {
     const { trouble } = await wait(db(), placed('down'), (ms) => [task(ms < 10_000 ? 'starting' : 'running')])

@@ -263,7 +263,11 @@ describe('the sites of a migration', () => {
   })
 
   it('fail a repeated command if a service that has moved earlier is down', async () => {
-    const swarms = { context: quickContext(), hosts: [], skep: { tasks: { list: () => [] } } } as unknown as Swarms
+    const swarms = {
+      context: quickContext(),
+      hosts: [],
+      skep: { services: { list: () => [] }, tasks: { list: () => [] } },
+    } as unknown as Swarms
     await assert.rejects(checkServing(swarms, 'skep', [service()], 1), /in skep, db has 0 of 1 healthy tasks/)
   })
 })

@@ -7,21 +7,19 @@ import { startManagerDaemon, type ManagerDaemon } from '#test/support/api/manage
 import { runLine, type LineOptions } from './support/run-line.js'
 
 for (const hasVerdicts of [true, false])
-  describe(`a command that waits, under a leader ${hasVerdicts ? 'that gives verdicts' : 'of 0.3.0'}`, function () {
+  describe(`a command that waits, on a daemon that gives ${hasVerdicts ? '' : 'no '}verdicts`, function () {
     this.timeout(60_000)
     let daemon: ManagerDaemon
     /** Runs before each round of the command, with its number. */
     let beforeRound: (round: number) => unknown
     let rounds: number
-    let dropsRecords: boolean
 
     beforeEach(async () => {
       beforeRound = () => undefined
       rounds = 0
-      dropsRecords = !hasVerdicts
       const asSeen = (service: Service): Service => {
         const { rollouts: _, ...old } = service
-        return dropsRecords ? old : service
+        return hasVerdicts ? service : old
       }
       daemon = await startManagerDaemon(
         2,
@@ -146,29 +144,59 @@ for (const hasVerdicts of [true, false])
       assert.match((await deploy('web: {image: slow}', '--timeout -1s')).stderr, /a duration from 0 to 500h expected/)
     })
 
-    it('goes on through an election, also one that a manager of 0.3.0 wins', async () => {
+    it('goes on through an election', async () => {
       beforeRound = (round) => {
         if (round > 2 && round < 6) throw unavailable('the swarm does not have a leader')
-        dropsRecords ||= round === 6
       }
       assert.equal((await deploy('web: {image: good}', undefined, { clock: steppedClock() })).code, 0)
     })
 
-    it('fails for a version that crashes, whatever the update tolerates, and for one that waits behind it', async () => {
-      const file = (image: string): string =>
-        `db: {image: ${image}, deploy: {update_config: {failure_action: continue}}}, web: {image: "w:${image}", depends_on: [db]}`
-      const options = { clock: steppedClock() }
-      assert.equal((await deploy(file('good'), undefined, options)).code, 0)
-      const { code, stderr } = await deploy(file('bad'), undefined, options)
-      assert.match(stderr, /^service shop_db does not start: a task failed \d times/m)
-      assert.match(stderr, /^service shop_web does not start: it waits for shop_db/m)
-      await daemon.manager.pass(10_000, 1_000)
-      assert.deepEqual([code, outcomes()], [1, ['completed', 'failed']])
-      daemon.manager.agent.behave = () => 'run'
-      assert.equal((await deploy(file('bad'), undefined, options)).code, 0)
-      assert.deepEqual(outcomes()?.slice(0, 2), ['completed', 'failed'])
-      if (hasVerdicts) assert.equal(outcomes()?.[2], 'completed', 'the next attempt is a revision of its own')
-    })
+    if (hasVerdicts)
+      it('fails for a version that crashes, whatever the update tolerates, and for one that waits behind it', async () => {
+        const file = (image: string): string =>
+          `db: {image: ${image}, deploy: {update_config: {failure_action: continue}}}, web: {image: "w:${image}", depends_on: [db]}`
+        const options = { clock: steppedClock() }
+        assert.equal((await deploy(file('good'), undefined, options)).code, 0)
+        const { code, stderr } = await deploy(file('bad'), undefined, options)
+        assert.match(stderr, /^service shop_db does not start: a task failed \d times/m)
+        assert.match(stderr, /^service shop_web does not start: it waits for shop_db/m)
+        await daemon.manager.pass(10_000, 1_000)
+        assert.deepEqual([code, outcomes()], [1, ['completed', 'failed']])
+        daemon.manager.agent.behave = () => 'run'
+        assert.equal((await deploy(file('bad'), undefined, options)).code, 0)
+        assert.deepEqual(outcomes()?.slice(0, 2), ['completed', 'failed'])
+        assert.equal(outcomes()?.[2], 'completed', 'the next attempt is a revision of its own')
+      })
+
+    if (hasVerdicts) {
+      const hopeless = {
+        'a service that is not restarted': ['--restart-condition none bad', /not restarted/],
+        'a job that is not restarted': ['--mode replicated-job --restart-condition none bad', /not restarted/],
+        'a global service that crashes': ['--mode global bad', /\d times/],
+        'a long delay of the restart': ['--restart-delay 1h bad', /once/],
+        'a task without a node': ['--constraint node.hostname==none good', /not scheduled/],
+        'a global service without a node': ['--mode global --constraint node.hostname==none good', /no ready/i],
+      } as const
+      for (const [name, [flags, reason]] of Object.entries(hopeless))
+        it(`fails with the reason for ${name}`, async () => {
+          const line = `service create --no-resolve-image --name web ${flags}`
+          const { code, stderr } = await run(line, { clock: steppedClock() })
+          assert.match(stderr, reason)
+          assert.equal(code, 1)
+        })
+
+      it('keeps the failed verdict of a service that a rollback leaves alone, unless it has recovered', async () => {
+        const options = { clock: steppedClock() }
+        for (const image of ['good', 'better'])
+          assert.equal((await deploy(`db: {image: bad}, web: {image: ${image}}`, undefined, options)).code, 1)
+        const broken = await run('stack rollback --detach=false --to 1 shop', options)
+        assert.match(broken.stderr, /shop_db/)
+        assert.equal(broken.code, 1)
+        daemon.manager.agent.behave = () => 'run'
+        const recovered = await run('stack rollback --detach=false --to 2 shop', options)
+        assert.equal(recovered.code, 0, recovered.stderr)
+      })
+    }
 
     it('reports the rollback of its update, and ends one that has nothing to replace', async () => {
       const options = { clock: steppedClock() }

@@ -43,13 +43,13 @@ export const rollback = verb({
     // A rollback runs no job, so it does not depend on how the last run has ended.
     const specs = services.flatMap((service) => (isJob(service) ? [] : (service.Spec ?? [])))
     // A service that has failed once may have recovered, which only its tasks show.
-    const earlier = new Map(
+    const rollouts = new Map(
       services.map(({ Spec, Skep }) => {
         const last = Skep?.Rollouts?.at(-1)
         return [Spec?.Name ?? '', last?.Outcome === 'failed' ? undefined : last?.ID] as const
       }),
     )
-    const deployed = { stack, specs: inStartOrder(specs, new Map()), applied, earlier }
+    const deployed = { stack, specs: inStartOrder(specs, new Map()), applied, rollouts }
     return followStack(context, deployed, { ...flags, detach: isDetached(flags, given) })
   },
 })

@@ -20,18 +20,20 @@ import { pruneServices, pruneUnused } from './prune.js'
 
 type Kind = 'secret' | 'config'
 
+type Rollouts = Map<string, number | undefined>
+
 const fromFile = { isFromFile: true }
 
 /**
  * Deploys with a request for each object: secrets, configs and networks first, then the services. Prints each step. A
- * failure leaves the steps before it done. `plan` is absent if the daemon makes none.
+ * failure leaves the steps before it done. `plan` is absent if the daemon makes none. Returns the id of each service's change.
  */
 export async function deployOneByOne(
   context: Context,
   { stack, secrets, configs, networks, targets }: PreparedStack,
   prune: boolean,
   plan: ChangePlanJson | undefined,
-): Promise<void> {
+): Promise<Rollouts> {
   const specs = targets.map(({ spec }) => spec)
   const names = specs.map(({ Name: name = '' }) => name)
   const wanted = [
@@ -41,6 +43,7 @@ export async function deployOneByOne(
     ...names.map((name) => `service ${name}`),
   ]
   const deployed = new DeployedObjects(context, stack)
+  const rollouts: Rollouts = new Map()
   const apply = async (): Promise<void> => {
     if (prune) await pruneServices(context, stack, new Set(names))
     const data = { stack, services: names, deployed }
@@ -48,7 +51,7 @@ export async function deployOneByOne(
     const configIds = await putData(context, 'config', configs, data)
     await createNetworks(context, stack, networks, deployed)
     for (const spec of specs) referById(spec, secretIds, configIds)
-    await putServices(context, targets, deployed, plan)
+    await putServices(context, targets, deployed, plan, rollouts)
   }
   try {
     await apply()
@@ -59,6 +62,7 @@ export async function deployOneByOne(
   }
   await deployed.check()
   if (prune) await pruneUnused(context, stack, new Set(wanted))
+  return rollouts
 }
 
 /** Replaces the names that stand for ids. */
@@ -146,6 +150,7 @@ async function putServices(
   targets: readonly Target[],
   deployed: DeployedObjects,
   plan: ChangePlanJson | undefined,
+  rollouts: Rollouts,
 ): Promise<void> {
   const { api, stdout, stderr } = context
   const changed =
@@ -154,7 +159,8 @@ async function putServices(
     const name = spec.Name ?? ''
     if (!present) {
       stdout.write(`Creating service ${name}\n`)
-      const { ID: id = '', Warnings: warnings } = await api.services.create(spec, auth)
+      const { ID: id = '', Warnings: warnings, Skep: own } = await api.services.create(spec, auth)
+      rollouts.set(name, own?.Rollout)
       for (const warning of [...(warnings ?? []), ...(await unlessPinned(context, id, unpinned))])
         stderr.write(`${warning}\n`)
       await deployed.recordCreated('service', name, id)
@@ -166,7 +172,8 @@ async function putServices(
     const isChanged = !changed || changed.has(name) || (isJob(present) && !present.Skep?.Schedule)
     stdout.write(isChanged ? `Updating service ${name} (id: ${id})\n` : `Service ${name} is unchanged\n`)
     // An unchanged spec is sent too. It declares the version wanted that a rollback has restored.
-    const { Warnings: warnings } = await api.services.update(id, present.Version?.Index ?? 0, spec, auth)
+    const { Warnings: warnings, Skep: own } = await api.services.update(id, present.Version?.Index ?? 0, spec, auth)
+    rollouts.set(name, own?.Rollout)
     for (const warning of [...(warnings ?? []), ...(isChanged ? await unlessPinned(context, id, unpinned) : [])])
       stderr.write(`${warning}\n`)
     deployed.recordFinished('service', name)
