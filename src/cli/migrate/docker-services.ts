@@ -20,7 +20,7 @@ import {
   type Place,
   type Service,
 } from './services.js'
-import { waitWithProgress } from './wait.js'
+import { findStoppingInDocker, stopTimeoutMs, waitWithProgress } from './wait.js'
 
 type Spec = Service['Spec']
 
@@ -201,6 +201,9 @@ async function fillSlots(swarms: Swarms, service: Service, places: readonly Plac
         ? []
         : [`Docker does not scale ${service.Spec.Name} to ${count}: see "docker service ps ${service.Spec.Name}"`]
     })
+    // The service may have run until now. Docker would start a slot's new task beside the old one, on the same volume.
+    if (count === 0)
+      await waitWithProgress(swarms, stopTimeoutMs([service]), () => findStoppingInDocker(swarms, [service]))
   }
 }
 
