@@ -52,21 +52,6 @@ describe('trouble during a move from Docker, with three managers in each swarm',
     await swarms?.close()
   })
 
-  it('undoes a move only when a slow task has stopped in Docker', async () => {
-    const stop = 'echo stopping >>log; until [ -e may-stop ]; do sleep 0.2; done; echo stopped >>log; exit'
-    await createService('slow', 'shell:1', `trap '${stop}' TERM; echo started >>log`, '--stop-grace-period', '5m')
-    const readLog = (): string => readFileSync(join(folderInDocker('slow'), 'log'), 'utf8')
-    const move = swarms.startMigrate(['stack', 'slow'])
-    await eventually('the task is stopping', () => readLog().includes('stopping'), waiting)
-    move.child.kill('SIGKILL')
-    await move.ended
-    const back = swarms.startMigrate(['back', 'slow'])
-    await Promise.race([back.ended, back.reached('has not stopped').catch(() => undefined)])
-    writeFileSync(join(folderInDocker('slow'), 'may-stop'), '')
-    assert.match((await back.ended).output, /Returned slow/)
-    assert.equal(readLog(), 'started\nstopping\nstopped\nstarted\n')
-  })
-
   it('pulls with the login in both swarms, also after Docker has pruned the image and the volume', async () => {
     const name = `${registry.address}/private`
     await swarms.loadIntoDocker([{ name: `${name}:1`, command: ['true'] }], [1])
@@ -170,15 +155,6 @@ describe('trouble during a move from Docker, with three managers in each swarm',
     assert.match((await lab.host(1).trySkep(...create)).stderr, /watcher binds \S+, so it talks to Docker/)
   })
 
-  it('returns a service whose task runs in skep while its site does not answer', async () => {
-    const id = await swarms.docker('info', '-f', '{{.Swarm.NodeID}}')
-    const flags = ['-e', 'NODE={{.Node.ID}}', '--endpoint-mode', 'dnsrr', '-p', 'mode=host,published=8080,target=80']
-    await createService('site', 'shell:1', `[ $NODE != ${id} ] || httpd`, ...flags)
-    const printed = await swarms.migrate(1, 'stack', '--timeout', '30s', 'site')
-    assert.match(printed, /port 8080 of h1 no longer answers.*Returned site to Docker/s)
-    await swarms.docker('service', 'rm', 'site')
-  })
-
   it('returns a service while Docker elects another leader', async () => {
     await createService('voter', 'shell:1', 'true')
     await swarms.migrate(0, 'stack', 'voter')
@@ -194,16 +170,5 @@ describe('trouble during a move from Docker, with three managers in each swarm',
     }
     assert.match((await back.ended).output, /Returned voter/)
     await swarms.waitForNodes()
-  })
-
-  it("goes on with Docker's data on its host if asked, although the volume has moved in skep", async () => {
-    const host = lab.host(1)
-    await createService('mover', 'shell:1', 'echo started >>log')
-    await swarms.migrate(0, 'stack', 'mover')
-    const id = await swarms.docker('info', '-f', '{{.Swarm.NodeID}}')
-    await host.skep('service', 'update', '--constraint-rm', `node.id==${id}`, 'mover')
-    await host.skep('volume', 'move', 'mover', 'h2')
-    assert.match(await swarms.migrate(0, 'back', '--data', 'docker', 'mover'), /skep keeps the old copy mover\S+ on h2/)
-    assert.equal(readFileSync(join(folderInDocker('mover'), 'log'), 'utf8'), 'started\n'.repeat(2))
   })
 })

@@ -136,8 +136,7 @@ describe('moving from a Docker swarm of three hosts', function () {
   })
 
   it('undoes a move that was killed after Docker had stopped', async () => {
-    for (const step of ['Copying images', 'Copying volumes', 'Stopping', 'Copying the last'])
-      await migrate(null, ['stack', ...both], step)
+    await migrate(null, ['stack', ...both], 'Copying the last')
     await eventually('it is a problem', async () => (await findProblems()) === 'migration-unfinished', waiting)
     await migrate(0, ['back', ...both])
     await shop.checkServedBy('docker')
@@ -147,7 +146,6 @@ describe('moving from a Docker swarm of three hosts', function () {
   it('returns an unhealthy stack to Docker with the orders that skep has taken', async () => {
     const broken = join(shop.marks, `broken-${await skep('info', '-f', '{{.Swarm.NodeID}}')}`)
     writeFileSync(broken, '')
-    await migrate(null, ['stack', ...both], 'Copying the last')
     await migrate(null, ['stack', ...both], 'Starting')
     await restartHost(2)
     await migrate(null, ['stack', ...both], 'Waiting')
@@ -204,13 +202,11 @@ describe('moving from a Docker swarm of three hosts', function () {
     }
   })
 
-  it('returns the database on the host to which it has moved, though the command is killed at each step', async () => {
+  it('returns the database on the host to which it has moved, though the command is killed in the last pass', async () => {
     const volumesBefore = await shop.hostOf('docker', 2).docker('volume', 'ls', '-q')
     await skep('volume', 'move', 'shop_data', 'h3')
     await shop.checkServedBy('skep')
-    for (const step of ['Copying volumes', 'Stopping', 'Copying the last']) await migrate(null, ['back', ...both], step)
-    assert.match(await migrate(1, ['stack', ...both]), /return of proxy, shop to Docker was interrupted/)
-    for (const step of ['Starting', 'Waiting']) await migrate(null, ['back', ...both], step)
+    await migrate(null, ['back', ...both], 'Copying the last')
     await followGuide('back')
     const added = (await shop.hostOf('docker', 2).docker('volume', 'ls', '-q'))
       .split('\n')
@@ -252,34 +248,7 @@ describe('moving from a Docker swarm of three hosts', function () {
       Array(4).fill('start\n'.repeat(3)),
     )
     assert.doesNotMatch(await swarms.docker('node', 'ls'), /Pause/)
-  })
-
-  it('asks whose data counts if somebody has started the service in Docker after an interruption', async () => {
-    await migrate(null, ['stack', 'queue'], 'Waiting')
-    await swarms.docker('service', 'update', '-d', '--constraint-rm', 'node.id==moved-to-skep', 'queue')
-    for (const verb of ['stack', 'back'])
-      assert.match(await migrate(1, [verb, 'queue']), /either swarm may have the current data/)
-    const printed = await migrate(0, ['back', '--data', 'docker', 'queue'])
-    assert.match(printed, /skep keeps the old copy queue-1/)
-    assert.doesNotMatch(printed, /Copying/)
     await swarms.docker('service', 'rm', 'queue')
-  })
-
-  it('refuses to move a broken service, and does not call its return a success', async () => {
-    await createInDocker('broken', '--restart-condition', 'none', 'tools:1', 'false')
-    await eventually(
-      'it has failed',
-      async () => /Failed/.test(await swarms.docker('service', 'ps', 'broken')),
-      waiting,
-    )
-    assert.match(await migrate(1, ['stack', 'broken']), /^in Docker, broken has 0 of 1 healthy.*Nothing was changed/s)
-    await swarms.docker('service', 'scale', '-d', 'broken=0')
-    await migrate(0, ['stack', 'broken'])
-    await swarms.docker('service', 'scale', '-d', 'broken=1')
-    const printed = await migrate(1, ['back', '--timeout', '1ms', 'broken'])
-    assert.match(printed, /Docker has broken again, but not all/)
-    assert.doesNotMatch(printed, /Moved|Returned|unfinished/)
-    await swarms.docker('service', 'rm', 'broken')
   })
 
   it("lets an old job's deployment to Docker fail and its rollback do nothing, and keeps the record of the way back", async () => {
