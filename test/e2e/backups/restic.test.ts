@@ -132,17 +132,6 @@ for (const version of ["the machine's", 'a current'])
       assert.equal(snapshotCount(), 2 * kept.length)
     })
 
-    it('keeps the last backup from before a loss in any of its volumes, until the loss is confirmed', async () => {
-      const scheduled = { ...call, isScheduled: true }
-      await host.write('wal', randomBytes(100_000))
-      const whole = await host.backups.backUp(scheduled)
-      await host.write('wal', 'started anew')
-      await host.backups.backUp(scheduled)
-      assert.deepEqual(await host.backups.forget({ ...call, keep: 1 }), [])
-      await host.volumes.confirmLoss('wal', false)
-      assert.deepEqual(await host.backups.forget({ ...call, keep: 1 }), [whole])
-    })
-
     it('creates a repository only where there surely is none', async () => {
       const backUpTo = (path: string): Promise<unknown> =>
         host.backups.backUp({ ...call, repository: join(root, path) })
@@ -217,41 +206,6 @@ for (const version of ["the machine's", 'a current'])
       await assert.rejects(host.backups.list(call), /cannot list the backups/)
     })
 
-    it('replaces all volumes or none if the daemon dies during a restore', async () => {
-      await host.backups.backUp(call)
-      const outcomes = new Set<string>()
-      // A write has two moments. These are after the first lock, the verification, and each of the four renames.
-      for (const moment of [3, 7, 11, 17, 25, 31]) {
-        for (const name of ['data', 'wal']) await host.write(name, 'present')
-        host.store.momentsLeft = moment
-        await assert.rejects(host.backups.restore(call), /the daemon died/)
-        await host.start()
-        outcomes.add(`${host.read('data')}, ${host.read('wal')}`)
-        assert.deepEqual(host.leftovers(), [])
-      }
-      assert.deepEqual([...outcomes], ['present, present', 'first data, first wal'])
-    })
-
-    it('restores a mounted volume as a plain one, and never into its mount', async () => {
-      shell('mkdir share; printf shared >share/file', root)
-      await host.volumes.ensure({ name: 'share', options: { type: 'none', o: 'bind', device: join(root, 'share') } })
-      const request = { ...call, volume: 'share', isAlone: true }
-      await host.backups.backUp(request)
-      await assert.rejects(host.backups.restore(request), /volume share is a mount/)
-      await host.volumes.remove('share', false)
-      assert.deepEqual((await host.backups.restore(request)).Volumes, [{ Name: 'share', FormerDriver: 'none' }])
-      assert.equal(host.read('share'), 'shared')
-    })
-
-    it('begins a new series when it takes over a volume that backs itself up', async () => {
-      await host.volumes.setLabel('data', 'skep.backup.schedule', '@daily')
-      await host.backups.backUp(call)
-      const other = await startHost('two', 'ours')
-      await other.backups.restore({ ...call, takesOver: true })
-      const [old, restored] = [host, other].map(({ volumes }) => volumes.labelsOf('data')[backupSeriesLabel])
-      assert.ok(old && restored && old !== restored)
-    })
-
     it('uses S3, and creates nothing with a wrong key or without an answer', async function () {
       mkdirSync(join(root, 's3'))
       const port = await serve(backupToolOrSkip(this, 'rclone'), s3ServerArguments(join(root, 's3'), '127.0.0.1:0'))
@@ -277,22 +231,6 @@ for (const version of ["the machine's", 'a current'])
       await host.backups.backUp({ ...call, repository: `${call.repository}2` })
       servers.pop()?.kill('SIGKILL')
       await assertRefused(s3Credentials)
-    })
-
-    it('waits before a scheduled backup creates a repository, which another host may be creating', async function () {
-      mkdirSync(join(root, 's3'))
-      const port = await serve(backupToolOrSkip(this, 'rclone'), s3ServerArguments(join(root, 's3'), '127.0.0.1:0'))
-      call = { ...call, repository: `s3:http://127.0.0.1:${port}/bucket`, credentials: s3Credentials }
-      const clock = new ManualClock()
-      const late = await (await startHost('two', 'ours')).start(clock)
-      await late.write('data', 'late')
-      const scheduled = late.backups.backUp({ ...call, isScheduled: true })
-      await host.backups.backUp(call)
-      clock.jump(120_000)
-      await clock.advance(0)
-      await scheduled
-      assert.equal(readdirSync(join(root, 's3/bucket/keys')).length, 1)
-      assert.equal((await host.backups.list(call)).length, 2)
     })
 
     it('uses sftp with a key that never reaches the disk, and only with a known host', async function () {
@@ -334,5 +272,70 @@ for (const version of ["the machine's", 'a current'])
       await host.backups.restore(withHostKey('server.pub'))
       assert.equal(host.read('data'), 'first data')
       assert.equal(shell(`grep -rlE 'PRIVATE KEY|${password}' . || true`, host.folder), '')
+    })
+
+    // The rest is about skep's own decisions, and calls restic only in ways that the tests above do too.
+    if (version === 'a current') return
+
+    it('keeps the last backup from before a loss in any of its volumes, until the loss is confirmed', async () => {
+      const scheduled = { ...call, isScheduled: true }
+      await host.write('wal', randomBytes(100_000))
+      const whole = await host.backups.backUp(scheduled)
+      await host.write('wal', 'started anew')
+      await host.backups.backUp(scheduled)
+      assert.deepEqual(await host.backups.forget({ ...call, keep: 1 }), [])
+      await host.volumes.confirmLoss('wal', false)
+      assert.deepEqual(await host.backups.forget({ ...call, keep: 1 }), [whole])
+    })
+
+    it('replaces all volumes or none if the daemon dies during a restore', async () => {
+      await host.backups.backUp(call)
+      const outcomes = new Set<string>()
+      // A write has two moments. These are after the first lock, the verification, and each of the four renames.
+      for (const moment of [3, 7, 11, 17, 25, 31]) {
+        for (const name of ['data', 'wal']) await host.write(name, 'present')
+        host.store.momentsLeft = moment
+        await assert.rejects(host.backups.restore(call), /the daemon died/)
+        await host.start()
+        outcomes.add(`${host.read('data')}, ${host.read('wal')}`)
+        assert.deepEqual(host.leftovers(), [])
+      }
+      assert.deepEqual([...outcomes], ['present, present', 'first data, first wal'])
+    })
+
+    it('restores a mounted volume as a plain one, and never into its mount', async () => {
+      shell('mkdir share; printf shared >share/file', root)
+      await host.volumes.ensure({ name: 'share', options: { type: 'none', o: 'bind', device: join(root, 'share') } })
+      const request = { ...call, volume: 'share', isAlone: true }
+      await host.backups.backUp(request)
+      await assert.rejects(host.backups.restore(request), /volume share is a mount/)
+      await host.volumes.remove('share', false)
+      assert.deepEqual((await host.backups.restore(request)).Volumes, [{ Name: 'share', FormerDriver: 'none' }])
+      assert.equal(host.read('share'), 'shared')
+    })
+
+    it('begins a new series when it takes over a volume that backs itself up', async () => {
+      await host.volumes.setLabel('data', 'skep.backup.schedule', '@daily')
+      await host.backups.backUp(call)
+      const other = await startHost('two', 'ours')
+      await other.backups.restore({ ...call, takesOver: true })
+      const [old, restored] = [host, other].map(({ volumes }) => volumes.labelsOf('data')[backupSeriesLabel])
+      assert.ok(old && restored && old !== restored)
+    })
+
+    it('waits before a scheduled backup creates a repository, which another host may be creating', async function () {
+      mkdirSync(join(root, 's3'))
+      const port = await serve(backupToolOrSkip(this, 'rclone'), s3ServerArguments(join(root, 's3'), '127.0.0.1:0'))
+      call = { ...call, repository: `s3:http://127.0.0.1:${port}/bucket`, credentials: s3Credentials }
+      const clock = new ManualClock()
+      const late = await (await startHost('two', 'ours')).start(clock)
+      await late.write('data', 'late')
+      const scheduled = late.backups.backUp({ ...call, isScheduled: true })
+      await host.backups.backUp(call)
+      clock.jump(120_000)
+      await clock.advance(0)
+      await scheduled
+      assert.equal(readdirSync(join(root, 's3/bucket/keys')).length, 1)
+      assert.equal((await host.backups.list(call)).length, 2)
     })
   })

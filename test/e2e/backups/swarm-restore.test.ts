@@ -16,6 +16,8 @@ import { postgresImage } from '../../support/images/postgres-image.js'
 const slowly = { timeoutMs: 240_000, everyMs: 500 }
 const stores = ['store1', 'store2', 'store3']
 const webs = Array.from({ length: 45 }, (_, at) => `web${at}`)
+/** The others have no replicas. Their specs and addresses have to come back too, and their tasks would only cost time. */
+const runningWebs = ['web0', 'web22', 'web44']
 
 /** Hosts 1 and 2 are the old swarm, and 3 and 4 the new one. Each test goes on where the one before has ended. */
 describe('a swarm of 50 services that is backed up under load and restored on new hosts', function () {
@@ -92,7 +94,10 @@ describe('a swarm of 50 services that is backed up under load and restored on ne
     await create('unsaved', ...onWorker, '--mount', 'src=unsaved,dst=/data', ...idle)
     for (const name of stores)
       await create(name, '--mount', `src=${name},dst=/data${saved}`, '--mount', `src=${name}-log,dst=/log`, ...idle)
-    for (const name of webs) await create(name, '--network', 'inner', '--secret', 'password', 'web:1')
+    for (const name of webs) {
+      const replicas = runningWebs.includes(name) ? '1' : '0'
+      await create(name, '--replicas', replicas, '--network', 'inner', '--secret', 'password', 'web:1')
+    }
     await loadOn(manager).createTables()
     await load?.start()
   })
@@ -107,7 +112,7 @@ describe('a swarm of 50 services that is backed up under load and restored on ne
 
   it('is backed up, and its database once more afterwards', async () => {
     const manager = lab.host(1)
-    for (const name of webs) await converged(manager, name, 1, slowly.timeoutMs)
+    for (const name of runningWebs) await converged(manager, name, 1, slowly.timeoutMs)
     for (const name of [...stores, 'unsaved']) await execIn(manager, name, `echo ${name} >/data/file`)
     for (const name of stores) await execIn(manager, name, 'echo logged >/log/file')
     for (const volume of [...stores, 'pgdata']) await manager.skep('volume', 'backup', volume)
@@ -133,7 +138,7 @@ describe('a swarm of 50 services that is backed up under load and restored on ne
       )
     await waitsWith('db', /pgdata to be restored: no suitable node/)
     await lab.host(4).docker('swarm', 'join', '--token', token, `${manager.ipv4}:2377`)
-    for (const name of ['db', ...webs]) await converged(manager, name, 1, slowly.timeoutMs)
+    for (const name of ['db', ...runningWebs]) await converged(manager, name, 1, slowly.timeoutMs)
     assert.equal(await describeSwarm(manager), original)
     for (const name of stores) assert.equal(await execIn(manager, name, 'cat /data/file /log/file'), `${name}\nlogged`)
     assert.equal(await execIn(manager, 'web0', 'cat /run/secrets/password'), 'hunter2')

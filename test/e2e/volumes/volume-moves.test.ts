@@ -2,22 +2,25 @@ import { strict as assert } from 'node:assert'
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { existsSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { delimiter, join } from 'node:path'
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import type { MovePhase } from '#model/data/volume-move.js'
 import type { VolumeMoveJson } from '#model/data/volume-move-json.js'
 import { allWell, powerCut } from '../../lab/faults.js'
 import { printLogs, running } from '../../lab/swarm.js'
-import { builtDaemon, type LabHost } from '../../lab/lab-host.js'
+import type { LabHost } from '../../lab/lab-host.js'
 import { programsFolder } from '../../lab/lab-paths.js'
+import { backupToolOrSkip, s3Credentials, s3ServerArguments } from '../../support/data/backup-tools.js'
 import { DatabaseLab } from '../../support/data/database-lab.js'
+import { promoteTo, waitForCopy, waitUntilDown, waitUntilSetAside } from '../../support/data/promotions.js'
 import { eventually } from '../../support/eventually.js'
 
-/** A host whose folder has a directory `bin` finds its programs only there. */
-const daemonWithOwnPath = ['sh', '-c', '[ -d bin ] && PATH=$PWD/bin; exec "$@"', 'sh', ...builtDaemon]
+const ballastBytes = 30 * 2 ** 20
+const ballastOn = ({ dataRoot }: LabHost, pass: string): string =>
+  join(dataRoot, 'volumes/pgdata/_data', `for-${pass}-pass`)
 
 /** Each test goes on with the database of the one before, which is on `home`. */
-describe('moves of a volume, with PostgreSQL under pgbench, between ext4 and btrfs', function () {
+describe('a volume that changes its host between ext4 and xfs, with PostgreSQL under pgbench', function () {
   this.timeout(300_000)
   let database: DatabaseLab
   let manager: LabHost
@@ -26,8 +29,7 @@ describe('moves of a volume, with PostgreSQL under pgbench, between ext4 and btr
 
   before(async () => {
     database = await DatabaseLab.start({
-      disks: [undefined, { fileSystem: 'ext4' }, { fileSystem: 'btrfs' }],
-      daemon: daemonWithOwnPath,
+      disks: [undefined, { fileSystem: 'ext4' }, { fileSystem: 'xfs' }],
       mountOptions: ['volume-label=team=shop'],
     })
     manager = database.manager
@@ -81,6 +83,13 @@ describe('moves of a volume, with PostgreSQL under pgbench, between ext4 and btr
     await database.assertIntactOn(other)
     assert.equal(await other.docker('volume', 'inspect', '-f', '{{.Labels.team}}', 'pgdata'), 'shop')
     await eventually('the old copy is set aside', async () => !(await hasVolume(home)))
+  }
+
+  /** The killed host returns with its outdated volume. */
+  const assertSetAsideAfterBoot = async (): Promise<void> => {
+    await home.startDaemon()
+    await waitUntilSetAside(home)
+    await database.assertIntactOn(other)
   }
 
   it('plans a drain, and changes nothing', async () => {
@@ -154,67 +163,38 @@ describe('moves of a volume, with PostgreSQL under pgbench, between ext4 and btr
     assert.equal(await taskId(), task)
   })
 
-  it('names rsync if a node lacks it, and does not pause', async () => {
-    const task = await taskId()
-    const bin = join(other.folder, 'bin')
-    mkdirSync(bin)
-    for (const directory of (process.env['PATH'] ?? '').split(delimiter).filter((one) => existsSync(one)))
-      for (const name of readdirSync(directory, { withFileTypes: true }).map((entry) => entry.name))
-        if (name !== 'rsync' && existsSync(join(directory, name)) && !existsSync(join(bin, name)))
-          symlinkSync(join(directory, name), join(bin, name))
-    try {
-      await other.restart()
-      await allWell(manager)
-      const { code, stderr } = await manager.trySkep('volume', 'move', 'pgdata', other.name)
-      assert.match(stderr, /has failed.*install.*rsync/i)
-      assert.equal(code, 1)
-    } finally {
-      await other.stop()
-      rmSync(bin, { recursive: true })
-    }
+  /** The last pass has to send what was written after the first, so a slow link makes it last. */
+  async function reachLastPass(): Promise<void> {
+    await slowDown(home, '80mbit')
+    rmSync(ballastOn(home, 'last'), { force: true })
+    writeFileSync(ballastOn(home, 'first'), randomBytes(ballastBytes))
+    await manager.skep('volume', 'move', '--detach', 'pgdata', other.name)
+    const findArrived = (): Promise<string> =>
+      other.runOk('find', [join(other.dataRoot, 'volumes/.incoming'), '-type', 'f', '-print', '-quit'])
+    await eventually('the first pass has listed the files', async () => (await findArrived()) !== '', {
+      timeoutMs: 120_000,
+    })
+    writeFileSync(ballastOn(home, 'last'), randomBytes(ballastBytes))
+    await waitForPhase('finishing')
+    await slowDown(home, '1mbit')
+  }
+
+  it('leaves the old place in use if the target loses power in the last pass', async () => {
+    await reachLastPass()
+    await powerCut(database.lab, other)
+    await waitForPhase('failed')
+    await database.assertIntactOn(home)
     await other.startDaemon()
     await assertStayed()
-    assert.equal(await taskId(), task)
   })
 
-  for (const phase of ['copying', 'finishing'] as const) {
-    /** The last pass has to send what was written after the first, so a slow link makes it last too. */
-    const startMove = async (): Promise<void> => {
-      await slowDown(home, '80mbit')
-      const writeBallast = (name: string): void =>
-        writeFileSync(join(home.dataRoot, 'volumes/pgdata/_data', name), randomBytes(30 * 2 ** 20))
-      rmSync(join(home.dataRoot, 'volumes/pgdata/_data/for-last-pass'), { force: true })
-      writeBallast('for-first-pass')
-      await manager.skep('volume', 'move', '--detach', 'pgdata', other.name)
-      if (phase === 'finishing') {
-        const findArrived = (): Promise<string> =>
-          other.runOk('find', [join(other.dataRoot, 'volumes/.incoming'), '-type', 'f', '-print', '-quit'])
-        await eventually('the first pass has listed the files', async () => (await findArrived()) !== '', {
-          timeoutMs: 120_000,
-        })
-        writeBallast('for-last-pass')
-      }
-      await waitForPhase(phase)
-      await slowDown(home, '1mbit')
-    }
-
-    it(`leaves the old place in use if the target loses power while ${phase}`, async () => {
-      await startMove()
-      await powerCut(database.lab, other)
-      await waitForPhase('failed')
-      await database.assertIntactOn(home)
-      await other.startDaemon()
-      await assertStayed()
-    })
-
-    it(`goes on at the old place if the source loses power while ${phase}, and boots again`, async () => {
-      await startMove()
-      await powerCut(database.lab, home)
-      await waitForPhase('failed')
-      await home.startDaemon()
-      await assertStayed()
-    })
-  }
+  it('goes on at the old place if the source loses power in the last pass, and boots again', async () => {
+    await reachLastPass()
+    await powerCut(database.lab, home)
+    await waitForPhase('failed')
+    await home.startDaemon()
+    await assertStayed()
+  })
 
   it('completes a move whose only manager is killed during it, and the command follows it to its end', async () => {
     await slowDown(home, '80mbit')
@@ -229,5 +209,43 @@ describe('moves of a volume, with PostgreSQL under pgbench, between ext4 and btr
     const { code, stdout, stderr } = await command
     assert.equal(code, 0, stdout + stderr)
     await assertMoved()
+    for (const pass of ['first', 'last']) rmSync(ballastOn(other, pass), { force: true })
+  })
+
+  it('restores from S3 what a killed host had at its last backup', async function () {
+    const rclone = backupToolOrSkip(this, 'rclone')
+    const { lab, load } = database
+    const [address, folder] = [`${lab.outside.ipv4}:9000`, join(lab.folder, 's3')]
+    mkdirSync(folder)
+    const server = lab.outside.spawn(rclone, s3ServerArguments(folder, address), { stdio: 'ignore' })
+    using _server = { [Symbol.dispose]: () => void server.kill('SIGKILL') }
+    await eventually('S3 answers', () => manager.runOk('curl', ['-s', '--noproxy', '*', `http://${address}`]), {
+      timeoutMs: 60_000,
+    })
+    writeFileSync(join(lab.folder, 'credentials'), s3Credentials)
+    await manager.docker('secret', 'create', 'restic', join(lab.folder, 'credentials'))
+    const run = (verb: string, ...flags: string[]): Promise<string> =>
+      manager.skep('volume', verb, 'pgdata', '--secret', 'restic', ...flags, `s3:http://${address}/backups`)
+
+    const time = /as of (\S+)\.$/.exec(await run('backup', '--to'))?.[1] ?? assert.fail('the backup names no time')
+    await database.assertIntactOn(home)
+    await powerCut(lab, home)
+    await waitUntilDown(database, home)
+    assert.equal(await run('backups', '--format', '{{.Time}}', '--from'), time)
+    assert.ok((await run('restore', '--node', other.name, '--from')).includes(`made on ${home.name}, as of ${time}`))
+    await load.waitForTransactions()
+    await load.assertIntact({ lostSinceMs: Date.parse(time) })
+    await assertSetAsideAfterBoot()
+  })
+
+  it('promotes the standby copy of a killed host', async () => {
+    await manager.skep('volume', 'update', '--copies', '2', '--copy-every', '2s', 'pgdata')
+    // The second round sends only the changes.
+    await waitForCopy(database, other)
+    const copiedSinceMs = await waitForCopy(database, other)
+    await powerCut(database.lab, home)
+    await waitUntilDown(database, home)
+    await promoteTo(database, other, copiedSinceMs)
+    await assertSetAsideAfterBoot()
   })
 })

@@ -16,7 +16,8 @@ export interface Acknowledged {
 }
 
 const writeEveryMs = 20
-const reconnectAfterMs = 100
+/** Each attempt starts a program, and the server may be away for a minute. */
+const reconnectAfterMs = 500
 
 /**
  * Load on a PostgreSQL server, from a machine of the lab: pgbench, and a writer that records each of its acknowledged

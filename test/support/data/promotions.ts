@@ -1,24 +1,21 @@
 import { strict as assert } from 'node:assert'
+import type { VolumeStatusJson } from '#model/data/volume-status.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { nodes } from '../../lab/swarm.js'
 import type { DatabaseLab } from './database-lab.js'
 import { eventually } from '../eventually.js'
 
-/** Options of the database's mount that keep a standby copy. */
-export const standbyOptions = ['volume-label=skep.copies=2', 'volume-label=skep.copy-every=2s']
-
-/**
- * Waits until the host has a standby copy of `pgdata` with all that is acknowledged now. Returns this time. The
- * database's host has to be a manager, because only those know how a copy fares.
- */
-export async function waitForCopy(database: DatabaseLab, host: LabHost): Promise<number> {
-  const [home, sinceMs] = [await database.databaseHost(), Date.now()]
-  const isCopied = async (): Promise<boolean> => {
-    const format = '{{.Status.Standby.LastNode}} {{.Status.Standby.LastTime}}'
-    const [node, time = ''] = (await home.docker('volume', 'inspect', '-f', format, 'pgdata')).split(' ')
-    return node === host.name && Date.parse(time) > sinceMs
+/** Waits until the host has standby copies of the volumes with all that is acknowledged now. Returns this time. */
+export async function waitForCopy({ manager }: DatabaseLab, host: LabHost, volumes = ['pgdata']): Promise<number> {
+  const sinceMs = Date.now()
+  const isNew = ({ Standby: copy }: VolumeStatusJson): boolean =>
+    copy?.LastNode === host.name && Date.parse(copy.LastTime ?? '') > sinceMs && copy.LastFreezeSeconds !== undefined
+  const areCopied = async (): Promise<boolean> => {
+    const statuses = await manager.getJson<VolumeStatusJson[]>('/skep/v1/volume-statuses')
+    const copied = statuses.filter(isNew).map(({ Name }) => Name)
+    return volumes.every((name) => copied.includes(name)) || assert.fail(JSON.stringify(statuses))
   }
-  await eventually(`${host.name} has a new copy`, isCopied, { timeoutMs: 120_000 })
+  await eventually(`${host.name} has a new copy`, areCopied, { timeoutMs: 120_000 })
   return sinceMs
 }
 
@@ -51,7 +48,7 @@ export async function promoteTo(database: DatabaseLab, host: LabHost, copiedSinc
 export async function waitUntilSetAside(host: LabHost, { except = [] }: { except?: string[] } = {}): Promise<string> {
   const findName = async (): Promise<string | undefined> => {
     const names = await host.docker('volume', 'ls', '-q', '--filter', 'label=skep.changed-later')
-    return names.split('\n').find((name) => name !== '' && !except.includes(name))
+    return names.split('\n').find((name) => name.startsWith('pgdata') && !except.includes(name))
   }
   await eventually(`${host.name} sets its data aside`, async () => (await findName()) !== undefined, {
     timeoutMs: 120_000,
