@@ -10,5 +10,8 @@ case "${1:-up}" in
   *) echo "usage: npm run demo [-- up | env HOST | down]" >&2; exit 2 ;;
 esac
 [ "$(id -u)" = 0 ] || { echo "demo: run it as root: it makes network namespaces and containers" >&2; exit 1; }
-[ "${1:-up}" != up ] || bash scripts/setup.sh --demo
+if [ "${1:-up}" = up ]; then
+  . scripts/use-package-node.sh
+  bash scripts/setup.sh --demo
+fi
 exec node --import tsx examples/demo/demo.ts "${@:-up}"

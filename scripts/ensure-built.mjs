@@ -1,7 +1,7 @@
 // Builds dist/ unless it is newer than all sources. npm runs `prepare` in both `npm install` and `npm link`.
 //   node scripts/ensure-built.mjs [--types]     with --types, also the types of the client library
 import { spawnSync } from 'node:child_process'
-import { readdirSync, statSync } from 'node:fs'
+import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 
 const root = join(import.meta.dirname, '..')
@@ -16,12 +16,17 @@ const listTree = (directory) => [
 const sources = ['package.json', 'package-lock.json', ...['agent', 'manager', 'scripts', 'src'].flatMap(listTree)]
 const newestSourceMs = Math.max(...sources.map(changedMs))
 
-function ensureCurrent(outputs, script) {
-  if (outputs.every((output) => readTime(output, 'mtimeMs') > newestSourceMs)) return
+/** The compiled code beside a program is of use only to the Node.js that has written it, whose version it names first. */
+const isOfOtherNode = () =>
+  readTime('dist/skep.cache', 'mtimeMs') > 0 &&
+  !readFileSync(join(root, 'dist/skep.cache')).subarray(0, 32).includes(process.version)
+
+function ensureCurrent(outputs, script, isOutdated = false) {
+  if (!isOutdated && outputs.every((output) => readTime(output, 'mtimeMs') > newestSourceMs)) return
   console.log(`==> building ${outputs.join(' and ')}: about 20 seconds`)
   const { status } = spawnSync(process.execPath, [join(root, script)], { stdio: 'inherit' })
   if (status !== 0) process.exit(status ?? 1)
 }
 
-ensureCurrent(['dist/skep', 'dist/skepd'], 'scripts/build.mjs')
+ensureCurrent(['dist/skep', 'dist/skepd'], 'scripts/build.mjs', isOfOtherNode())
 if (process.argv.includes('--types')) ensureCurrent(['dist/client.d.mts'], 'scripts/client-types.mjs')

@@ -6,5 +6,6 @@ cd "$(dirname "$0")/.."
 needs=(--test)
 case " $* " in *' all '* | *' long '* | *' haproxy-'* | *' lowest-versions '* | *[\ /]e2e[\ /]*) needs+=(--long) ;; esac
 case " $* " in *[\ /]host[\ /]* | *[\ /]arm64[\ /]*) needs+=(--host) ;; esac
+. scripts/use-package-node.sh
 bash scripts/setup.sh "${needs[@]}" || exit 1
 exec node --import tsx test/runner/main.ts "$@"

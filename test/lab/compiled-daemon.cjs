@@ -7,7 +7,8 @@ const { basename, dirname, join } = require('node:path')
 const { cachedDataVersionTag, setFlagsFromString } = require('node:v8')
 const { Script } = require('node:vm')
 
-const folder = join(__dirname, '../../.cache/compiled-daemon')
+/** Labs with different versions of Node.js run at the same time. */
+const folder = join(__dirname, '../../.cache/compiled-daemon', process.version)
 
 /** V8 compares only the length of the source, so the name has to tell builds apart. The tag covers V8's flags. */
 function codePathOf(program) {

@@ -52,8 +52,10 @@ const shortLifeFlags = [
   '--no-memory-reducer',
   '--single-threaded-gc',
   '--no-flush-bytecode',
-  // Later versions of V8 lack this flag.
-  ...(process.versions.v8.startsWith('11.') ? ['--interrupt-budget=1000000'] : []),
+  // Node.js 20 has one flag for how soon it optimizes, and later versions have two.
+  ...(process.versions.v8.startsWith('11.')
+    ? ['--interrupt-budget=1000000']
+    : ['--invocation-count-for-maglev=3000', '--invocation-count-for-turbofan=24000']),
 ]
 const node = [process.execPath, ...shortLifeFlags]
 

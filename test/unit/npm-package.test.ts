@@ -74,6 +74,11 @@ describe('the npm package', function () {
     assert.deepEqual(await prepare(), [])
     rmSync(at('dist/skepd'))
     assert.deepEqual(await prepare(), ['skep', 'skepd'])
+    writeFileSync(at('dist/skep.cache'), `${'0'.repeat(20)}v18.0.0`)
+    assert.deepEqual(await prepare(), ['skep', 'skepd'], 'the compiled code is of another Node.js')
+    writeFileSync(at('dist/skep.cache'), `${'0'.repeat(20)}${process.version}`)
+    assert.deepEqual(await prepare(), [])
+    rmSync(at('dist/skep.cache'))
     utimesSync(at('src/a.ts'), 0, builtAt + 1)
     assert.deepEqual(await prepare(), ['skep', 'skepd', 'client.d.mts'])
 
