@@ -15,7 +15,7 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    # .ci/run ends by itself within 80 minutes.
+    # .ci/run ends by itself within 90 minutes.
     timeout-minutes: 95
     steps:
       - uses: actions/checkout@v5

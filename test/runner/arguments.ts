@@ -6,21 +6,23 @@ const usage = `Usage: npm test -- [OPTIONS] [GROUP | SUITE | FILE | DIRECTORY]..
 
 Groups:
   quick   Types, lint, format and the lightest unit tests
-  short   The default: all but the longest unit tests and simulations, and the main path of each feature
+  short   The default: most unit tests and simulations, and the main path of each feature
   long    What short leaves out
   all     Every suite but host and arm64
 Suites: ${knownNames.join(' ')}
 
   --parallel N       Run N files at once
-  --within SECONDS   End after this time, and name the files that did not run
+  --within SECONDS   End after this time, and fail the files that have not ended
   --continue         Add to the results of the last run
-  --record           Write the files' times to test/runner/times.txt`
+  --skip-unchanged   Skip the slow tests of test/runner/skip-rules.ts that have passed with the same inputs
+  --record           Write the files' times and those passes to test/runner/times.txt and passes.txt`
 
 export interface Arguments extends Selection {
   parallel: number | undefined
   withinSeconds: number | undefined
   continues: boolean
   records: boolean
+  skipsUnchanged: boolean
 }
 
 /** Ends the process with the usage if an argument is wrong. */
@@ -33,6 +35,7 @@ export function readArguments(args: string[]): Arguments {
         parallel: { type: 'string' },
         within: { type: 'string' },
         continue: { type: 'boolean' },
+        'skip-unchanged': { type: 'boolean' },
         record: { type: 'boolean' },
         help: { type: 'boolean', short: 'h' },
       },
@@ -47,6 +50,7 @@ export function readArguments(args: string[]): Arguments {
       withinSeconds: readCount('--within', values.within),
       continues: values.continue ?? false,
       records: values.record ?? false,
+      skipsUnchanged: values['skip-unchanged'] ?? false,
     }
   } catch (thrown) {
     console.error(`${(thrown as Error).message}\n\n${usage}`)

@@ -1,4 +1,4 @@
-// The groups of jobs that span suites. Recorded times decide what is in them.
+// The groups of jobs that span suites.
 import { basename } from 'node:path'
 import { knownNames, listJobs, runsAlone, type Job } from './suites.js'
 import { expectedCpuSeconds, expectedSeconds } from './times.js'
@@ -6,30 +6,65 @@ import { expectedCpuSeconds, expectedSeconds } from './times.js'
 /** Each feature in `test/e2e` has a file of this name, which is never long. */
 export const mainPathFile = 'main-path.test.ts'
 const everydayChecks = ['types', 'lint', 'format']
+const everydaySuites = ['unit', 'sim', 'conformance']
 
-interface Seconds {
-  wall: number
-  cpu: number
-}
-/** A file that takes more is long. Of the suites without a limit, only the main paths are short. */
-const shortMax: Record<string, Seconds> = {
-  unit: { wall: 30, cpu: 5.4 },
-  sim: { wall: 90, cpu: 25 },
-  conformance: { wall: 30, cpu: 6 },
-}
-const quickMax: Seconds = { wall: 8, cpu: 3 }
-
-const fits = (job: Job, max: Seconds): boolean => expectedSeconds(job) <= max.wall && expectedCpuSeconds(job) <= max.cpu
+/**
+ * The files of those suites that `npm test` leaves to the long run. They test tools, or take long over what a main path
+ * or another short file also shows. Tests of verdicts, clusters, sign-in and the safety of data do not belong here.
+ */
+export const longFiles = [
+  'conformance/docker-client',
+  'sim/cluster/lives',
+  'sim/key-renewal',
+  'sim/planted/planted',
+  'unit/agent/engine/build/git',
+  'unit/agent/engine/build/layer-copy',
+  'unit/agent/engine/image/compression',
+  'unit/agent/http/proxy-attempts',
+  'unit/agent/http/proxy-configurator',
+  'unit/agent/http/proxy-matrix',
+  'unit/agent/http/proxy-traffic',
+  'unit/base/abort',
+  'unit/cli/command-loaders',
+  'unit/cli/convergence',
+  'unit/cli/fast-start',
+  'unit/cli/plan-property',
+  'unit/cli/stack-apply',
+  'unit/compose/limits',
+  'unit/daemon/api-port',
+  'unit/daemon/stored-code',
+  'unit/debian-package',
+  'unit/git-install',
+  'unit/licences',
+  'unit/manager/allocator/plugin-addresses',
+  'unit/manager/http/acme/acme-loop',
+  'unit/manager/http/certificate-loop',
+  'unit/manager/raft/node',
+  'unit/manager/swarm-backup/restore',
+  'unit/manager/trust/ca/join',
+  'unit/node/forced-cluster',
+  'unit/node/swarm-backup',
+  'unit/node/swarm-node',
+  'unit/node/task-progress-recovery',
+  'unit/npm-package',
+  'unit/runner/main',
+  'unit/runner/pool',
+  'unit/wire/grpc',
+  'unit/wire/leader-proxy',
+  'unit/wire/multiplex',
+  'unit/wire/peer',
+].map((name) => `test/${name}.test.ts`)
 
 function isShort(job: Job): boolean {
   if (!('suite' in job)) return everydayChecks.includes(job.name)
-  if (job.suite.name === 'e2e' && job.files.some((file) => basename(file) === mainPathFile)) return true
-  const max = shortMax[job.suite.name]
-  return max !== undefined && fits(job, max)
+  if (job.suite.name === 'e2e') return job.files.some((file) => basename(file) === mainPathFile)
+  return everydaySuites.includes(job.suite.name) && !job.files.some((file) => longFiles.includes(file))
 }
 
+const isLight = (job: Job): boolean => expectedSeconds(job) <= 8 && expectedCpuSeconds(job) <= 3 && !runsAlone(job)
+
 const isQuick = (job: Job): boolean =>
-  'suite' in job ? job.suite.name === 'unit' && fits(job, quickMax) && !runsAlone(job) : isShort(job)
+  isShort(job) && (!('suite' in job) || (job.suite.name === 'unit' && isLight(job)))
 
 /** These run machines in QEMU, and only when they are named. */
 const emulated = ['host', 'arm64']

@@ -3,25 +3,36 @@ import { availableParallelism, totalmem } from 'node:os'
 import { join, relative } from 'node:path'
 import { downloadNode } from '../../scripts/download-node.mjs'
 import { readArguments } from './arguments.js'
+import { Passes } from './passes.js'
 import { Pool } from './pool.js'
 import { Progress } from './progress.js'
-import { formatSummary, type Result } from './result.js'
+import { formatSummary, hasPassed } from './result.js'
 import { clearResults, readResults, resultsFolder, writeResults } from './results-folder.js'
 import { knownNames, listJobs, root } from './suites.js'
-import { expectedSeconds, longestFirst, measureSlowdown, recordTimes } from './times.js'
-import { orderByTurn, readChange } from './turns.js'
+import { longestFirst, recordTimes } from './times.js'
 
-const { jobs, omissions, parallel, withinSeconds, continues, records } = readArguments(process.argv.slice(2))
+const {
+  jobs: selected,
+  omissions,
+  parallel,
+  withinSeconds,
+  continues,
+  records,
+  skipsUnchanged,
+} = readArguments(process.argv.slice(2))
 /** Most files with daemons wait for half of their time. More than eight labs exceed default limits of the kernel. */
 const size = parallel ?? Math.min(2 * availableParallelism(), 8, Math.ceil(totalmem() / 2 ** 30 / 1.5))
 const [jobMaxMs = 0, graceMs = 0] = (process.env['SKEP_SUITE_LIMITS_MS'] ?? '2700000,60000').split(',').map(Number)
-/** A file that has taken both this long and this many times its recorded time hangs: it does not merely lack time. */
-const [overdueMinSeconds, overdueFactor] = [600, 5]
 
 const results = continues ? readResults() : []
 clearResults({ keepsLogs: continues })
-const listPassed = (): Result[] =>
-  results.filter((one) => one.passed > 0 && one.failures.length === 0 && !one.isLeftOut)
+
+const passes = records || skipsUnchanged ? new Passes(selected) : undefined
+const jobs = selected.filter((job) => {
+  const skipped = skipsUnchanged ? passes?.skip(job) : undefined
+  if (skipped) results.push(skipped)
+  return !skipped
+})
 
 const stop = new AbortController()
 const progress = new Progress(jobs, () => pool.running)
@@ -31,12 +42,11 @@ const pool: Pool = new Pool({
   jobMaxMs,
   graceMs,
   stop: stop.signal,
-  hasTimeFor: (job) =>
-    process.uptime() + expectedSeconds(job) * measureSlowdown(listPassed()) < (withinSeconds ?? Infinity),
-  isOverdue: (job, seconds) =>
-    seconds > Math.max(overdueMinSeconds, overdueFactor * expectedSeconds(job) * measureSlowdown(listPassed())),
   findNode: (version) => (version ? downloadNode(join(root, '.cache'), version, process.arch) : process.execPath),
   onResult: (result, output) => {
+    // A run that leaves out tests has not passed.
+    if (result.isLeftOut && interruptedAtMs === undefined)
+      result.failures.push(`not run to its end within the ${withinSeconds} s of this run`)
     results.push(result)
     progress.show(result, output)
   },
@@ -58,21 +68,22 @@ process.stdout.on('error', () => interruptedAtMs ?? interrupt())
 console.log(
   `Running ${jobs.length} files and checks, up to ${size} at once. Output and times: ${relative('.', resultsFolder)}`,
 )
-if (withinSeconds === undefined) await pool.run(longestFirst(jobs))
-else {
-  setTimeout(() => stop.abort(), withinSeconds * 1000).unref()
-  await pool.run(orderByTurn(jobs, readChange(), (withinSeconds * size) / measureSlowdown(listPassed())))
-}
+if (withinSeconds !== undefined) setTimeout(() => stop.abort(), withinSeconds * 1000).unref()
+await pool.run(longestFirst(jobs))
 progress.end()
 
 const hasFailed = results.some(({ failures }) => failures.length > 0)
 // A killed process leaves its labs behind.
 if ((hasFailed || stop.signal.aborted) && process.getuid?.() === 0) await (await import('../lab/lab.js')).Lab.sweep()
 writeResults(results)
-if (records) recordTimes(listPassed(), knownNames.flatMap(listJobs))
+if (records) {
+  const existing = knownNames.flatMap(listJobs)
+  recordTimes(results.filter(hasPassed), existing)
+  passes?.record(results, existing)
+}
 if (interruptedAtMs === undefined) {
   console.log(formatSummary(results, omissions))
-  process.exitCode = hasFailed || results.every(({ isLeftOut }) => isLeftOut) ? 1 : 0
+  process.exitCode = hasFailed ? 1 : 0
 } else {
   const ended = results.filter(({ isLeftOut, failures }) => !isLeftOut || failures.length > 0)
   console.log(`${formatSummary(ended, omissions)}, then interrupted`)

@@ -16,10 +16,6 @@ export interface PoolOptions {
   graceMs: number
   /** Aborts the running jobs, and leaves out the others. */
   stop: AbortSignal
-  /** Whether there is time left to start this job. */
-  hasTimeFor(job: Job): boolean
-  /** Whether a job that `stop` has aborted after this time should long have ended. It then fails. */
-  isOverdue(job: Job, seconds: number): boolean
   findNode(version: string | undefined): string
   onResult(result: Result, output: string): void
 }
@@ -38,7 +34,7 @@ export class Pool {
 
   constructor(private readonly options: PoolOptions) {}
 
-  /** Starts the jobs in their order. Those that need the machine to themselves come first, so that time never lacks for them. */
+  /** Starts the jobs in their order. Those that need the machine to themselves come first. */
   async run(jobs: Job[]): Promise<void> {
     await this.runQueue(jobs.filter(runsAlone), 1)
     await this.runQueue(
@@ -53,8 +49,7 @@ export class Pool {
     while (queue.length > 0 || active.size > 0) {
       const job = active.size < size ? this.takeNext(queue) : undefined
       if (!job) await Promise.race(active)
-      else if (this.options.stop.aborted || !this.options.hasTimeFor(job))
-        this.options.onResult({ ...emptyResult(job.name), isLeftOut: true }, '')
+      else if (this.options.stop.aborted) this.options.onResult({ ...emptyResult(job.name), isLeftOut: true }, '')
       else {
         const done: Promise<unknown> = this.runJob(job).then(() => active.delete(done))
         active.add(done)
@@ -89,16 +84,13 @@ export class Pool {
     const started = performance.now()
     const limitMs = isWholeSuite(job) ? oneJobMaxMs : jobMaxMs
     const limit = new AbortController()
-    const reportHang = (seconds: number): void =>
-      limit.abort(`not over after ${Math.round(seconds)} s, in: ${worker.current}`)
-    const timer = setTimeout(() => reportHang(limitMs / 1000), limitMs)
+    const timer = setTimeout(() => limit.abort(`not over after ${limitMs / 1000} s, in: ${worker.current}`), limitMs)
     const counts = await worker.run(job, anySignal(stop, limit.signal))
     clearTimeout(timer)
     this.running.delete(job)
 
     const output = worker.takeOutput()
     const wallSeconds = (performance.now() - started) / 1000
-    if (stop.aborted && this.options.isOverdue(job, wallSeconds)) reportHang(wallSeconds)
     const failures = limit.signal.aborted ? [...counts.failures, String(limit.signal.reason)] : counts.failures
     const skipReasons = [...new Set(output.match(new RegExp(`(?<=^${skipPrefix}).*`, 'gm')))]
     onResult({ ...counts, name: job.name, failures, wallSeconds, skipReasons, isLeftOut: stop.aborted }, output)

@@ -12,12 +12,15 @@ export interface Result extends Counts {
   wallSeconds: number
   /** Why tests were skipped. */
   skipReasons: string[]
-  /** The time of the run was over before the job had started or ended. */
+  /** The run was stopped before the job had started or ended. */
   isLeftOut?: boolean
 }
 
 export const noCounts: Counts = { passed: 0, skipped: 0, failures: [], cpuSeconds: 0 }
 export const emptyResult = (name: string): Result => ({ ...noCounts, name, wallSeconds: 0, skipReasons: [] })
+
+export const hasPassed = ({ passed, failures, isLeftOut }: Result): boolean =>
+  passed > 0 && failures.length === 0 && !isLeftOut
 
 export function formatCounts(results: Counts[]): string {
   const sum = (count: (one: Counts) => number): number => results.reduce((total, one) => total + count(one), 0)
@@ -37,7 +40,6 @@ export function formatSummary(results: Result[], omissions: string[]): string {
   return [
     block('left out', omissions),
     section('skipped', ({ name, skipReasons }) => skipReasons.map((reason) => `${name}: ${reason}`)),
-    section('not run, or not to the end, for lack of time', ({ name, isLeftOut }) => (isLeftOut ? [name] : [])),
     section('failed', ({ name, failures }) => failures.map((failure) => `${name}: ${failure}`)),
     `\n${formatCounts(results)}`,
   ].join('')

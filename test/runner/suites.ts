@@ -61,6 +61,20 @@ const suites: Suite[] = [
     computes: true,
     nodeVersion: '26.15.1',
   },
+  // All other suites run the Node.js of the packages. This is the lowest version that package.json accepts.
+  {
+    name: 'lowest-node',
+    paths: [
+      'test/unit/api/server.test.ts',
+      'test/unit/base/abort.test.ts',
+      'test/unit/sys/v8-flags.test.ts',
+      'test/e2e/services/main-path.test.ts',
+    ],
+    timeoutMs: 600_000,
+    usualSeconds: 10,
+    needsRoot: true,
+    nodeVersion: '20.19.0',
+  },
   { name: 'sim', paths: ['test/sim'], timeoutMs: 60_000, usualSeconds: 1, computes: true },
   { name: 'conformance', paths: ['test/conformance'], timeoutMs: 60_000, usualSeconds: 1, computes: true },
   { name: 'kernel', paths: ['test/kernel'], timeoutMs: 60_000, usualSeconds: 1, needsRoot: true },

@@ -1,6 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process'
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
-import { join } from 'node:path'
+import { delimiter, dirname, join } from 'node:path'
 import { noCounts, type Counts } from './result.js'
 import { root, type Job } from './suites.js'
 import type { Order, Report } from './worker-main.js'
@@ -36,11 +36,14 @@ export class Worker {
 
   constructor(private readonly options: WorkerOptions) {
     this.log = openSync(options.logPath, 'a+')
+    const env = { ...process.env, ...options.env }
+    // Programs that begin with `#!/usr/bin/env node` get the same version.
+    if (options.node !== process.execPath) env['PATH'] = [dirname(options.node), env['PATH']].join(delimiter)
     // Linux shares CPU time among sessions first (sched(7), "autogroup"), and each daemon of a lab has its own. In one
     // session, all tests together would get no more than one daemon.
     this.child = spawn(options.node, ['--import', 'tsx', join(import.meta.dirname, 'worker-main.ts')], {
       cwd: root,
-      env: { ...process.env, ...options.env },
+      env,
       stdio: ['ignore', this.log, this.log, 'ipc'],
       detached: true,
     })

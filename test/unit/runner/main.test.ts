@@ -150,14 +150,20 @@ describe('the test runner', function () {
     const { output, code } = await run(['--parallel=2', file('a', text('a', 'b')), file('b', text('b', 'a'))])
     assert.equal(code, 0, output)
     assert.match(output, /\n4 passed, 0 failed, 0 skipped\n$/)
-    assert.match(readFileSync(join(folder, 'results/times.txt'), 'utf8'), /^ +\d+\.\d +\d+\.\d \S+\/a\.test\.ts$/m)
+    assert.match(
+      readFileSync(join(folder, 'results/times.txt'), 'utf8'),
+      /^ +\d+\.\d +\d+\.\d \w{4} \S+\/a\.test\.ts$/m,
+    )
   })
 
-  it('names the files for which the time did not suffice', async () => {
+  it('fails the files for which the time did not suffice, started or not', async () => {
     const args = ['--parallel=1', '--within=4', file('a', hangs), file('b', hangs)]
     const { output, code } = await run(args, { SKEP_SUITE_LIMITS_MS: '600000,10000' })
-    assert.equal(code, 1, 'no file has run to its end')
-    assert.match(output, /for lack of time:\n( +\S+\/[ab]\.test\.ts\n){2}\n0 passed, 0 failed, 0 skipped\n$/)
+    assert.equal(code, 1, output)
+    assert.match(
+      output,
+      /\nfailed:\n( +\S+\/[ab]\.test\.ts: not run to its end .*\n){2}\n0 passed, 2 failed, 0 skipped\n$/,
+    )
   })
 
   it('takes a path from where npm was called, names a missing program, and fails for it only if programs are required', async () => {

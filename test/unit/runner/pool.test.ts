@@ -2,10 +2,7 @@ import { strict as assert } from 'node:assert'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { Pool, type PoolOptions } from '#test/runner/pool.js'
-import type { Result } from '#test/runner/result.js'
-import { listJobs, type Job } from '#test/runner/suites.js'
-import { eventually } from '#test/support/eventually.js'
+import { Pool } from '#test/runner/pool.js'
 
 describe("the test runner's pool", function () {
   this.timeout(120_000)
@@ -16,18 +13,15 @@ describe("the test runner's pool", function () {
   })
   afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
-  const createPool = (options: Partial<PoolOptions>): Pool =>
+  const createPool = (): Pool =>
     new Pool({
       size: 3,
       logFolder: folder,
       jobMaxMs: 600_000,
       graceMs: 60_000,
       stop: new AbortController().signal,
-      hasTimeFor: () => true,
-      isOverdue: () => false,
       findNode: () => process.execPath,
       onResult: () => undefined,
-      ...options,
     })
 
   it('runs a suite with emulated machines beside other files, but not beside another such suite', async () => {
@@ -38,36 +32,15 @@ describe("the test runner's pool", function () {
       return { name, suite, files: [path] }
     })
     assert(amd64 && arm64 && other)
-    const runningAtStart = new Map<Job, Job[]>()
-    const pool: Pool = createPool({
-      hasTimeFor: (job) => {
-        runningAtStart.set(job, [...pool.running.keys()])
-        return true
-      },
-    })
+    const pool = createPool()
+    const together = new Set<string>()
+    const set = pool.running.set.bind(pool.running)
+    pool.running.set = (job, worker) => {
+      for (const { name } of pool.running.keys()) together.add([name, job.name].sort().join(' and '))
+      return set(job, worker)
+    }
     await pool.run([amd64, arm64, other])
-    assert.deepEqual(runningAtStart.get(other), [amd64])
-    assert.equal(runningAtStart.get(arm64)?.includes(amd64), false)
-  })
-
-  it('fails a file that hangs when the time is up, and not one that only lacks time', async () => {
-    for (const name of ['hangs', 'slow'])
-      writeFileSync(join(folder, `${name}.test.ts`), "it('waits', () => new Promise(() => undefined))")
-    const stop = new AbortController()
-    const results: Result[] = []
-    const pool = createPool({
-      graceMs: 100,
-      stop: stop.signal,
-      isOverdue: ({ name }) => name.endsWith('hangs.test.ts'),
-      onResult: (result) => results.push(result),
-    })
-    const ended = pool.run(listJobs(folder))
-    const waiting = (): number => [...pool.running.values()].filter(({ current }) => current === 'waits').length
-    await eventually('both tests run', () => waiting() === 2, { timeoutMs: 60_000 }).finally(() => stop.abort())
-    await ended
-
-    const [hangs, slow] = results.toSorted((a, b) => a.name.localeCompare(b.name))
-    assert.match(hangs?.failures.join() ?? '', /^not over after \d+ s, in: waits$/)
-    assert.deepEqual([slow?.failures, slow?.isLeftOut], [[], true])
+    assert.ok(together.has('amd64 and other'))
+    assert.ok(!together.has('amd64 and arm64'))
   })
 })

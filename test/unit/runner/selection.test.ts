@@ -1,9 +1,9 @@
 import { strict as assert } from 'node:assert'
-import { readdirSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { groups, mainPathFile } from '#test/runner/groups.js'
+import { groups, longFiles, mainPathFile } from '#test/runner/groups.js'
 import { selectJobs } from '#test/runner/selection.js'
-import { needsRoot, root, type Job } from '#test/runner/suites.js'
+import { listJobs, needsRoot, root, type Job } from '#test/runner/suites.js'
 import { expectedCpuSeconds } from '#test/runner/times.js'
 
 const names = (jobs: Job[]): string[] => jobs.map(({ name }) => name).sort()
@@ -32,9 +32,28 @@ describe('the choice of tests', () => {
     )
   })
 
-  it('keeps the short run within twelve minutes of recorded CPU time', () => {
+  it('has the tests of verdicts, clusters and sign-in in the short run', () => {
+    const valued = all.filter((job) => !needsRoot(job) && /verdict|clusters|sign-in/.test(job.name))
+    assert.ok(valued.length >= 3)
+    assert.deepEqual(names(valued.filter(({ name }) => !names(short).includes(name))), [])
+  })
+
+  it('names only files that exist as long', () => {
+    assert.deepEqual(
+      longFiles.filter((file) => !existsSync(join(root, file))),
+      [],
+    )
+  })
+
+  it('repeats some tests with the lowest version of Node.js that package.json accepts', () => {
+    const { engines } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { engines: { node: string } }
+    const versions = listJobs('lowest-node').map((job) => 'suite' in job && job.suite.nodeVersion)
+    assert.deepEqual(new Set(versions), new Set([`${engines.node.slice(2)}.0`]))
+  })
+
+  it('keeps the short run within thirteen minutes of recorded CPU time', () => {
     const seconds = short.reduce((sum, job) => sum + expectedCpuSeconds(job), 0)
-    assert.ok(seconds < 12 * 60, `${Math.round(seconds)} s: make tests cheaper, or lower the limits in groups.ts`)
+    assert.ok(seconds < 13 * 60, `${Math.round(seconds)} s: make tests cheaper, or add to longFiles in groups.ts`)
   })
 
   it('leaves out of a group what needs root, and says so', () => {
