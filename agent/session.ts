@@ -24,7 +24,7 @@ import type { ManagerContact } from './manager-contact.js'
 import type { ManagerList } from './managers.js'
 import { followNetworks, type NetworkConsumer } from './network-stream.js'
 import { NextAttempt, type SessionConnections } from './next-attempt.js'
-import { outdatedManagersError } from './identity/outdated-managers.js'
+import { isOutdatedManager, outdatedManagersError } from './identity/outdated-managers.js'
 import type { Reporter } from './reporter.js'
 
 export interface SessionDeps {
@@ -369,11 +369,9 @@ export class Session {
         throw restoredSwarmError(address)
       }
       this.sessionId = first.value.sessionId
-      // Managers before 0.3.0 do not send this field.
-      if (first.value.cleanup === undefined) {
-        timer.cancel()
+      timer.cancel()
+      if (await isOutdatedManager(first.value.release, dispatcher, signal))
         await this.waitForUpgrade(address, dispatcher, signal)
-      }
       await this.take(first.value)
       return stream
     } finally {

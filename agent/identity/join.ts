@@ -8,10 +8,11 @@ import { verifyNodeCertificate } from '#pki/node-certificate.js'
 import { rootDigest } from '#pki/root-ca.js'
 import { builtInAuthorities } from '#sys/built-in-authorities.js'
 import { caService, type CaMethods, type RootCaCertificateResponse } from '#wire/services/ca-service.js'
+import { dispatcherService } from '#wire/services/dispatcher-service.js'
 import { joiningConnection, unverifiedConnection } from '#wire/grpc/grpc-client.js'
 import type { Client } from '#wire/service-table.js'
 import { clientOf } from '#wire/transport.js'
-import { outdatedManagersError } from './outdated-managers.js'
+import { isOutdatedManager, outdatedManagersError } from './outdated-managers.js'
 import type { NodeFiles } from './identity-files.js'
 
 /** The parameters for a node's first certificate. */
@@ -100,11 +101,11 @@ async function inTurn<T>(
 
 async function joinThrough(manager: string, expected: string, options: JoinOptions): Promise<IssuedIdentity> {
   const swarm = await inTurn(() => fetchRoot(manager, expected, options), options)
-  // Managers before 0.3.0 send no port.
-  if (!swarm.dataPathPort) throw outdatedManagersError(manager)
-  options.onSwarm?.(swarm)
   const rootsPem = swarm.certificatePem
   using connection = joiningConnection(manager, rootsPem, options.clock)
+  if (await isOutdatedManager(swarm.release, clientOf(dispatcherService, connection), options.signal))
+    throw outdatedManagersError(manager)
+  options.onSwarm?.(swarm)
   const ca = clientOf(caService, connection)
   const issued = await requestCertificate(() => ca, rootsPem, options)
   return { ...issued, manager }

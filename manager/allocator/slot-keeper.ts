@@ -8,14 +8,10 @@ import { TaskState } from '#model/task-state.js'
 import { hasSlotAddress, isPlaced, isWanted, taskName, type NetworkAttachment, type Task } from '#model/task.js'
 import { memberKeyOf } from '../orchestrator/rules/members.js'
 import { othersInSlot } from '../orchestrator/rules/slot-tasks.js'
-import { managersBefore, useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import type { Allocations } from './allocations.js'
 import { findNetwork } from './network-lookup.js'
 import { attachmentConfigs } from './vip.js'
-
-/** An older leader would free an address with the first of the tasks that share it. */
-const slotAddressesSince = '0.4.0'
 
 /**
  * Lets the slots of a cluster keep their addresses, for software that stores them, such as Redis Cluster. The service
@@ -77,7 +73,6 @@ export class SlotKeeper {
   }
 
   private keep(tx: WriteTx, service: Service, task: Task, attachments: NetworkAttachment[], nowMs: number): void {
-    useRelease(tx, slotAddressesSince, 'the address of a slot')
     for (const attachment of attachments) this.state.keepForSlot(task, attachment, nowMs)
     const added = attachments.map(({ network, addresses }) => ({
       slot: memberKeyOf(task),
@@ -136,7 +131,7 @@ function mayUseAddress(tx: ReadTx, task: Task): boolean {
 
 /** The networks on which the service's slots keep addresses: not those with a fixed address or an IPAM plugin. */
 function keptNetworks(tx: ReadTx, service: Service): string[] {
-  if (!clusterOf(service.spec) || managersBefore(tx, slotAddressesSince).length > 0) return []
+  if (!clusterOf(service.spec)) return []
   return attachmentConfigs(service.spec.task, service).flatMap(({ target, addresses }) => {
     const network = addresses.length === 0 ? findNetwork(tx, target) : undefined
     return network && ipamPluginOf(network.spec) === undefined ? [network.id] : []

@@ -6,7 +6,6 @@ import { isPending } from '../monitoring/alerts/lifecycle.js'
 import { notify, recordOutcome, type OutgoingAlert } from '../monitoring/alerts/notification.js'
 import { setSilence } from '../monitoring/alerts/silences.js'
 import { validateFileAnnotations } from '../specs/annotations-validate.js'
-import { useRelease } from '../store/releases.js'
 import type { ReadTx } from '../store/store.js'
 import type { ControlDeps } from './deps.js'
 
@@ -44,7 +43,6 @@ export class AlertControl {
         throw conflict(`alert channel ${name} already exists: choose another name, or run "skep alert rm ${name}"`)
       if (tx.count('alertChannel') >= channelsMax)
         throw conflict(`a swarm may have ${channelsMax} alert channels: remove one first`)
-      if (spec.periodMs !== undefined) useRelease(tx, '0.4.0', 'the period of a heartbeat')
       tx.create('alertChannel', { ...spec, id: this.deps.ids.objectId() })
     })
   }

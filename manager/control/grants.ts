@@ -1,13 +1,10 @@
 import { invalid, notFound, StatusError } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
 import { grantFlags, isLimit, parseGrant, type GrantChange, type StackGrants } from '#model/access/grant.js'
-import { protectionFeature, protectionSince } from '#model/access/protection.js'
 import { isStackName, stackLabel } from '#model/stacks/stack.js'
-import { lifetimesSince } from '#model/stacks/stack-lifetime.js'
 import { isRecordFor } from '../specs/access/owners.js'
 import { relaxLifetimes, restartLifetime } from '../stacks/lifetime.js'
 import { updateStackRow } from '../stacks/rules/stack-row.js'
-import { useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { rightsOf } from '../users/rules/rights.js'
 
@@ -35,10 +32,7 @@ export function changeGrants(tx: WriteTx, change: GrantChange, actor: Actor | un
     if (!byFlag.delete(flag))
       throw notFound(`${stack} has no grant ${flag}: write both as "skep stack grants" lists them`)
   for (const grant of added.map(parseGrant)) {
-    if (isLimit(grant)) {
-      useRelease(tx, lifetimesSince, `--${grant.kind}`)
-      for (const [flag, { kind }] of byFlag) if (kind === grant.kind) byFlag.delete(flag)
-    }
+    if (isLimit(grant)) for (const [flag, { kind }] of byFlag) if (kind === grant.kind) byFlag.delete(flag)
     byFlag.set(grantFlags([grant]), grant)
   }
   const grants = [...byFlag.values()]
@@ -52,10 +46,9 @@ export function changeGrants(tx: WriteTx, change: GrantChange, actor: Actor | un
 }
 
 /** An unknown name is refused, so that a typing mistake does not pass for a protection. */
-function decideProtection(tx: WriteTx, { stack, isProtected }: GrantChange, wasProtected: boolean): boolean {
+function decideProtection(tx: ReadTx, { stack, isProtected }: GrantChange, wasProtected: boolean): boolean {
   if (isProtected === undefined || wasProtected) return isProtected ?? wasProtected
   if (!tx.list('service').some(({ spec }) => spec.labels[stackLabel] === stack))
     throw notFound(`stack ${stack} not found: "skep stack ls" shows the stacks`)
-  if (isProtected) useRelease(tx, protectionSince, protectionFeature)
   return isProtected
 }

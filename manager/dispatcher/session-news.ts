@@ -1,3 +1,4 @@
+import { currentRelease } from '#model/release.js'
 import type { SessionMessage } from '#wire/services/dispatcher-service.js'
 import type { Store } from '../store/store.js'
 import { isCleanupOn, managersOf, rootCaOf } from './cluster-info.js'
@@ -47,7 +48,7 @@ export class SessionNews {
       sessionId: session.id,
       ...(sendsNode && node && { node }),
       managers: sendsManagers ? managersOf(view) : [],
-      ...(sendsCluster && { rootCaPem: rootCaOf(view), cleanup: isCleanupOn(view) }),
+      ...(sendsCluster && { rootCaPem: rootCaOf(view), cleanup: isCleanupOn(view), release: currentRelease }),
       questions: this.deps.questions.take(session.nodeId),
     }
   }

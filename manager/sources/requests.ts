@@ -5,12 +5,11 @@ import { deepEqual } from '#model/schema/equality.js'
 import { parseRepositoryAddress } from '#model/stacks/repository-address.js'
 import type { SourceChange, SourceDetails, SyncRequest } from '#model/stacks/source-requests.js'
 import { checkStackName } from '#model/stacks/stack.js'
-import { sourcesFeature, sourcesSince, type StackSource } from '#model/stacks/stack-source.js'
+import { type StackSource } from '#model/stacks/stack-source.js'
 import { changeSettings } from './settings.js'
 import { isGranted } from '../specs/access/owners.js'
 import { checkMayDeploy, deployerRights, lackOf, Refusal } from '../specs/access/refusal.js'
 import { listFailedDigests, sourceOf, summarizeSource } from '../stacks/rules/source.js'
-import { useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 
 /** Each costs the leader a few processes a minute. */
@@ -32,7 +31,6 @@ export function changeSource(tx: WriteTx, change: SourceChange, actor: Actor): S
   if (!old) {
     if (tx.count('stackSource') >= sourcesMax)
       throw conflict(`${sourcesMax} stacks may follow a repository: end that for one with "skep stack unfollow"`)
-    useRelease(tx, sourcesSince, sourcesFeature)
     tx.create('stackSource', { id: stack, settings, request: 1, answered: 0, error: '', failedDigests: [] })
   } else {
     const { head: _, ...unread } = old

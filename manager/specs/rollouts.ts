@@ -28,7 +28,7 @@ export function nextRollout(tx: ReadTx, old: Service, next: Service, failure?: s
       ? ({ outcome: 'superseded', message: '' } as const)
       : ({ outcome: 'rolled_back', message: failure, ...(taskId && { taskId }) } as const)
   const { recent }: Rollouts = old.rollouts ? withRolloutVerdict(old.rollouts, verdict) : { recent: [] }
-  // The version goes on rising when a manager of 0.3.0 has dropped the records. A write that is under way has none yet.
+  // Clients find a change by the version that the service had before it. A write that is under way has none yet.
   const id = Math.max(old.meta.version > 0 ? old.meta.version : tx.index, (recent.at(-1)?.id ?? 0) + 1)
   return { rollouts: { recent: [...recent.slice(1 - rolloutsKept), { id, outcome: 'running', message: '' }] } }
 }

@@ -1,7 +1,7 @@
 import { notFound, StatusError } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
 import { deploysNewImages } from '#model/images/followed-image.js'
-import { checkHoldReason, describeHold, holdFeature, holdsSince, resumeRemedy } from '#model/stacks/stack-hold.js'
+import { checkHoldReason, describeHold, resumeRemedy } from '#model/stacks/stack-hold.js'
 import { restartLifetime } from './lifetime.js'
 import { membersOf } from './members.js'
 import { holdOf } from './rules/hold.js'
@@ -9,7 +9,6 @@ import { sourceOf } from './rules/source.js'
 import { updateStackRow } from './rules/stack-row.js'
 import { checkMayDeploy } from '../specs/access/refusal.js'
 import type { Origin } from '../specs/write-spec.js'
-import { managersBefore, useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { rightsOf } from '../users/rules/rights.js'
 
@@ -25,7 +24,6 @@ export function setHold(tx: WriteTx, stack: string, reason: string | undefined, 
     throw new StatusError('forbidden', `${describeHold(stack, old)}. ${resumeRemedy(stack, old)}`)
   if (reason !== undefined) {
     checkHoldReason(reason)
-    useRelease(tx, holdsSince, holdFeature)
     updateStackRow(tx, stack, { hold: { reason, actor, sinceMs: nowMs, isByAdmin } })
   } else if (old) {
     updateStackRow(tx, stack, { hold: undefined })
@@ -36,9 +34,6 @@ export function setHold(tx: WriteTx, stack: string, reason: string | undefined, 
 /** Otherwise the next commit or digest would bring the fault back. Whoever fixes it may end this hold. */
 export function holdAfterRollback(tx: WriteTx, stack: string, what: string, actor: Actor, nowMs: number): void {
   if (holdOf(tx, stack) || !(isFollowing(tx, stack) || isFollowing(tx.base, stack))) return
-  // An older manager has taken the label for a plain one. Nothing is followed until it is upgraded.
-  if (managersBefore(tx, holdsSince).length > 0) return
-  useRelease(tx, holdsSince, holdFeature)
   updateStackRow(tx, stack, { hold: { reason: `rollback ${what}`, actor, sinceMs: nowMs, isByAdmin: false } })
 }
 

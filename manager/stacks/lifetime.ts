@@ -3,18 +3,10 @@ import { listSome } from '#base/list-some.js'
 import type { Actor } from '#model/access/actor.js'
 import { grantCommand } from '#model/access/grant.js'
 import { matchesStack } from '#model/access/user.js'
-import {
-  formatLifetime,
-  lifetimeFeature,
-  lifetimesSince,
-  readLifetime,
-  type Expiry,
-  type Lifetime,
-} from '#model/stacks/stack-lifetime.js'
+import { formatLifetime, readLifetime, type Expiry, type Lifetime } from '#model/stacks/stack-lifetime.js'
 import { stackOf } from './members.js'
 import { updateStackRow } from './rules/stack-row.js'
 import { holdsSchedules } from '../activities/rules/schedule-hold.js'
-import { useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { rightsOf } from '../users/rules/rights.js'
 
@@ -49,7 +41,6 @@ export function renewLifetime(tx: WriteTx, stack: string, actor: Actor, nowMs: n
   // A stack needs a record of living for ever only as an exception from a grant.
   if (!next || (next.durationMs === 0 && !granted)) return old && updateStackRow(tx, stack, { lifetime: undefined })
   const { durationMs, removesVolumes } = next
-  useRelease(tx, lifetimesSince, lifetimeFeature)
   updateStackRow(tx, stack, {
     lifetime: { durationMs, removesVolumes, isFromGrant: !own, expiresAtMs: nowMs + durationMs, hasEnded: false },
   })

@@ -23,7 +23,7 @@ export function managersBefore(tx: ReadTx, release: string): Node[] {
 }
 
 /** `h2 (0.3.0), h3 (0.3.0)` */
-export function listWithReleases(nodes: readonly Node[]): string {
+function listWithReleases(nodes: readonly Node[]): string {
   const releaseOf = ({ description }: Node): string => description?.engineVersion ?? 'has not reported its version'
   return nodes.map((node) => `${nodeName(node)} (${releaseOf(node)})`).join(', ')
 }
@@ -44,7 +44,7 @@ export function useRelease(tx: WriteTx, release: string, feature: string): void 
 
 /**
  * Raises the record of a swarm from an older data directory or backup. Managers of `oldestRelease` read it to learn that
- * the swarm stores events and problems, and that they must promote no older node.
+ * they must promote no older node.
  */
 export function recordOldestRelease(tx: WriteTx): void {
   const [cluster] = tx.list('cluster')

@@ -1,8 +1,7 @@
 import { conflict, invalid, notFound } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
 import { checkRuleClaims, formatClaim } from '#model/access/claims.js'
-import { issuersSince, type Issuer, type IssuerSpec, type RuleSpec, type SignInOrigin } from '#model/access/issuer.js'
-import { useRelease } from '../store/releases.js'
+import { type Issuer, type IssuerSpec, type RuleSpec, type SignInOrigin } from '#model/access/issuer.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { checkIssuerSpec } from './rules/issuer-spec.js'
 import { checkRights } from './user-changes.js'
@@ -25,7 +24,6 @@ export class IssuerControl {
       const same = tx.list('issuer').find(({ id, url }) => id === spec.id || url === spec.url)
       if (same) throw conflict(`issuer ${same.id} already exists, for ${same.url}: remove it first`)
       if (tx.count('issuer') >= issuersMax) throw conflict(`a swarm may have ${issuersMax} issuers: remove one first`)
-      useRelease(tx, issuersSince, 'signing in with OIDC')
       tx.create('issuer', { ...spec, rules: [] })
     })
   }

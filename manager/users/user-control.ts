@@ -5,9 +5,7 @@ import {
   hasExpired,
   isRedeemable,
   isUseOutdated,
-  renewalFeature,
   renewalOf,
-  renewalSince,
   type InvitationRequest,
   type KeyRef,
   type NewUser,
@@ -19,7 +17,6 @@ import {
 } from '#model/access/user.js'
 import { parseCertificate } from '#pki/root-ca.js'
 import { fingerprintOf, issueUserCertificate, sha256 } from '#pki/user-certificate.js'
-import { checkManagersHave, useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { removeRulesOf } from './issuer-control.js'
 import { apiAddressesIn, apiCaDigestIn, apiPortIn } from './rules/api-addresses.js'
@@ -127,7 +124,6 @@ export class UserControl {
       const renewalMs = renewalOf(key)
       if (renewalMs === undefined)
         throw conflict(`this key cannot be renewed: ask an admin for a new one ("skep user invite ${name}")`)
-      checkManagersHave(tx, renewalSince, renewalFeature)
       const renewed = { ...key, renewalMs, expiresAtMs: nowMs + renewalMs }
       replaceKey(tx, user, renewed)
       return renewed
@@ -148,7 +144,6 @@ export class UserControl {
     if (lifetimeMs <= 0) throw invalid('an invitation has to expire: give it a time above 0')
     if (Math.max(lifetimeMs, keyLifetimeMs) > lifetimeDaysMax * 86_400_000)
       throw invalid(`an expiry may be at most ${lifetimeDaysMax} days away`)
-    if (isRenewable) useRelease(tx, renewalSince, renewalFeature)
     const secret = this.deps.ids.objectId()
     return {
       text: formatInvitation({ name, secret, caDigest: apiCaDigestIn(tx), managers: apiAddressesIn(tx) }),

@@ -64,12 +64,12 @@ describe('two bare hosts, managed from outside', function () {
     )
   })
 
-  it('lose no request and no container in an upgrade from 0.3.0', async () => {
-    await makeFirstSwarm('root', `--package=${await earlierPackage('0.3.0')}`)
+  it('lose no request and no container in an upgrade from 0.4.0', async () => {
+    await makeFirstSwarm('root', `--package=${await earlierPackage('0.4.0')}`)
     const listReleases = (): Promise<string> => first.skep('node', 'ls', '--format={{.EngineVersion}}')
     const listProcesses = (): Promise<string[]> =>
       onBoth(async (guest) => guest.inspect(await waitForTask(guest, 'hello_web'), '.State.Pid'))
-    assert.equal(await listReleases(), '0.3.0\n0.3.0')
+    assert.equal(await listReleases(), '0.4.0\n0.4.0')
     const processes = await listProcesses()
     const passphrase = join(laptop.folder, 'passphrase')
     writeFileSync(passphrase, 'a long passphrase')

@@ -9,7 +9,6 @@ import type { Annotations } from '#model/object.js'
 import {
   isOneOff,
   oneOffDetachedLabel,
-  oneOffOptionsSince,
   oneOffServiceId,
   oneOffServiceLabel,
   oneOffSharesLabel,
@@ -26,7 +25,6 @@ import { commandTask } from '../../orchestrator/start-order/pre-start.js'
 import { newTask, type TaskFactory } from '../../orchestrator/task-factory.js'
 import { checkOwns, resolveOwn } from '../../specs/access/refusal.js'
 import { writeSpec } from '../../specs/write-spec.js'
-import { useRelease } from '../../store/releases.js'
 import type { WriteTx } from '../../store/store.js'
 
 /** With the suffix, the job's name stays within the 63 characters of a service's. */
@@ -39,8 +37,6 @@ export function createOneOff(tx: WriteTx, factory: TaskFactory, request: OneOffR
   if (isOneOff(owner.spec))
     throw invalid(`${owner.spec.name} is a one-off itself: name the service that it is made from`)
   checkOptions(request)
-  // An older leader would take it for one that has lost its client.
-  if (request.isDetached) useRelease(tx, oneOffOptionsSince, 'service run --detach')
   const [serviceId, taskId] = [factory.ids.objectId() as ServiceId, factory.ids.objectId() as TaskId]
   const name = `${owner.spec.name.slice(0, namePrefixLengthMax).replace(/[-_]+$/, '')}_run-${serviceId.slice(0, 8)}`
   const identity = {

@@ -8,7 +8,6 @@ import { goodCopyOf } from '#model/data/volume-standby.js'
 import { NodeState, nodeName } from '#model/node.js'
 import { ask, canAnswer } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
-import { runsAtLeast } from '#model/release.js'
 import { reasonLengthMax } from './list-backups.js'
 import type { CopiesDeps } from './list-copies.js'
 import { listServiceData, type ServiceData } from './service-data.js'
@@ -19,9 +18,6 @@ import { findLostBackups } from '../rules/lost-backups.js'
 import { backupRecordsOf } from '../rules/promotion-hint.js'
 import { listProtectionGaps } from '../rules/protection-gaps.js'
 import { listRecordedBackups } from '../rules/recorded-backups.js'
-
-/** Older nodes take every repository for a directory. */
-const locatesServersSince = '0.4.0'
 
 /** A copy. It has a moment only if it would outlive the host of its volume. */
 interface Fallback {
@@ -160,10 +156,9 @@ class BackupJudge {
   /** Why a server does not count. Without an answer of the volume's node, only its address can tell. */
   private async doubtServer(homeId: string, repository: string): Promise<string | undefined> {
     const home = this.tx.get('node', homeId)
-    const place =
-      canAnswer(home, questions.repositoryPlace) && runsAtLeast(home, locatesServersSince)
-        ? await ask(this.deps, homeId, questions.repositoryPlace, repository).catch(() => undefined)
-        : undefined
+    const place = canAnswer(home, questions.repositoryPlace)
+      ? await ask(this.deps, homeId, questions.repositoryPlace, repository).catch(() => undefined)
+      : undefined
     if (place !== undefined) return place === 'disk' ? 'but on the same host' : undefined
     const { host = '' } = serverOf(repository) ?? {}
     const names = [home?.status.address, home?.description?.hostname.toLowerCase()]

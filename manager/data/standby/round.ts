@@ -133,7 +133,7 @@ export class StandbyRound {
   }
 
   /**
-   * A node of an older release keeps no stamps. If its copy is newer than the store knows, the store may have gone back
+   * A copy that an older release has made has no stamps. If it is newer than the store knows, the store may have gone back
    * together with the primary, so that copy is kept aside.
    */
   private async prepare(roundId: string): Promise<StandbyReport> {
@@ -171,7 +171,7 @@ export class StandbyRound {
     return this.runStep(primaryId, { step: 'inspect', volumes: names, stamps: this.addKnownStamps(held) })
   }
 
-  /** The store may have gone back together with the primary, and a node of an older release keeps no stamps. */
+  /** The store may have gone back together with the primary, and a copy of an older release has no stamps. */
   private addKnownStamps(held: readonly CopyStamp[] = []): CopyStamp[] {
     return [...held, ...listCopyStamps(this.deps.store.view(), this.record.primaryId, this.record.volumes)]
   }

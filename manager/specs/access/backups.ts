@@ -1,8 +1,6 @@
 import { backupLabelsOf, mountsWithBackups, withoutBackupLabels } from '#model/data/backup-labels.js'
 import { withoutCopyLabels } from '#model/data/copy-labels.js'
-import { stackBackupsSince } from '#model/data/volume-backup.js'
 import { patternOfTemplate } from '#model/access/grant.js'
-import { runsAtLeast } from '#model/release.js'
 import { deepEqual } from '#model/schema/equality.js'
 import type { ServiceSpec, TaskSpec } from '#model/service.js'
 import { mountSource } from './references.js'
@@ -10,16 +8,13 @@ import type { Need, Rule } from './rules.js'
 
 /**
  * A backup reads a task's volumes without starting it, so its node checks that all of them are the stack's. Where that
- * check would fail, or a node is too old for it, the volume needs a grant.
+ * check would fail, the volume needs a grant.
  */
 export const backedUpVolumes: Rule<TaskSpec> = (task, context) => {
   const backedUp = mountsWithBackups(task)
   if (backedUp.length === 0) return []
   const written = (task.container?.mounts ?? []).filter(({ type, readOnly }) => type === 'volume' && !readOnly)
-  const isChecked =
-    written.every((mount) => mountSource(mount, context).length === 0) &&
-    context.tx.list('node').every((node) => !node.description || runsAtLeast(node, stackBackupsSince))
-  if (isChecked) return []
+  if (written.every((mount) => mountSource(mount, context).length === 0)) return []
   return backedUp.flatMap(({ source }): Need[] => {
     const value = patternOfTemplate(source, context.name)
     return value ? [{ kind: 'volume', value }] : []

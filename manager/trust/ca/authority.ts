@@ -6,7 +6,7 @@ import type { IdSource } from '#base/id.js'
 import type { Cluster } from '#model/cluster.js'
 import type { NodeId } from '#model/ids.js'
 import { Availability, CertificateState, NodeRole, NodeState, type Node, type NodeCertificate } from '#model/node.js'
-import { firstRelease } from '#model/release.js'
+import { currentRelease, firstRelease } from '#model/release.js'
 import { readCsr } from '#pki/csr.js'
 import { parseJoinToken, sameToken } from '#pki/join-token.js'
 import type { CallContext, Caller, Handlers } from '#wire/service-table.js'
@@ -52,7 +52,7 @@ export class Authority {
       getRootCaCertificate: async (_request, call) => {
         this.bound(call)
         const { rootCa, dataPathPort, isBesideDocker = false } = this.cluster()
-        return { certificatePem: rootCa.certPem, dataPathPort, isBesideDocker }
+        return { certificatePem: rootCa.certPem, dataPathPort, isBesideDocker, release: currentRelease }
       },
       issueNodeCertificate: async (request, call) => {
         this.bound(call)

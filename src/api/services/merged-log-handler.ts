@@ -1,4 +1,4 @@
-import { invalid, kindOf, messageOf } from '#base/errors.js'
+import { invalid, messageOf } from '#base/errors.js'
 import type { LogOptions, LogSelector, MergedLogBatch } from '#model/control.js'
 import type { MergedLogJson } from '#model/engine-api/merged-logs.js'
 import type { ApiDeps } from '../backends.js'
@@ -40,27 +40,10 @@ export function mergedLogHandler(
       ...(grep !== undefined && { grep }),
       ...(removed && { removed }),
     }
-    const read = (serviceIds: readonly string[]) =>
-      resumeAtNextLeader(
-        (from) => control.mergedLogs({ ...selector, serviceIds: [...serviceIds] }, from, signal),
-        options,
-        signal,
-      )
-    async function* readBatches(): AsyncGenerator<MergedLogBatch> {
-      try {
-        yield* read([...selector.serviceIds, ...removedNames.keys()])
-      } catch (thrown) {
-        // A leader of 0.3.0 knows no removed services.
-        if (!exchange.open || !hasPresent || removedNames.size === 0 || kindOf(thrown) !== 'notFound') throw thrown
-        let warnings = ['the logs of removed services need skep 0.4.0 on the leader']
-        for await (const batch of read(selector.serviceIds)) {
-          yield { ...batch, warnings: [...warnings, ...batch.warnings] }
-          warnings = []
-        }
-      }
-    }
+    const serviceIds = [...selector.serviceIds, ...removedNames.keys()]
+    const read = (from: LogOptions) => control.mergedLogs({ ...selector, serviceIds }, from, signal)
     try {
-      for await (const batch of readBatches()) {
+      for await (const batch of resumeAtNextLeader(read, options, signal)) {
         // The first batch says that the leader accepts the request. Until then, an error gets its status code.
         if (exchange.open) exchange.startStream('application/x-ndjson')
         loggedTasks.record(batch.messages)

@@ -1,9 +1,4 @@
-import { conflict } from '#base/errors.js'
-import type { Control } from '#model/control.js'
 import type { OneOffCreateRequest, OneOffCreateResponse } from '#model/engine-api/one-off.js'
-import { listNewOptions, oneOffOptionsSince } from '#model/jobs/one-off.js'
-import { nodeName } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
 import { flag, listOf, shape, text } from '#model/schema/json-check.js'
 import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
@@ -22,7 +17,6 @@ export function oneOffRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
   const create: Handler = async (exchange) => {
     const control = swarm.control()
     const body = await exchange.readJson(createBody)
-    await checkLeaderKnows(control, listNewOptions(body))
     const request = {
       ref: exchange.param('id'),
       command: body.Cmd ?? [],
@@ -45,16 +39,4 @@ export function oneOffRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
     { method: 'POST', path: '/skep/v1/services/:id/one-off', handle: create },
     { method: 'POST', path: '/skep/v1/one-offs/:id/renew', handle: renew },
   ]
-}
-
-/** An older leader would drop the options and run the command all the same, and any manager may lead next. */
-async function checkLeaderKnows(control: Control, options: readonly string[]): Promise<void> {
-  if (options.length === 0) return
-  const older = (await control.listNodes()).filter(
-    (node) => node.managerStatus && !runsAtLeast(node, oneOffOptionsSince),
-  )
-  if (older.length > 0)
-    throw conflict(
-      `${options[0]} needs skep ${oneOffOptionsSince} on all managers: first upgrade ${older.map(nodeName).join(', ')}`,
-    )
 }

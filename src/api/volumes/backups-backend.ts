@@ -35,8 +35,6 @@ export interface VolumeNode {
   id: string
   name: string
   isDown: boolean
-  /** Whether its release can keep a request within a stack. */
-  checksStacks: boolean
 }
 
 /** The backups that labels ask for. */

@@ -5,7 +5,6 @@ import {
   credentialsHeader,
   creationField,
   generalStopCommand,
-  stackBackupsSince,
   type BackupCall,
   type BackupProgress,
   type RestoredVolumes,
@@ -281,8 +280,6 @@ class BackupExchange {
 
   private backupsOn(node: VolumeNode | undefined): BackupsBackend['here'] {
     if (!node || node.id === this.cluster?.ownNodeId) return this.deps.backups.here
-    if (this.stack !== undefined && !node.checksStacks)
-      throw conflict(`a deployer's backups need skep ${stackBackupsSince} on ${node.name}: ask an admin to upgrade it`)
     return nodeBackups(node.name, () => this.deps.remote.connectNode(node.id, this.exchange.user))
   }
 

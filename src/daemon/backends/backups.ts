@@ -18,10 +18,8 @@ import { findNodesWithVolume } from '#manager/control/present-volumes.js'
 import { findVolumeHomes, planTakeOver } from '#manager/control/restored-volumes.js'
 import { resolve } from '#manager/store/resolve.js'
 import type { ReadTx } from '#manager/store/store.js'
-import { stackBackupsSince } from '#model/data/volume-backup.js'
 import type { MemberStop } from '#model/data/volume-restore.js'
 import { NodeState, nodeName } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
 import type { AgentHost } from '#node/agent-host.js'
 import type { LocalAgent } from '#node/local-agent.js'
 import type { SwarmNode } from '#node/swarm-node.js'
@@ -165,6 +163,5 @@ function describeNode(tx: ReadTx, id: string): VolumeNode {
     id,
     name: node ? nodeName(node) : `the removed node ${id}`,
     isDown: !node || node.status.state === NodeState.down,
-    checksStacks: node !== undefined && runsAtLeast(node, stackBackupsSince),
   }
 }

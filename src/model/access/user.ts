@@ -4,9 +4,6 @@ import type { SignInOrigin } from './issuer.js'
 
 /** The first release whose managers have the table `user`, and serve the API port. */
 export const usersSince = '0.3.0'
-/** The first release whose managers store for how long a key is renewed. */
-export const renewalSince = '0.4.0'
-export const renewalFeature = 'renewing keys'
 export const defaultKeyLifetimeMs = 365 * 86_400_000
 export const apiPortFeature = '--api-port'
 

@@ -10,9 +10,6 @@ export const backupSeriesLabel = 'skep.backup-series'
  */
 export const backedUpWithLabel = 'skep.backed-up-with'
 
-/** The first release whose nodes keep a request within the volumes and backups of a stack. */
-export const stackBackupsSince = '0.4.0'
-
 /** What a deployer's request about backups uses. `as` is the name of a new volume. */
 export interface BackupUse {
   stack: string

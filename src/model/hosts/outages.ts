@@ -1,6 +1,5 @@
 import { isCrashLoop } from '../monitoring/crash-loop.js'
 import { NodeState, type Node } from '../node.js'
-import { runsAtLeast } from '../release.js'
 import { isRebooting } from './reboot.js'
 import { isUnreachable } from './unreachable-host.js'
 
@@ -23,9 +22,7 @@ export function withOutages(old: Node, node: Node, nowMs: number): Node {
   const timesMs = outages?.timesMs ?? []
   if (isDeadHost(old)) {
     const bootId = old.description?.bootId
-    // A node of 0.3.0 does not tell a reboot from a crash.
-    const wasInOrder = node.description?.shutDownBootId === bootId || !runsAtLeast(old, '0.4.0')
-    const wasShutDown = wasInOrder && node.description?.bootId !== bootId
+    const wasShutDown = node.description?.shutDownBootId === bootId && node.description?.bootId !== bootId
     if (!wasShutDown || isPlanned(old)) return node
     return timesMs.length > 1 ? { ...rest, outages: { timesMs: timesMs.slice(0, -1) } } : rest
   }

@@ -54,7 +54,7 @@ export function isDetached({ labels }: Pick<Annotations, 'labels'>): boolean {
   return oneOffDetachedLabel in labels
 }
 
-/** The flags of `service run` behind the request that managers before `oneOffOptionsSince` would ignore. */
+/** The flags of `service run` behind the request that daemons before `oneOffOptionsSince` would ignore. */
 export function listNewOptions({ Env: env = [], Detach: detach }: OneOffCreateRequest): string[] {
   return [...(env.length > 0 ? ['service run --env'] : []), ...(detach ? ['service run --detach'] : [])]
 }

@@ -1,5 +1,4 @@
 import { complete, count, flag, fraction, listOf, maybe, oneOf, orNull, text } from '../schema/json-check.js'
-import { stackBackupsSince } from '../data/volume-backup.js'
 import type { ImageQuery, TagReading } from '../images/followed-image.js'
 import type { KeepImageRequest } from '../images/pinned-image.js'
 import type { LoginCheck } from '../images/registry-login.js'
@@ -58,14 +57,12 @@ export const questions = {
   /** Fails unless the registry gives the image for the login, or has once given it to the stack. */
   checkLogin: question({
     kind: 'check-login',
-    since: '0.4.0',
     body: json(complete<LoginCheck>({ stack: text, image: text, registryAuth: text })),
     answer: nothing,
   }),
   /** The digest that the registry has behind a tag. */
   tagDigest: question({
     kind: 'tag-digest',
-    since: '0.4.0',
     timeoutMs: 30_000,
     body: json(complete<ImageQuery>({ image: text, registryAuth: maybe(text) })),
     answer: json(complete<TagReading>({ digest: text, error: text, retryAfterMs: maybe(fraction) }), 4096),
@@ -73,7 +70,6 @@ export const questions = {
   /** Has the node get an image, and fails unless its policies let the image run. `limit` is that of vulnerabilities. */
   admitImage: question({
     kind: 'admit-image',
-    since: '0.4.0',
     body: json(
       complete<ImageQuery & { limit?: string | undefined }>({
         image: text,
@@ -109,7 +105,6 @@ export const questions = {
   /** The same for one volume, if it belongs to one of these stacks or patterns. */
   removeStackVolume: question({
     kind: 'remove-stack-volume',
-    since: stackBackupsSince,
     body: json(complete<{ name: string; stacks: string[] }>({ name: text, stacks: listOf(text) })),
     answer: json(listOf(complete<VolumeRemoval>({ name: text, error: text }))),
   }),
@@ -123,7 +118,6 @@ export const questions = {
   /** Returns the path at which the stack mounts this anonymous volume of its former project. Empty for other volumes. */
   inheritedPath: question({
     kind: 'inherited-path',
-    since: '0.4.0',
     timeoutMs: 10_000,
     body: json(complete<{ volume: string; stack: string }>({ volume: text, stack: text })),
     answer: json(text, 8192),
@@ -131,7 +125,6 @@ export const questions = {
   /** For each service, warnings about containers of Docker or of projects that have its data. */
   otherWriters: question({
     kind: 'other-writers',
-    since: '0.4.0',
     timeoutMs: 2_000,
     body: json(listOf(data.dataWriter)),
     answer: json(listOf(listOf(text)), 512 * 1024),
@@ -173,12 +166,11 @@ export const questions = {
   }),
   heldStamps: question({
     kind: 'held-stamps',
-    since: '0.4.0',
     body: nothing,
     answer: json(listOf(copies.heldStamp), 1024 * 1024),
   }),
   /** Has the node notice if its volume is older than what another node holds. */
-  compareStamp: question({ kind: 'compare-stamp', since: '0.4.0', body: json(copies.heldStamp), answer: nothing }),
+  compareStamp: question({ kind: 'compare-stamp', body: json(copies.heldStamp), answer: nothing }),
   volumeBackups: question({
     kind: 'volume-backups',
     timeoutMs: 35_000,
@@ -192,7 +184,6 @@ export const questions = {
   }),
   emptyRestore: question({
     kind: 'empty-restore',
-    since: '0.4.0',
     body: json(copies.emptyRestoreOrder),
     answer: json(listOf(copies.restoredVolume), 256 * 1024),
   }),

@@ -74,7 +74,6 @@ export const serviceSettings = {
     since: '0.4.0',
     help: '`true`: failed requests of its routes are no [problem](problems.md), as for a maintenance page',
     parse: parseSwitch,
-    // An older leader does not judge requests at all.
     feature: false,
     isNotInherited: true,
   }),

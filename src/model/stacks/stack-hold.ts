@@ -2,7 +2,6 @@ import { invalid } from '#base/errors.js'
 import { describeActor, type Actor } from '../access/actor.js'
 
 export const holdsSince = '0.4.0'
-export const holdFeature = 'holding a stack'
 
 const reasonLengthMax = 200
 

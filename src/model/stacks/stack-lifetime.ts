@@ -4,7 +4,6 @@ import { parseDurationMs } from '#base/values.js'
 import { respellDuration } from '../settings/spelling.js'
 
 export const lifetimesSince = '0.4.0'
-export const lifetimeFeature = '--lifetime'
 
 export const lifetimeMinMs = 60_000
 const dayMs = 24 * 3_600_000

@@ -2,7 +2,6 @@ import type { Actor } from '../access/actor.js'
 import type { Meta } from '../object.js'
 
 export const sourcesSince = '0.4.0'
-export const sourcesFeature = 'following a git repository'
 
 /** On a service that following has built: the digest of all that went into its image. */
 export const buildInputsLabel = 'skep.build-inputs'

@@ -18921,6 +18921,9 @@ export namespace skep {
             /** RootCaCertificateResponse isBesideDocker. */
             isBesideDocker?: (boolean|null);
 
+            /** RootCaCertificateResponse release. */
+            release?: (string|null);
+
             /**
              * Creates a new RootCaCertificateResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -18961,6 +18964,9 @@ export namespace skep {
 
                 /** RootCaCertificateResponse isBesideDocker */
                 isBesideDocker?: (boolean|null);
+
+                /** RootCaCertificateResponse release */
+                release?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -24841,6 +24847,9 @@ export namespace skep {
             /** SessionMessage cleanup. */
             cleanup?: (boolean|null);
 
+            /** SessionMessage release. */
+            release?: (string|null);
+
             /** SessionMessage questions. */
             questions: skep.v1.NodeQuestion.$Properties[];
 
@@ -24890,6 +24899,9 @@ export namespace skep {
 
                 /** SessionMessage cleanup */
                 cleanup?: (boolean|null);
+
+                /** SessionMessage release */
+                release?: (string|null);
 
                 /** SessionMessage questions */
                 questions?: (skep.v1.NodeQuestion.$Properties[]|null);

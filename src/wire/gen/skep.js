@@ -29284,6 +29284,7 @@ export const skep = $root.skep = (() => {
             RootCaCertificateResponse.prototype.certificatePem = "";
             RootCaCertificateResponse.prototype.dataPathPort = null;
             RootCaCertificateResponse.prototype.isBesideDocker = null;
+            RootCaCertificateResponse.prototype.release = null;
 
             let $oneOfFields;
 
@@ -29296,6 +29297,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(RootCaCertificateResponse.prototype, "_isBesideDocker", {
                 get: $util.oneOfGetter($oneOfFields = ["isBesideDocker"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(RootCaCertificateResponse.prototype, "_release", {
+                get: $util.oneOfGetter($oneOfFields = ["release"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -29316,6 +29323,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(16).uint32(message.dataPathPort);
                 if (message.isBesideDocker != null)
                     writer.uint32(24).bool(message.isBesideDocker);
+                if (message.release != null)
+                    writer.uint32(34).string(message.release);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -29370,6 +29379,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.isBesideDocker = reader.bool();
                             message._isBesideDocker = "isBesideDocker";
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.release = reader.stringVerify();
+                            message._release = "release";
                             continue;
                         }
                     }
@@ -38156,6 +38172,7 @@ export const skep = $root.skep = (() => {
             SessionMessage.prototype.managers = $util.emptyArray;
             SessionMessage.prototype.rootCaPem = null;
             SessionMessage.prototype.cleanup = null;
+            SessionMessage.prototype.release = null;
             SessionMessage.prototype.questions = $util.emptyArray;
 
             let $oneOfFields;
@@ -38169,6 +38186,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(SessionMessage.prototype, "_cleanup", {
                 get: $util.oneOfGetter($oneOfFields = ["cleanup"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SessionMessage.prototype, "_release", {
+                get: $util.oneOfGetter($oneOfFields = ["release"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -38194,6 +38217,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(34).string(message.rootCaPem);
                 if (message.cleanup != null)
                     writer.uint32(40).bool(message.cleanup);
+                if (message.release != null)
+                    writer.uint32(50).string(message.release);
                 if (message.questions != null && message.questions.length)
                     for (let i = 0; i < message.questions.length; ++i)
                         $root.skep.v1.NodeQuestion.encode(message.questions[i], writer.uint32(82).fork(), _depth + 1).ldelim();
@@ -38265,6 +38290,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.cleanup = reader.bool();
                             message._cleanup = "cleanup";
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            message.release = reader.stringVerify();
+                            message._release = "release";
                             continue;
                         }
                     case 10: {

@@ -10,6 +10,7 @@ export interface RootCaCertificateResponse {
   certificatePem: string
   dataPathPort?: number
   isBesideDocker?: boolean
+  release?: string
 }
 
 export interface IssueNodeCertificateRequest {

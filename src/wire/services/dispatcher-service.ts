@@ -36,6 +36,7 @@ export interface SessionMessage {
   managers: WeightedPeer[]
   rootCaPem?: string
   cleanup?: boolean
+  release?: string
   questions: NodeQuestion[]
 }
 

@@ -6,20 +6,25 @@ import { converged, printLogs, startSwarm } from '../../lab/swarm.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
+import { FailedUpdates } from '../../support/releases/failed-updates.js'
+import { ReceiverServers } from '../../support/alerts/alert-receivers.js'
+import { addLabUser } from '../../support/hosts/lab-users.js'
 import { eventually } from '../../support/eventually.js'
 import { skipBecause } from '../../support/skip.js'
 
 /** Each test goes on with the swarm of the one before. */
-describe('a stack on two managers and a worker that are upgraded from 0.3.0', function () {
+describe('a stack on two managers and a worker that are upgraded from 0.4.0', function () {
   this.timeout(180_000)
   let lab: Lab
   let first: LabHost
   let second: LabHost
+  let receivers: ReceiverServers
+  let failures: FailedUpdates
 
   before(async function () {
-    if (!isInHistory('0.3.0')) skipBecause(this, 'the upgrade from 0.3.0 needs the git history: git fetch --unshallow')
+    if (!isInHistory('0.4.0')) skipBecause(this, 'the upgrade from 0.4.0 needs the git history: git fetch --unshallow')
     this.timeout(600_000)
-    lab = await startSwarm({ hosts: 3, managers: 2, daemon: await earlierDaemon('0.3.0') })
+    lab = await startSwarm({ hosts: 3, managers: 2, flags: ['--alert-delay=1s'], daemon: await earlierDaemon('0.4.0') })
     first = await leaderOf(lab, lab.host(1))
     second = lab.host(first === lab.host(1) ? 2 : 1)
     writeFileSync(
@@ -39,7 +44,10 @@ secrets: {key: {file: ./key}}
   afterEach(async function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab)
   })
-  after(() => lab?.close())
+  after(async () => {
+    await receivers?.[Symbol.asyncDispose]()
+    await lab?.close()
+  })
 
   const deploy = async (host: LabHost, key: string): Promise<void> => {
     writeFileSync(join(lab.folder, 'key'), key)
@@ -61,11 +69,20 @@ secrets: {key: {file: ./key}}
 
   it('is deployed by the new client', () => deploy(first, 'old'))
 
+  it('has updates beside it that fail under the old release', async () => {
+    receivers = new ReceiverServers(lab.outside)
+    const mail = await receivers.startMail()
+    await first.skep('alert', 'add', 'ops', mail.url)
+    failures = new FailedUpdates(await addLabUser(first, 'guest', 'viewer'), mail)
+    await failures.provoke(first, lab.host(3), 'stored')
+  })
+
   it('is deployed through either manager while only one is upgraded', async () => {
     await second.upgrade()
     await allWell(second, 60_000)
     await deploy(second, 'through the new')
     await deploy(first, 'through the old')
+    await failures.assertToldBy(second)
   })
 
   it('is deployed under a new leader, which stores nothing that rules out its downgrade', async () => {
@@ -80,7 +97,10 @@ secrets: {key: {file: ./key}}
     await second.skep('service', 'rm', 'stuck')
     for (const host of [first, second])
       await eventually('it has the events', async () => /create.*remove/s.test(await events(host, 'service=stuck')))
-    await second.downgrade(await earlierDaemon('0.3.0'))
+    await failures.provoke(second, lab.host(3), 'reported')
+    await failures.provoke(second, second, 'new')
+    for (const host of [first, second]) await failures.assertToldBy(host)
+    await second.downgrade(await earlierDaemon('0.4.0'))
     await allWell(second, 60_000)
     await second.upgrade()
     await allWell(second, 60_000)
@@ -91,7 +111,12 @@ secrets: {key: {file: ./key}}
     await first.upgrade()
     await allWell(second, 60_000)
     assert.deepEqual([await taskIds(), await causes()], before)
-    assert.match(await events(second, 'type=node'), /version.old=0\.3\.0/)
+    assert.match(await events(second, 'type=node'), /version.old=0\.4\.0/)
+  })
+
+  it('tells the failures of both releases after the upgrade, and resolves their alerts', async () => {
+    await failures.assertToldBy(first)
+    await failures.resolve(first)
   })
 
   it('is rolled back, also on the old worker', async () => {

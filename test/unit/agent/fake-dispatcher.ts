@@ -1,6 +1,7 @@
 import { anySignal } from '#base/abort.js'
 import { notFound, unavailable, StatusError } from '#base/errors.js'
 import { Queue } from '#base/queue.js'
+import { currentRelease, isAtLeast } from '#model/release.js'
 import type { Node } from '#model/node.js'
 import {
   dispatcherService,
@@ -33,8 +34,8 @@ export class FakeDispatcher {
   heartbeatFailure: Error | undefined
   hang = false
   isBusy = false
-  /** Answers like a manager before 0.3.0. */
-  isOutdated = false
+  /** A manager before 0.5.0 does not name its release, and one before 0.4.0 cannot stop members. */
+  release = currentRelease
   goodbyes = 0
   updates: TaskStatusUpdate[][] = []
   updateFailure: Error | undefined
@@ -58,7 +59,8 @@ export class FakeDispatcher {
           managers: [],
           questions: [],
           node: nodeObject(),
-          ...(!this.isOutdated && { cleanup: false }),
+          cleanup: false,
+          ...(isAtLeast(this.release, '0.5.0') && { release: this.release }),
         })
         return queue
       },
@@ -99,7 +101,10 @@ export class FakeDispatcher {
       detachNetwork: async () => ({}),
       renameAttachment: async () => ({}),
       findNetwork: async ({ network }) => Promise.reject(notFound(`network ${network} not found`)),
-      stopMembers: async () => ({ taskIds: [] }),
+      stopMembers: async () => {
+        if (!isAtLeast(this.release, '0.4.0')) throw new StatusError('unsupported', 'unknown method')
+        return { taskIds: [] }
+      },
       reportMissingVolume: async () => ({ copies: '' }),
       wakeService: async () => ({}),
       listNeeds: async () => ({ volumes: [], images: [] }),

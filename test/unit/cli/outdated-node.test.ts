@@ -12,8 +12,8 @@ describe('a node that the leader refuses for its release', () => {
       'GET /nodes': [
         {
           ID: 'n2',
-          Description: { Hostname: 'h2', Engine: { EngineVersion: '0.2.0' } },
-          Status: { State, Message: refusalMessage('0.2.0') },
+          Description: { Hostname: 'h2', Engine: { EngineVersion: '0.3.0' } },
+          Status: { State, Message: refusalMessage('0.3.0') },
         },
       ],
     })
@@ -30,6 +30,6 @@ describe('a node that the leader refuses for its release', () => {
     await using daemon = await startDaemon('disconnected')
     const { code, stderr } = await runLine('swarm upgrade', { host: daemon.host })
     assert.equal(code, 1)
-    assert.match(stderr, /h2: .*runs skep 0\.2\.0, but this swarm needs .*: install skep \S+ there/)
+    assert.match(stderr, /h2: .*runs skep 0\.3\.0, but this swarm needs .*: install skep \S+ there/)
   })
 })

@@ -138,9 +138,6 @@ describe('a refusal', () => {
     await volumes.create({ Name: 'shop_data' })
     await volumes.create({ Name: 'shop_unused', Labels: { [stackLabel]: 'shop' } })
     assert.equal((await run('deployer', 'secret create shop_password -')).code, 0)
-    await daemon.manager.store.update((tx) => {
-      for (const cluster of tx.list('cluster')) tx.update('cluster', { ...cluster, managerReleaseMin: '0.4.0' })
-    })
     assert.equal((await run(undefined, 'stack protect shop')).code, 0)
     assert.equal((await run('viewer', 'stack protect')).stdout, 'shop\n')
     for (const line of [

@@ -8,7 +8,6 @@ import { recordOldestRelease } from '#manager/store/releases.js'
 import { TestManager, testNode } from '#test/support/cluster/manager-loops.js'
 import { cluster, containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import { controlFixture, refused } from './control/fixture.js'
-import { newUser, socket } from './users/fixture.js'
 
 const withFeature = serviceSpec('db', { labels: { 'skep.volume-policy': 'stay' } })
 
@@ -62,21 +61,10 @@ describe('a swarm with nodes of several releases', () => {
     assert.equal(manager.running('db').length, 1)
   })
 
-  it('gives no task with a traffic check to a node that would not run the check', async () => {
-    await using manager = await TestManager.lead(1)
-    await manager.setNode('n1', (node) => ({
-      ...node,
-      description: { ...must(node.description, 'it is described'), engineVersion: '0.3.0' },
-    }))
-    const container = containerSpec({ labels: { 'skep.traffic-check': 'tcp=80' } })
-    await manager.create('db', { task: taskSpec({ container }) })
-    assert.match(manager.tasks('db')[0]?.status.err ?? '', /does not know --traffic-check/)
-  })
-
   it('needs no upgrade of an outdated manager for features of the oldest release, and never promotes its like', async () => {
-    const { control, promote } = await swarmOf(['manager', currentRelease], ['manager', '0.1.0'], ['worker', '0.2.0'])
+    const { control, promote } = await swarmOf(['manager', currentRelease], ['manager', '0.1.0'], ['worker', '0.3.0'])
     await control.createService(serviceSpec('web', { labels: { 'skep.http': 'a.test=80' } }))
-    await refused('conflict', 'node n3 runs skep 0.2.0, but this swarm needs 0.3.0 or later', promote('n3'))
+    await refused('conflict', 'node n3 runs skep 0.3.0, but this swarm needs 0.4.0 or later', promote('n3'))
   })
 
   it('records the oldest release for its managers, and never lowers the record', async () => {
@@ -95,13 +83,13 @@ describe('a swarm with nodes of several releases', () => {
       ['manager', oldestRelease],
       ['worker', oldestRelease],
     )
-    const message = '--volume-policy stay needs skep 0.4.0 on all managers: first upgrade n2 (0.3.0), n3 (0.3.0)'
+    const message = '--volume-policy stay needs skep 0.5.0 on all managers: first upgrade n2 (0.4.0), n3 (0.4.0)'
     await refused('conflict', message, control.createService(withFeature))
     const { id, meta } = await control.createService(serviceSpec('db'))
     await upgrade('n2')
     await refused(
       'conflict',
-      /first upgrade n3 \(0.3.0\)$/,
+      /first upgrade n3 \(0.4.0\)$/,
       control.updateService(id, meta.version, withFeature, false),
     )
     await upgrade('n3')
@@ -118,8 +106,8 @@ describe('a swarm with nodes of several releases', () => {
       )
     const labelled = (label: string, value: string) =>
       control.createService(serviceSpec('b', { labels: { [label]: value } }))
-    await refused('conflict', /^--stop-on-disconnect needs skep 0.4.0/, stopAfter('30s'))
-    await refused('conflict', /^--dns-starting-tasks needs skep 0.4.0/, labelled('skep.dns.starting-tasks', 'true'))
+    await refused('conflict', /^--stop-on-disconnect needs skep 0.5.0/, stopAfter('30s'))
+    await refused('conflict', /^--dns-starting-tasks needs skep 0.5.0/, labelled('skep.dns.starting-tasks', 'true'))
     await upgrade('n2')
     for (const text of ['30', '-1s', '', '999h'])
       await refused('invalid', /use a duration such as 30s/, stopAfter(text))
@@ -135,19 +123,6 @@ describe('a swarm with nodes of several releases', () => {
     await refused('conflict', 'first upgrade n2', withFeatureChecks(oldLeader, store).createService(withFeature))
   })
 
-  it('gives no renewable key while an older manager would forget that it is', async () => {
-    const { control, store } = await swarmOf(['manager', currentRelease], ['manager', oldestRelease])
-    const oldLeader = { ...control, createUser: async () => '', inviteUser: async () => '' }
-    const checked = withFeatureChecks(oldLeader, store)
-    await checked.createUser(newUser, socket)
-    await refused('conflict', 'first upgrade n2', checked.inviteUser({ ...newUser, isRenewable: true }, socket))
-    await refused(
-      'conflict',
-      'first upgrade n2',
-      checked.createUser({ ...newUser, name: 'ada', isRenewable: true }, socket),
-    )
-  })
-
   it('promotes an older node only while the swarm uses nothing that it lacks', async () => {
     const { control, promote, upgrade } = await swarmOf(
       ['manager', currentRelease],
@@ -158,7 +133,7 @@ describe('a swarm with nodes of several releases', () => {
     await refused('conflict', 'first upgrade n2', control.createService(withFeature))
     await upgrade('n2')
     await control.createService(withFeature)
-    await refused('conflict', 'node n3 runs skep 0.3.0 and cannot be a manager', promote('n3'))
+    await refused('conflict', 'node n3 runs skep 0.4.0 and cannot be a manager', promote('n3'))
     await upgrade('n3')
     await promote('n3')
   })

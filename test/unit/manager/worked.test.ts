@@ -58,7 +58,7 @@ class Swarm implements AsyncDisposable {
   static async with(over: Partial<ServiceSpec> = {}): Promise<Swarm> {
     const swarm = new Swarm(await TestManager.lead(0))
     const node = testNode('n1')
-    const description = { ...node.description!, engineVersion: '0.3.0' }
+    const description = { ...node.description!, engineVersion: '0.4.0' }
     await swarm.manager.store.update((tx) => tx.create('node', { ...node, description }))
     await swarm.control.createService(serviceSpec('api', onFailure('rollback')))
     await swarm.control.createService(serviceSpec('web', { ...withImage('v1'), ...over }))

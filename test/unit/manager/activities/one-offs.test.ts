@@ -301,20 +301,6 @@ describe('a one-off command', () => {
       await daemon.manager.pass(10_000, 5_000)
       assert.equal(await results(), 'stopped:')
     })
-
-    it('is refused, as variables are, while a manager would ignore that', async () => {
-      await createDb('--replicas 0')
-      await daemon.manager.setNode(must(view().list('node')[0], 'there is a node').id, (node) => ({
-        ...node,
-        managerStatus: { raftId: 9, address: 'old:2377', leader: false, reachability: 'reachable' },
-        description: { ...must(node.description, 'it has reported'), engineVersion: '0.3.0' },
-      }))
-      for (const flag of ['--detach', '--env=A=1']) {
-        const { stderr } = await runLine(`service run ${flag} db migrate`, { host: daemon.host })
-        assert.match(stderr, /service run --\w+ needs skep 0\.4\.0 on all managers/)
-      }
-      assertNothingIsLeft()
-    })
   })
 
   it('leaves the flags of a run without a command as they are', async () => {

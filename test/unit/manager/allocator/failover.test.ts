@@ -28,7 +28,7 @@ describe('the addresses of a node that is down', () => {
       await manager.setNode(id, ({ description, ...node }) => ({
         ...node,
         ...(description && {
-          description: { ...description, engineVersion: '0.3.0', containerFieldMax: newestContainerField },
+          description: { ...description, engineVersion: '0.4.0', containerFieldMax: newestContainerField },
         }),
       }))
     await setState(manager, 'n2', 'down')

@@ -4,7 +4,6 @@ import type { NodeState } from '#model/node.js'
 import type { ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
-import { testNode } from '#test/support/cluster/manager-loops.js'
 import { addressOf, startMemberSwarm } from '#test/support/networks/member-swarm.js'
 
 type Swarm = Awaited<ReturnType<typeof startMemberSwarm>>
@@ -155,19 +154,5 @@ describe('the addresses of a cluster’s slots', () => {
     await manager.store.update((tx) => tx.remove('service', 'db'))
     await manager.pass(20_000, 2_000)
     assert.equal(addresses(swarm, 'web').length, 3)
-  })
-
-  it('are not kept while a manager of an older release could lead', async () => {
-    await using swarm = await startMemberSwarm()
-    const { spec, description, ...node } = testNode('m1')
-    const older = {
-      ...node,
-      spec: { ...spec, role: 'manager' as const },
-      ...(description && { description: { ...description, engineVersion: '0.3.0' } }),
-    }
-    await swarm.manager.store.update((tx) => tx.create('node', older))
-    await swarm.create('db', { labels })
-    assert.equal(swarm.manager.service('db').slotAddresses, undefined)
-    assert.equal(swarm.taskOf('db').networks[0]?.isSlotAddress, undefined)
   })
 })

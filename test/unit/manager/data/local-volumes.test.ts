@@ -400,7 +400,7 @@ describe('a service with a local volume', () => {
     async function haveVolumes(byNode: Record<string, string[]>): Promise<void> {
       for (const id of ['n1', 'n2', 'n3'])
         await change(id, ({ description }) => ({
-          description: { ...must(description, 'it is described'), engineVersion: '0.3.0' },
+          description: { ...must(description, 'it is described'), engineVersion: '0.4.0' },
         }))
       const askNode: Control['askNode'] = async (id, _, body, signal) => {
         const present = byNode[id]

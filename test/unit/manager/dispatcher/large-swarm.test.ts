@@ -56,7 +56,7 @@ describe('the dispatcher of a large swarm', () => {
     assert.deepEqual([await first(), await second()], [['n200'], ['n015']])
   })
 
-  it('tells of all nodes those that answer published ports, are on encrypted networks, or are of an older release', async () => {
+  it('tells of all nodes those that answer published ports or are on encrypted networks', async () => {
     const ingress = clusterNetwork('mesh', { ingress: true })
     const secret = clusterNetwork('secret', { driver: { name: 'overlay', options: { encrypted: '' } } })
     for (const network of [ingress, secret]) await create(network)
@@ -83,7 +83,7 @@ describe('the dispatcher of a large swarm', () => {
     }
     const [idle, busy] = [await followProxies('n100'), await followProxies('n101')]
     const description = { ...must(fixture.store.view().get('node', 'n100')?.description, 'it has registered') }
-    description.engineVersion = '0.3.0'
+    description.engineVersion = '0.4.0'
     const spec = serviceSpec('web', { labels: { 'skep.http': 'app.test=80' } })
     await fixture.store.update((tx) => tx.create('service', { ...service('web'), spec }))
     await create({ ...network, spec: { ...network.spec, driver: { name: 'overlay', options: { encrypted: 'true' } } } })

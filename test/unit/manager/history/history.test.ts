@@ -83,7 +83,7 @@ describe("the swarm's history", () => {
 
   it('has the deployments of a stack and their outcomes, in no entry of their own, and no plans or tasks', async () => {
     const { control, cluster, store } = swarm
-    await setManagerRelease(store, '0.3.0')
+    await setManagerRelease(store, '0.4.0')
     const entries = cluster.log.length
     for (const image of ['web:1', 'web:2'])
       await control.apply(request({ services: [member('web', image)] }), undefined, ci)

@@ -40,9 +40,6 @@ async function startFollowing() {
   /** A commit with a service for each image: `web`, and then `worker`. */
   const push = (commit: string, ...images: string[]): void =>
     git.push(url, commit, ({ TAG = '' }) => images.map((image, at) => member(at ? 'worker' : 'web', image + TAG)))
-  await store.update((tx) => {
-    for (const cluster of tx.list('cluster')) tx.update('cluster', { ...cluster, managerReleaseMin: '0.4.0' })
-  })
   push('c1', 'web:1')
   await follow({ url })
   await shop.settle()

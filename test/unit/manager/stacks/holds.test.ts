@@ -3,7 +3,6 @@ import type { Actor } from '#model/access/actor.js'
 import type { ServiceSpec } from '#model/service.js'
 import type { ChangeRequest } from '#model/stacks/change-plan.js'
 import { gitFollower } from '#model/stacks/stack-source.js'
-import { testNode } from '#test/support/cluster/manager-loops.js'
 import { networkSpec } from '#test/support/cluster/objects.js'
 import { follow } from '#test/support/cluster/followed-source.js'
 import { refused } from '../control/fixture.js'
@@ -83,16 +82,6 @@ describe('a held stack', () => {
     await follow(store, 'app')
     await apply({ rollbackTo: 1 })
     assert.equal((await hold())?.reason, 'rollback to revision 1')
-  })
-
-  it('does not refuse the rollback of a service whose label is from a manager of 0.3.0', async () => {
-    const { store, apply, hold } = await startApp({ 'skep.follow': 'deploy' })
-    await store.update((tx) => {
-      const { spec, description, ...node } = testNode('old')
-      const older = description && { description: { ...description, engineVersion: '0.3.0' } }
-      tx.create('node', { ...node, spec: { ...spec, role: 'manager' }, ...older })
-    })
-    assert.deepEqual([(await apply({ rollbackTo: 1 })).errors, await hold()], [[], undefined])
   })
 
   it('is what a rollback by hand makes of a stack that deploys new images, and of no other', async () => {

@@ -246,7 +246,6 @@ describe('alerts', () => {
     await hears(30, 'beat: heartbeat')
     await hears(560)
     await hears(60, 'beat: heartbeat')
-    assert.equal(swarm.store.view().list('cluster')[0]?.managerReleaseMin, '0.4.0')
   })
 
   it('lets a manager report a minute without a leader and its end, but no election', async () => {

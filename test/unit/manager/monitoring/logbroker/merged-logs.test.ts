@@ -20,7 +20,7 @@ import type { CallContext } from '#wire/service-table.js'
 import { Reader } from '../../dispatcher/fixture.js'
 
 const selector = { serviceIds: ['web-id'], taskIds: [], nodeIds: [] }
-const description = { engineVersion: '0.3.0', hostname: '' } as NodeDescription
+const description = { engineVersion: '0.4.0', hostname: '' } as NodeDescription
 const timeOf = (number: number): string => `2024-05-06T07:08:09.${String(number).padStart(9, '0')}Z`
 
 describe('merged logs, from the agents to the reader', () => {

@@ -57,7 +57,7 @@ describe('the problems of a node that is half broken or busy', () => {
     })
 
   it('counts no reboot as an outage', async () => {
-    await connect({ bootId: '0', engineVersion: '0.4.0' })
+    await connect({ bootId: '0' })
     for (const boot of [1, 2, 3]) {
       await lose()
       await connect({ bootId: `${boot}`, shutDownBootId: `${boot - 1}` })
@@ -65,18 +65,14 @@ describe('the problems of a node that is half broken or busy', () => {
     assert.deepEqual(open(), [])
   })
 
-  for (const [engineVersion, problems] of [
-    ['0.4.0', ['node-flapping/n2']],
-    ['0.3.0', []],
-  ] as const)
-    it(`counts crashes of a host only if its release tells them from reboots: ${engineVersion}`, async () => {
-      await connect({ bootId: '0', engineVersion })
-      for (const boot of [1, 2, 3]) {
-        await lose()
-        await connect({ bootId: `${boot}` })
-      }
-      assert.deepEqual(open(), problems)
-    })
+  it('counts the crashes of a host', async () => {
+    await connect({ bootId: '0' })
+    for (const boot of [1, 2, 3]) {
+      await lose()
+      await connect({ bootId: `${boot}` })
+    }
+    assert.deepEqual(open(), ['node-flapping/n2'])
+  })
 
   it('has one cause for a failed disk, also when its host is turned off, and hides no lost data behind it', async () => {
     swarm.findings.set('n2', [finding('audit-failed', 'EROFS'), finding('volume-vanished', 'gone')])

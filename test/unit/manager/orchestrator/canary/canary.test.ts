@@ -70,7 +70,7 @@ class Swarm implements AsyncDisposable {
 
   async addNode(id: string): Promise<void> {
     const node = testNode(id)
-    const description = { ...node.description!, engineVersion: '0.3.0' }
+    const description = { ...node.description!, engineVersion: '0.4.0' }
     await this.manager.store.update((tx) => tx.create('node', { ...node, description }))
   }
 

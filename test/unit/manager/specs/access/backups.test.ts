@@ -17,13 +17,6 @@ async function startWithRepository() {
   const team = await startTeam()
   const { control, store } = team
   const secretId = (await control.createSecret({ ...fileOf('restic', ''), labels: {} }, admin)).id
-  const setNode = (engineVersion: string) =>
-    store.update((tx) => {
-      const [old, plain] = [tx.get('node', 'n1'), testNode('n1')]
-      const node = { ...plain, description: { ...must(plain.description, 'it has reported'), engineVersion } }
-      if (old) tx.update('node', { ...node, meta: old.meta })
-      else tx.create('node', node)
-    })
   async function plan(): Promise<Pick<BackupPlan, 'stack' | 'problem'>> {
     const service = await control.getService('app_web')
     const place = { volume: 'app_data', nodeId: 'n1' as NodeId, nodeName: 'h1', slot: 1, kind: 'local' } as const
@@ -34,31 +27,27 @@ async function startWithRepository() {
     const { stack, problem } = confinePlan(store.view(), must(planBackups(store.view(), [service])[0], 'it has a plan'))
     return { ...(stack && { stack }), problem }
   }
-  await setNode('0.4.0')
-  return { ...team, secretId, setNode, plan }
+  await store.update((tx) => tx.create('node', testNode('n1')))
+  return { ...team, secretId, plan }
 }
 
 describe("a deployer's backups", () => {
   it('have their node check the owner of the volume, unless it is granted', async () => {
-    const { control, grant, update, plan, setNode } = await startWithRepository()
+    const { control, grant, update, plan } = await startWithRepository()
     await grant('app', repositoryGrants)
     await control.createService(specOf(withBackups()), ci)
     await update(specOf(withBackups({ 'skep.backup.keep': '3' })), admin)
     assert.deepEqual(await plan(), { stack: 'app', problem: '' })
-    await setNode('0.3.0')
-    assert.match((await plan()).problem, /need skep 0\.4\.0 on n1/)
-    assert.match(await refusalOf(update(specOf(withBackups()), ci)), /grant app --volume app_data$/)
     await grant('app', '--volume app_data')
     assert.deepEqual(await plan(), { problem: '' })
   })
 
-  it("leave an admin's schedule as it is, on any node", async () => {
-    const { control, grant, update, plan, setNode } = await startWithRepository()
+  it("leave an admin's schedule as it is", async () => {
+    const { control, grant, update, plan } = await startWithRepository()
     await control.createService(specOf(volume('app_data')), ci)
     await update(specOf(withBackups()), admin)
     await grant('app', repositoryGrants)
     await update(specOf({ ...withBackups(), labels: { note: 'new' } }), ci)
-    await setNode('0.3.0')
     assert.deepEqual(await plan(), { problem: '' })
   })
 
