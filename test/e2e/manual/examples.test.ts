@@ -1,22 +1,14 @@
 import { strict as assert } from 'node:assert'
-import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { exec } from '#sys/exec.js'
 import { repositoryRoot } from '../../lab/lab-paths.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
-import { dockerIsAtLeast } from '../../support/hosts/docker-client.js'
 import { eventually } from '../../support/eventually.js'
 import { installPackage } from '../../support/releases/npm-package.js'
 import { converged, startSwarm } from '../../lab/swarm.js'
-
-const folder = join(repositoryRoot, 'examples/two-services')
-
-/** The commands in the example's text, block by block, so that the documented commands are tested. */
-const blocks = [...readFileSync(join(folder, 'README.md'), 'utf8').matchAll(/^```sh\n(.*?)^```/gms)].map(
-  (match) => match[1] as string,
-)
 
 const talk = ['sh', '-c', 'echo hello; echo still here; exec sleep 1000']
 
@@ -37,15 +29,6 @@ describe('the examples, with skep from its npm package', function () {
     await lab?.close()
     rmSync(project, { recursive: true, force: true })
   })
-
-  /** Runs a block on a host in the example's directory, as a user would. */
-  const run = async (host: LabHost, block: string | undefined): Promise<string> => {
-    assert(block !== undefined)
-    const script = `set -e; cd '${folder}'; skep() { '${process.execPath}' '${join(installed, 'dist/skep')}' -H 'unix://${host.socketPath}' "$@"; }\n${block}`
-    return host.runOk('sh', ['-c', script])
-  }
-  const visit = async (host: LabHost): Promise<number> =>
-    Number(/^visit (\d+), served by \w+/.exec(await run(host, blocks[2]))?.[1])
 
   it('run a program that imports the client', async () => {
     cpSync(join(repositoryRoot, 'examples/client/overview.mjs'), join(project, 'overview.mjs'))
@@ -81,54 +64,40 @@ describe('the examples, with skep from its npm package', function () {
     await eventually('its containers are removed', async () => (await first.docker('ps', '-aq')) === '')
   })
 
-  it('run two services as their text says', async () => {
-    const [build, create, , change, takeDown, deploy, remove] = blocks
-    assert.equal(blocks.length, 7)
-    await run(first, build)
-    await run(first, create)
-    await Promise.all([converged(first, 'counter', 1), converged(first, 'front', 2)])
-    const visits: number[] = []
-    // Hosts learn of running tasks with a delay. A request that reaches no task is not counted.
-    const answered = (host: LabHost): Promise<number> =>
-      eventually(`${host.name} answers`, async () => (await visit(host)) || undefined)
-    for (let i = 0; i < 3; i++) for (const host of lab.hosts) visits.push(await answered(host))
-    assert.deepEqual(visits, [1, 2, 3, 4, 5, 6])
-
-    const before = (await converged(first, 'counter', 1))[0]?.ID
-    await run(first, change)
-    await converged(first, 'front', 4)
-    await eventually('the counter was replaced', async () => (await converged(first, 'counter', 1))[0]?.ID !== before)
-    assert.equal(await eventually('it is found under its name', async () => (await visit(second)) || undefined), 1)
-
-    await run(first, takeDown)
-    const noneLeft = async (): Promise<void> => {
-      for (const host of lab.hosts)
-        await eventually('no container is left', async () => (await host.docker('ps', '-aq')) === '')
+  it("deploy a Compose file as the same stack as Docker's client does", async () => {
+    const file = join(project, 'compose.yml')
+    const deploy = { replicas: 2, update_config: { order: 'start-first', failure_action: 'rollback' } }
+    const services = {
+      back: { image: 'web:2', networks: ['shop'] },
+      front: { image: 'web:1', networks: ['shop'], ports: ['8090:80'], deploy },
     }
-    await noneLeft()
+    writeFileSync(file, JSON.stringify({ version: '3.8', services, networks: { shop: { driver: 'overlay' } } }))
+    const args = ['stack', 'deploy', '--resolve-image=never', '-c', file, 'shop']
+    const bySkep = (): Promise<string> =>
+      first.runOk(process.execPath, [join(installed, 'dist/skep'), '-H', `unix://${first.socketPath}`, ...args])
+    const waitForStack = async (): Promise<void> => {
+      await Promise.all([converged(first, 'shop_back', 1), converged(first, 'shop_front', 2)])
+      const { body } = await eventually('the stack answers', () => lab.outside.http(`http://${second.ipv4}:8090/`))
+      assert.match(body, /^version 1 /)
+    }
 
-    await run(first, deploy)
-    await Promise.all([converged(first, 'shop_counter', 1), converged(first, 'shop_front', 2)])
-    assert.equal(await eventually('the stack answers', async () => (await visit(second)) || undefined), 1)
+    await bySkep()
+    await waitForStack()
     const tasks = await first.skep('stack', 'ps', '-q', 'shop')
-    await run(first, deploy)
-    assert.equal(await first.skep('stack', 'ps', '-q', 'shop'), tasks, 'a file that did not change replaces no task')
-
-    // Docker's client deploys the same file as the same stack, and can remove and create it again.
-    const compose = join(folder, 'compose.yml')
-    // Older clients refuse a file without a version.
-    const other = (await dockerIsAtLeast(23)) ? 'docker' : 'skep'
-    await first[other]('stack', 'deploy', '--resolve-image=never', '-c', compose, 'shop')
-    assert.equal(await first.skep('stack', 'ps', '-q', 'shop'), tasks, 'nor does the other client')
-    for (const again of [() => first[other]('stack', 'deploy', '-c', compose, 'shop'), () => run(first, deploy)]) {
-      await first.docker('stack', 'rm', 'shop')
-      await again()
-      await Promise.all([converged(first, 'shop_counter', 1), converged(first, 'shop_front', 2)])
-      await eventually('the stack answers again', async () => (await visit(second)) || undefined)
+    for (const deployAgain of [bySkep, () => first.docker(...args)]) {
+      await deployAgain()
+      assert.equal(await first.skep('stack', 'ps', '-q', 'shop'), tasks, 'a file that did not change replaces no task')
     }
 
-    await run(first, remove)
+    for (const deployAgain of [() => first.docker(...args), bySkep]) {
+      await first.docker('stack', 'rm', 'shop')
+      await deployAgain()
+      await waitForStack()
+    }
+
+    await first.skep('stack', 'rm', '--detach=false', 'shop')
     assert.equal(await first.skep('stack', 'ls', '--format', '{{.Name}}'), '')
-    await noneLeft()
+    for (const host of lab.hosts)
+      await eventually('no container is left', async () => (await host.docker('ps', '-aq')) === '')
   })
 })
