@@ -1,7 +1,6 @@
 import { anySignal } from '#base/abort.js'
 import { messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
-import { stoppedOnDisconnect } from '#model/services/stop-on-disconnect.js'
 import type { Task } from '#model/task.js'
 import type { ManagerContact } from './manager-contact.js'
 import { type Controller, type Observed, TaskError, TemporaryError } from './executor/controller.js'
@@ -50,7 +49,7 @@ export class DisconnectStop extends ForwardingController {
         () => {
           log.warn('stopping a task, because no manager has answered for too long', { task: this.task.id })
           this.isStopping = true
-          over.abort(new TaskError(stoppedOnDisconnect))
+          over.abort(new TaskError({ kind: 'cut-off' }))
         },
         () => undefined,
       )
@@ -68,6 +67,6 @@ export class DisconnectStop extends ForwardingController {
       // It may still run, so the task has not ended.
       throw new TemporaryError(messageOf(thrown))
     })
-    throw new TaskError(stoppedOnDisconnect)
+    throw new TaskError({ kind: 'cut-off' })
   }
 }

@@ -5,6 +5,7 @@ import type { VolumeStore } from '#engine/volume/volume-store.js'
 import { localVolumesOf, type VolumeUser } from '#model/data/local-volumes.js'
 import type { KnownVolume, MissingVolume, VolumeQuery, VolumeReport } from '#model/data/volume-location.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
+import type { Failure } from '#model/monitoring/failure.js'
 
 interface VolumeGuardDeps {
   volumes: VolumeStore
@@ -22,7 +23,7 @@ export class VolumeGuard implements Disposable {
   constructor(private readonly deps: VolumeGuardDeps) {}
 
   /** Why the task has to wait, with the remedy. Undefined if it may start. */
-  async findObstacle(task: VolumeUser): Promise<string | undefined> {
+  async findObstacle(task: VolumeUser): Promise<Failure | undefined> {
     const { contents } = this.deps.volumes
     const isFresh = volumePolicyOf(task.serviceAnnotations) === 'fresh'
     for (const { name } of localVolumesOf(task)) {
@@ -52,7 +53,7 @@ export class VolumeGuard implements Disposable {
     this.stopping.abort(unavailable('the daemon is stopping'))
   }
 
-  private async examine(name: string): Promise<string | undefined> {
+  private async examine(name: string): Promise<Failure | undefined> {
     const { volumes, reportMissing } = this.deps
     const { contents } = volumes
     if (!volumes.has(name) && !volumes.lockOf(name)) {
@@ -60,16 +61,23 @@ export class VolumeGuard implements Disposable {
         const { data } = await reportMissing({ volume: name })
         if (data) await contents.expect(name, data)
       } catch (thrown) {
-        return `waiting for the managers to say whether volume ${name} is new: ${messageOf(thrown)}`
+        return {
+          kind: 'obstacle',
+          detail: `waiting for the managers to say whether volume ${name} is new: ${messageOf(thrown)}`,
+        }
       }
     }
     const hasVanished = await contents.hasVanished(name)
     const lock = volumes.lockOf(name)
-    if (lock) return `volume ${name} ${lock.reason}`
+    if (lock) return { kind: 'obstacle', detail: `volume ${name} ${lock.reason}` }
     const data = contents.dataOf(name)
     if (hasVanished && data) {
       const known = await reportMissing({ volume: name, data }).catch(() => undefined)
-      return `its ${contents.describeVanished(name)}. ${vanishedRemedy(name, known?.copies)}`
+      return {
+        kind: 'obstacle',
+        detail: `its ${contents.describeVanished(name)}`,
+        remedy: vanishedRemedy(name, known?.copies),
+      }
     }
     // A database fills an emptied volume again at its start, which would hide the loss.
     await contents.noteIfEmptied(name, this.stopping.signal)

@@ -1,8 +1,8 @@
 import { assert } from '#base/assert.js'
-import { messageOf } from '#base/errors.js'
 import { isTerminal, TaskState } from '#model/task-state.js'
 import type { TaskStatus } from '#model/task.js'
-import { ExitError, type Observed } from './controller.js'
+import { errorFields } from '#model/monitoring/failure-message.js'
+import { ExitError, failureOfThrown, type Observed } from './controller.js'
 
 /** The actions of a controller. */
 export type Action = 'prepare' | 'start' | 'wait' | 'shutdown'
@@ -57,7 +57,8 @@ export function statusAfterStep(
   observed: Partial<Observed> = {},
 ): TaskStatus {
   assert(to >= status.state, `a task never goes back (from ${status.state} to ${to})`)
-  return { ...status, ...observed, state: to, message, err: '', timestampMs: atMs }
+  const { failure: _, ...seen } = { ...status, ...observed }
+  return { ...seen, state: to, message, err: '', timestampMs: atMs }
 }
 
 /** The status after a permanent failure: rejected before the container started, otherwise failed. */
@@ -74,7 +75,7 @@ export function statusAfterFailure(
     ...observed,
     state: started ? TaskState.failed : TaskState.rejected,
     message: started ? 'started' : 'preparing',
-    err: messageOf(thrown),
+    ...errorFields(failureOfThrown(thrown, 'error')),
     timestampMs: atMs,
   }
   if (thrown instanceof ExitError && after.container)
@@ -84,6 +85,6 @@ export function statusAfterFailure(
 
 /** The status while a step waits for a retry, with the reason. */
 export function statusWhileRetrying(status: TaskStatus, thrown: unknown, atMs: number): TaskStatus {
-  const err = messageOf(thrown)
-  return status.err === err ? status : { ...status, err, timestampMs: atMs }
+  const error = errorFields(failureOfThrown(thrown, 'obstacle'))
+  return status.err === error.err ? status : { ...status, ...error, timestampMs: atMs }
 }

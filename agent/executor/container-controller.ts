@@ -5,7 +5,7 @@ import type { Semaphore } from '#base/semaphore.js'
 import { defaults } from '#model/defaults.js'
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import type { EventMessage } from '#model/engine-api/system.js'
-import { exitCodeUnknown, hostShutDown } from '#model/hosts/host-shutdown.js'
+import { exitCodeUnknown } from '#model/hosts/host-shutdown.js'
 import { buildFor } from '#model/images/pinned-image.js'
 import type { PortConfig } from '#model/service.js'
 import type { Task } from '#model/task.js'
@@ -22,6 +22,8 @@ import { taskFiles, type FileKeeper, type FileSource } from './task-files.js'
 import type { ContainerSpec } from '#model/containers/container-spec.js'
 import { taskTemplateValues, type TemplateNode } from '#model/services/task-template-values.js'
 import { loginFor } from '#model/images/registry-login.js'
+import type { Failure } from '#model/monitoring/failure.js'
+import { errorFields } from '#model/monitoring/failure-message.js'
 import {
   hasRun,
   type ImagePuller,
@@ -33,7 +35,7 @@ import {
   type TaskPorts,
 } from './task-engine.js'
 import type { TrafficDeps } from './traffic-checks.js'
-import { unhealthyText } from './unhealthy.js'
+import { unhealthyFailure } from './unhealthy.js'
 
 /** Shared by all containers of tasks. */
 export interface ContainerDeps extends LocalDataDeps {
@@ -78,7 +80,7 @@ export class ContainerController implements Controller {
   /** The container's id, once it is known. A user may change the name. */
   private id: string | undefined
   /** How the health check failed. This ends the task, not the exit code of the stopped container. */
-  private sickness: string | undefined
+  private sickness: Failure | undefined
   /** This run of the daemon has written the secrets and configs. */
   private hasFiles = false
   /** This run of the daemon has seen the container run, so the host has not restarted since. */
@@ -200,8 +202,8 @@ export class ContainerController implements Controller {
       if (this.sickness !== undefined) throw new TaskError(this.sickness)
       await this.retireEnded(id)
       // Programs end with 0 when they are asked to stop, although their work is not done.
-      if (result.stoppedWithHost) throw new TaskError(hostShutDown)
-      if (result.exitCode !== 0) throw new ExitError(result.exitCode, await this.reasonOf(id, result.error))
+      if (result.stoppedWithHost) throw new TaskError({ kind: 'host-shut-down' })
+      if (result.exitCode !== 0) throw await this.exitError(id, result.exitCode, result.error)
     } finally {
       ended.abort(new TaskError('the wait is over'))
     }
@@ -269,7 +271,7 @@ export class ContainerController implements Controller {
         ...(hasImageCheck(this.task, container) && { hasImageCheck: true }),
       },
       ports: publishedPorts(this.task, container),
-      ...(this.portProblem !== undefined && { err: this.portProblem }),
+      ...(this.portProblem !== undefined && errorFields({ kind: 'obstacle', detail: this.portProblem })),
     }
   }
 
@@ -331,8 +333,8 @@ export class ContainerController implements Controller {
     const inspect = async (): Promise<ContainerInspectResponse> => {
       const container = await this.inspect()
       const { Running: isRunning, ExitCode: exitCode = 0, Error: error, Health: health } = container.State ?? {}
-      if (!isRunning && exitCode !== 0) throw new ExitError(exitCode, await this.reasonOf(id, error))
-      if (health?.Status === 'unhealthy') await this.stopSick(id, unhealthyText(health))
+      if (!isRunning && exitCode !== 0) throw await this.exitError(id, exitCode, error)
+      if (health?.Status === 'unhealthy') await this.stopSick(id, unhealthyFailure(health))
       return container
     }
     const onProblem = (text: string): void => {
@@ -421,7 +423,7 @@ export class ContainerController implements Controller {
     const judge = async (): Promise<boolean> => {
       const { State: state } = await this.deps.engine.inspect(id, { size: false })
       if (state?.Health?.Status === 'healthy') return true
-      if (state?.Health?.Status === 'unhealthy') await this.stopSick(id, unhealthyText(state.Health))
+      if (state?.Health?.Status === 'unhealthy') await this.stopSick(id, unhealthyFailure(state.Health))
       if (state?.Running) return false
       if ((state?.ExitCode ?? 0) !== 0) throw new ExitError(state?.ExitCode ?? 0, state?.Error)
       return true
@@ -436,7 +438,7 @@ export class ContainerController implements Controller {
     const check = async (): Promise<void> => {
       const { State: state } = await this.deps.engine.inspect(id, { size: false })
       if (state?.Running && state.Health?.Status === 'unhealthy') {
-        const sickness = unhealthyText(state.Health)
+        const sickness = unhealthyFailure(state.Health)
         this.sickness = sickness
         await this.drain(signal)
         await this.stopSick(id, sickness)
@@ -448,7 +450,7 @@ export class ContainerController implements Controller {
     return unlessAborted(new Promise<never>(() => undefined), signal)
   }
 
-  private async stopSick(id: string, sickness: string): Promise<never> {
+  private async stopSick(id: string, sickness: Failure): Promise<never> {
     this.sickness = sickness
     await this.stop(id)
     throw new TaskError(sickness)
@@ -467,14 +469,13 @@ export class ContainerController implements Controller {
     await this.stop(id).catch(() => undefined)
   }
 
-  private async reasonOf(id: string, error: string | undefined): Promise<string> {
-    if (error !== undefined && error !== '') return error
+  private async exitError(id: string, exitCode: number, error: string | undefined): Promise<ExitError> {
+    if (error !== undefined && error !== '') return new ExitError(exitCode, error)
     const state = await this.deps.engine.inspect(id, { size: false }).then(
       (container) => container.State,
       () => undefined,
     )
-    if (state?.OOMKilled) return 'out of memory'
-    return state?.Error ?? ''
+    return state?.OOMKilled ? new ExitError(exitCode, '', true) : new ExitError(exitCode, state?.Error)
   }
 
   private async inspect(): Promise<ContainerInspectResponse> {

@@ -1,8 +1,22 @@
-import { nonZeroExit, type Task, type TaskStatus } from '#model/task.js'
+import { messageOf } from '#base/errors.js'
+import { TemplateError } from '#base/template/parse.js'
+import type { Failure } from '#model/monitoring/failure.js'
+import { failureMessage } from '#model/monitoring/failure-message.js'
+import type { Task, TaskStatus } from '#model/task.js'
+
+/** An error that becomes the failure of a task. */
+class FailureError extends Error {
+  constructor(readonly failure: Failure) {
+    super(failureMessage(failure))
+  }
+}
 
 /** The task cannot continue. It is rejected before its container started, and failed afterwards. */
-export class TaskError extends Error {
+export class TaskError extends FailureError {
   override readonly name: string = 'TaskError'
+  constructor(failure: Failure | string) {
+    super(typeof failure === 'string' ? { kind: 'error', detail: failure } : failure)
+  }
 }
 
 /** The container ended with a code other than 0. */
@@ -11,19 +25,32 @@ export class ExitError extends TaskError {
   constructor(
     readonly exitCode: number,
     /** The reason, if the engine knows more than the code. */
-    reason = '',
+    detail = '',
+    isOutOfMemory = false,
   ) {
-    super(`${nonZeroExit} (${exitCode})${reason === '' ? '' : `: ${reason}`}`)
+    super({ kind: isOutOfMemory ? 'out-of-memory' : 'exited', exitCode, ...(detail !== '' && { detail }) })
   }
 }
 
 /** The step should be retried. The message says what it waits for. */
-export class TemporaryError extends Error {
+export class TemporaryError extends FailureError {
   override readonly name = 'TemporaryError'
+  constructor(failure: Failure | string) {
+    super(typeof failure === 'string' ? { kind: 'obstacle', detail: failure } : failure)
+  }
+}
+
+/** `kind` is for an error that has no failure of its own. */
+export function failureOfThrown(thrown: unknown, kind: 'error' | 'obstacle'): Failure {
+  if (thrown instanceof FailureError) return thrown.failure
+  // The error quotes the template, which may be the value of a variable or the content of a secret.
+  if (thrown instanceof Error && thrown.cause instanceof TemplateError)
+    return { kind: 'error', detail: 'invalid template', output: thrown.message }
+  return { kind, detail: messageOf(thrown) }
 }
 
 /** The observed state of a task's container. */
-export type Observed = Pick<TaskStatus, 'container' | 'ports' | 'restarts' | 'traffic' | 'message' | 'err'>
+export type Observed = Pick<TaskStatus, 'container' | 'ports' | 'restarts' | 'traffic' | 'message' | 'err' | 'failure'>
 
 /**
  * Carries out one task. Each method is one step. Repeating it, even after a restart of the daemon, continues where it

@@ -41,7 +41,8 @@ export async function runHooks(
       const { ExitCode: code } = await execs.inspect(id)
       if (code === 0) continue
       const end = output === '' ? '' : `: ${output}`
-      throw new TaskError(`${kind} hook ${JSON.stringify(command.join(' '))} exited with ${code ?? '?'}${end}`)
+      const whole = `${kind} hook ${JSON.stringify(command.join(' '))} exited with ${code ?? '?'}${end}`
+      throw new TaskError({ kind: 'error', detail: `${kind} hook failed`, output: whole })
     } finally {
       session.close()
     }

@@ -5,6 +5,7 @@ import { volumePolicyOf } from '#model/data/volume-policy.js'
 import type { ContainerInspectResponse, Mount } from '#model/engine-api/container.js'
 import { fillIn, taskTemplateValues, type TemplateNode } from '#model/services/task-template-values.js'
 import type { ContainerData, Task } from '#model/task.js'
+import type { Failure } from '#model/monitoring/failure.js'
 import type { ContainerDataKeeper } from './container-data.js'
 import { TaskError, TemporaryError } from './controller.js'
 
@@ -12,7 +13,7 @@ export interface LocalDataDeps {
   /** Why the task would lack the data of a local volume on this node. Undefined if nothing says so. */
   volumeProblem?: (task: Task) => string | undefined
   /** Why the task has to wait for a local volume. Undefined if it may start. */
-  volumeObstacle?: (task: Task) => Promise<string | undefined>
+  volumeObstacle?: (task: Task) => Promise<Failure | undefined>
   /** The path that this node gives the task for the source of a bind mount. */
   bindSource?: (task: Task, source: string) => string
   /** The volumes that the task gets in place of empty anonymous ones, because it comes from another engine. */

@@ -1,18 +1,20 @@
 import type { Health } from '#model/engine-api/container.js'
+import type { Failure } from '#model/monitoring/failure.js'
 
 /** Managers store the error with the task, and a slot keeps several tasks. */
 const outputLengthMax = 500
 
 /**
- * The error of a task whose health check fails: Docker's words, then what the check printed last, on one line. Of a long
+ * The failure of a task whose health check fails, with what the check printed last, on one line. Of a long
  * output the end is kept, where programs say why they give up.
  */
-export function unhealthyText(health: Health): string {
+export function unhealthyFailure(health: Health): Failure {
   const last = health.Log?.at(-1)
-  if (!last) return 'unhealthy container'
+  if (!last) return { kind: 'unhealthy' }
   const output = (last.Output ?? '').replaceAll(/[\s\p{Cc}]+/gu, ' ').trim()
-  if (output === '') return `unhealthy container: the health check ended with ${last.ExitCode ?? 0} and printed nothing`
+  if (output === '')
+    return { kind: 'unhealthy', output: `the health check ended with ${last.ExitCode ?? 0} and printed nothing` }
   const characters = [...output]
   const shown = characters.length > outputLengthMax ? `…${characters.slice(1 - outputLengthMax).join('')}` : output
-  return `unhealthy container: ${shown}`
+  return { kind: 'unhealthy', output: shown }
 }

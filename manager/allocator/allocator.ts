@@ -15,6 +15,8 @@ import {
   type Task,
   type TaskStatus,
 } from '#model/task.js'
+import type { Failure } from '#model/monitoring/failure.js'
+import { errorFields } from '#model/monitoring/failure-message.js'
 import { asksForOwnAddress } from '../orchestrator/rules/slot-addresses.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
 import type { Steps } from '../store/steps.js'
@@ -31,6 +33,7 @@ import type { ReleasedAddresses } from './released-addresses.js'
 import { checkAddressesAreFree, keptAddressesOf, SlotKeeper } from './slot-keeper.js'
 import { takenAttachments, withoutStrandedAddresses } from './stranded-addresses.js'
 import { attachmentConfigs, endpointSpecOf, isAllocated, isReady, publishesIngress, virtualIpNetworks } from './vip.js'
+import { SubnetFullError } from './ipam.js'
 
 export interface AllocatorDeps extends LoopDeps {
   /** Without them, networks of plugins wait. */
@@ -59,7 +62,7 @@ class Allocator implements LoopHandler {
   private readonly services = new Set<string>()
   private readonly tasks = new Set<string>()
   /** Why a network or service could not be allocated, by id. Empty for a short wait that is not worth telling. */
-  private readonly problems = new Map<string, string>()
+  private readonly problems = new Map<string, Failure>()
   private readonly stuckTasks = new Set<string>()
   private plugins = new PluginNetworks(undefined, () => undefined)
   private readonly leases: PluginAddresses
@@ -223,7 +226,7 @@ class Allocator implements LoopHandler {
       tx.update('network', allocated)
       this.clearProblem(id)
     } catch (thrown) {
-      this.problem(id, `network ${network.spec.name}: ${messageOf(thrown)}`)
+      this.problem(id, { kind: 'obstacle', detail: `network ${network.spec.name}: ${messageOf(thrown)}` })
     }
   }
 
@@ -265,7 +268,7 @@ class Allocator implements LoopHandler {
       tx.update('service', { ...service, endpoint })
       this.clearProblem(id)
     } catch (thrown) {
-      this.problem(id, messageOf(thrown))
+      this.problem(id, failureOfThrown(thrown))
     }
   }
 
@@ -294,9 +297,16 @@ class Allocator implements LoopHandler {
     const service = task.serviceId === '' ? undefined : tx.get('service', task.serviceId)
     if (task.serviceId !== '' && !service) return
     const timestampMs = this.deps.clock.nowMs()
+    const wait = (failure: Failure): void => {
+      this.stuckTasks.add(id)
+      const error = errorFields(failure)
+      if (task.status.err === error.err) return
+      const message = asksForOwnAddress(task) ? task.status.message : 'waiting for networks and ports'
+      tx.update('task', { ...task, status: { ...task.status, timestampMs, message, ...error } })
+    }
+    const problem = service && this.problems.get(service.id)
+    if (problem) return wait(problem)
     try {
-      const problem = service && this.problems.get(service.id)
-      if (problem !== undefined) throw new Error(problem)
       const networks = this.attach(tx, task, service)
       const status: TaskStatus = {
         state: TaskState.pending,
@@ -310,11 +320,7 @@ class Allocator implements LoopHandler {
       const endpoint = service ? (service.endpoint ?? emptyEndpointOf(service)) : task.endpoint
       tx.update('task', { ...task, networks, endpoint, status })
     } catch (thrown) {
-      this.stuckTasks.add(id)
-      const err = messageOf(thrown)
-      if (task.status.err === err) return
-      const message = asksForOwnAddress(task) ? task.status.message : 'waiting for networks and ports'
-      tx.update('task', { ...task, status: { ...task.status, timestampMs, message, err } })
+      wait(failureOfThrown(thrown))
     }
   }
 
@@ -376,7 +382,7 @@ class Allocator implements LoopHandler {
   }
 
   private waitingFor(network: Network): string {
-    return this.problems.get(network.id) ?? `waiting for network ${network.spec.name} to be allocated`
+    return this.problems.get(network.id)?.detail ?? `waiting for network ${network.spec.name} to be allocated`
   }
 
   private releaseTask(task: Task, nowMs: number): void {
@@ -400,10 +406,11 @@ class Allocator implements LoopHandler {
       if (this.deps.store.view().get('network', id)?.pendingDelete) this.networks.add(id)
   }
 
-  private problem(id: string, why: string): void {
-    const isNew = this.problems.get(id) !== why
+  private problem(id: string, failure: Failure): void {
+    const why = failure.detail
+    const isNew = this.problems.get(id)?.detail !== why
     if (isNew && why !== '') this.deps.log.warn(`allocator: ${why}`)
-    this.problems.set(id, why)
+    this.problems.set(id, failure)
     if (isNew) this.retryTasks()
   }
 
@@ -452,4 +459,11 @@ function* take(set: Set<string>, limit: number): Generator<string> {
 /** The allocation loop; `start` it while leading. `released` are addresses that the last leader has released. */
 export function allocatorLoop(deps: AllocatorDeps, released?: ReleasedAddresses): StoreLoop {
   return new StoreLoop({ ...deps, released }, Allocator)
+}
+
+function failureOfThrown(thrown: unknown): Failure {
+  const detail = messageOf(thrown)
+  return thrown instanceof SubnetFullError
+    ? { kind: 'no-address', name: thrown.subnet, detail }
+    : { kind: 'obstacle', detail }
 }

@@ -17,7 +17,6 @@ import {
   type Prefix,
 } from '#model/networks/subnet.js'
 import { familyOf } from '#model/networks/address-text.js'
-import { noFreeAddressIn } from '#model/task.js'
 
 /** A released address rests for this long, until entries that point to it have expired. */
 export const addressRestMs = 10_000
@@ -81,7 +80,7 @@ export class Subnet {
     if (address !== undefined) return address
     const { usedCount, restingCount } = this.addresses
     const resting = restingCount > 0 ? `, ${restingCount} to be free again within ${addressRestMs / 1000} s` : ''
-    throw new StatusError('exhausted', `${noFreeAddressIn(prefixText(this.block))} (${usedCount} in use${resting})`)
+    throw new SubnetFullError(prefixText(this.block), `${usedCount} in use${resting}`)
   }
 
   /** Reserves a certain address. Throws `conflict` if it has another owner. */
@@ -376,6 +375,15 @@ function allocateFrom(subnets: readonly Subnet[], owner: string, nowMs: number):
     }
   }
   throw last
+}
+
+export class SubnetFullError extends StatusError {
+  constructor(
+    readonly subnet: string,
+    usage: string,
+  ) {
+    super('exhausted', `no address is free in subnet ${subnet} (${usage})`)
+  }
 }
 
 /** A subnet that a node's host is connected to, outside of the swarm. */

@@ -7,6 +7,7 @@ import { dataOf, isOnNode, keepsData } from '#model/data/task-data.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { mayStart, UpdateOrder, type Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
+import { failureMessage } from '#model/monitoring/failure-message.js'
 import { AddressForecast } from './address-forecast.js'
 import { forecastTasks, isIdle, isLive, type TaskChanges } from './task-forecast.js'
 import { ClusterWarnings } from '../orchestrator/cluster-warnings.js'
@@ -148,7 +149,7 @@ export class Forecast {
         : confirm(task, this.nodes.get(task.nodeId), defaultFilters)
     if (!decision || decision.nodeId !== undefined) return ''
     this.addresses.removeTask(task)
-    return decision.why
+    return failureMessage(decision.why)
   }
 
   private newTask(service: Service, where: Place): Task {

@@ -8,6 +8,7 @@ import { isJobMode, UpdateOrder, type Service, type ServiceSpec } from '#model/s
 import { clusterOf } from '#model/services/service-cluster.js'
 import { countSleepingSlots } from '#model/services/sleep.js'
 import { TaskState } from '#model/task-state.js'
+import { failureMessage } from '#model/monitoring/failure-message.js'
 import { describeDirectory, directoryHomeOf } from '../data/rules/directory-homes.js'
 import { movesConcerning } from '../data/rules/moving-volumes.js'
 import { warnOfRivals } from '../data/rules/rival-writers.js'
@@ -16,7 +17,7 @@ import {
   homeProblem,
   ownLocation,
   VolumeHomes,
-  waitText,
+  waitForHome,
   type VolumeHome,
 } from '../data/rules/volume-homes.js'
 import { hasVolumeEach } from '../orchestrator/rules/stop-budget.js'
@@ -186,8 +187,10 @@ function describeWaits(tx: ReadTx, tasks: readonly VolumeUser[], onlyNodeId?: st
       homeProblem(homes, tx.get('node', home.nodeId), task) ??
       (volumeHomes.allows(task, home.nodeId)
         ? undefined
-        : waitText(task, home, 'does not meet its constraints', 'Change the service or that node'))
-    return problem === undefined ? [] : `new tasks of ${task.serviceAnnotations.name}.${task.slot} wait: ${problem}`
+        : waitForHome(task, home, 'does not meet its constraints', 'Change the service or that node'))
+    return problem === undefined
+      ? []
+      : `new tasks of ${task.serviceAnnotations.name}.${task.slot} wait: ${failureMessage(problem)}`
   })
 }
 

@@ -66,7 +66,7 @@ function changeBytes(change: unknown): number {
     return service ? sharedBytes(service) : roughBytes(change)
   }
   const { spec, serviceAnnotations, annotations, endpoint, logDriver, networks, status } = task
-  let bytes = taskBytesMin + status.err.length + status.message.length
+  let bytes = taskBytesMin + 2 * status.err.length + status.message.length
   for (const part of [spec, serviceAnnotations, annotations, endpoint, logDriver]) if (part) bytes += sharedBytes(part)
   for (const { network, aliases, driverOptions } of networks)
     bytes += networkBytes(network) + roughBytes(aliases) + roughBytes(driverOptions)

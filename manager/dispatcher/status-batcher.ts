@@ -71,6 +71,8 @@ export function statusToRecord(
   nowMs: number,
 ): TaskStatus {
   const status = Object.assign({}, withRejection(task, reported), { appliedBy, appliedAtMs: Math.floor(nowMs) })
+  // A node's failures have no causes. Without a limit to their depth, the entry of the log might not be readable.
+  if (status.failure?.cause) delete status.failure
   if (status.traffic) setPrimaryClaim(tx, task, status)
   return status
 }

@@ -13,9 +13,11 @@ import { certificateEventsOf, failureEventsOf } from '#model/http/http-status.js
 import type { Network } from '#model/network.js'
 import type { Node } from '#model/node.js'
 import { isOneOff } from '#model/jobs/one-off.js'
-import { withoutPrivateText } from '#model/monitoring/problem-text.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import type { VolumeStandby } from '#model/data/volume-standby.js'
+import { withoutOutput } from '#model/monitoring/failure.js'
+import { failureMessage } from '#model/monitoring/failure-message.js'
+import { publicText } from '#model/monitoring/public-text.js'
 import { actorAttribute, deploymentEvents } from './deployment-events.js'
 import { moveEvents } from './move-events.js'
 import { problemEvents } from './problem-events.js'
@@ -119,9 +121,13 @@ function clusterEvent(event: StoreEvent, nowMs: number): ClusterEvent | undefine
 
 /** The event of a service's update, once for each decision that the update recorded. */
 function withDecisions(update: ClusterEvent, old: Service, next: Service): ClusterEvent[] {
-  const events = decisionsSince(old.decisions, next.decisions).map(({ kind, reason }) => ({
+  const events = decisionsSince(old.decisions, next.decisions).map(({ kind, reason, failure }) => ({
     ...update,
-    attributes: { ...update.attributes, decision: kind, reason: withoutPrivateText(reason) },
+    attributes: {
+      ...update.attributes,
+      decision: kind,
+      reason: publicText(failure ? failureMessage(withoutOutput(failure)) : reason),
+    },
   }))
   return events.length > 0 ? events : [update]
 }

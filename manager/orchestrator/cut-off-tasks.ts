@@ -3,6 +3,7 @@ import { NodeState, type Node } from '#model/node.js'
 import { firstContactMs, stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
 import { TaskState } from '#model/task-state.js'
 import { isPlaced, type Task, type TaskStatus } from '#model/task.js'
+import { errorFields } from '#model/monitoring/failure-message.js'
 import { batch } from '../store/batch.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import type { Loop } from '../store/loop-scope.js'
@@ -83,7 +84,10 @@ class CutOffTasks implements LoopHandler {
     const seconds = Math.ceil((stoppedAfterMs(task) ?? 0) / 1e3)
     const news: Partial<TaskStatus> = isOver
       ? { state: TaskState.orphaned, message: 'its node has had the time to stop it', err: '', timestampMs: nowMs }
-      : { err: `its node is down, and gets ${seconds}s to stop it before another task starts (--stop-on-disconnect)` }
+      : errorFields({
+          kind: 'obstacle',
+          detail: `its node is down, and gets ${seconds}s to stop it before another task starts (--stop-on-disconnect)`,
+        })
     tx.update('task', { ...task, status: { ...task.status, ...news, appliedAtMs: nowMs } })
   }
 }

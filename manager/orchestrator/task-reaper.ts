@@ -1,7 +1,8 @@
 import { defaults } from '#model/defaults.js'
 import { TaskState } from '#model/task-state.js'
-import { isPlaced, isWithdrawn, waitsForStartOrder, type Task } from '#model/task.js'
+import { isPlaced, isWithdrawn, type Task } from '#model/task.js'
 import type { Service } from '#model/service.js'
+import { awaitsTurn } from '#model/monitoring/failure-of.js'
 import { batch } from '../store/batch.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
@@ -216,7 +217,7 @@ class TaskReaper implements LoopHandler {
     await batch(this.deps.store, ids, (tx, id) => {
       const task = tx.get('task', id)
       if (!task || !isWithdrawn(task)) return
-      if (task.status.err === '' || task.status.message === waitsForStartOrder) return tx.remove('task', id)
+      if (task.status.err === '' || awaitsTurn(task)) return tx.remove('task', id)
       const ended = { state: TaskState.shutdown, timestampMs, appliedAtMs: timestampMs, message: 'shutdown' }
       tx.update('task', { ...task, status: { ...task.status, ...ended } })
     })

@@ -53,6 +53,6 @@ export function placeMember(
   const name = nodeName(last)
   const remedy = isDrained ? `Run "skep node update --availability active ${name}"` : `Wait for ${name}`
   const state = isDrained ? 'is drained' : 'cannot take it yet'
-  const why = `no suitable node (${name} ${state}, and no other node without a member of ${cluster.name} can take it). ${remedy}, or add a node`
-  return { task, nodeId: undefined, why }
+  const detail = `${name} ${state}, and no other node without a member of ${cluster.name} can take it`
+  return { task, nodeId: undefined, why: { kind: 'unschedulable', detail, remedy: `${remedy}, or add a node` } }
 }

@@ -1,4 +1,5 @@
 import type { Task } from '#model/task.js'
+import type { Failure } from '#model/monitoring/failure.js'
 import { constraintFilter } from './filters/constraint.js'
 import { devicesFilter } from './filters/devices.js'
 import { encryptionFilter } from './filters/encryption.js'
@@ -49,14 +50,14 @@ export class Pipeline {
     return this.refusal(node) === undefined
   }
 
-  /** `no suitable node (insufficient memory on 3 nodes; 2 nodes drained)`, the most frequent reason first. */
-  explain(nodes: readonly NodeInfo[]): string {
+  /** Gives reasons such as `insufficient memory on 3 nodes; 2 nodes drained`, the most frequent first. */
+  explain(nodes: readonly NodeInfo[]): Failure {
     const counts = new Map<Refusal, number>()
     for (const node of nodes) {
       const refusal = this.refusal(node)
       if (refusal) counts.set(refusal, (counts.get(refusal) ?? 0) + 1)
     }
     const reasons = [...counts].sort((a, b) => b[1] - a[1]).map(([refusal, count]) => refusal(count))
-    return reasons.length > 0 ? `no suitable node (${reasons.join('; ')})` : 'no suitable node'
+    return { kind: 'unschedulable', ...(reasons.length > 0 && { detail: reasons.join('; ') }) }
   }
 }

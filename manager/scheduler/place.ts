@@ -5,6 +5,7 @@ import type { GenericResource } from '#model/services/resources.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import type { VolumeAttachment } from '#model/volume.js'
+import type { Failure } from '#model/monitoring/failure.js'
 import { isWorthWaitingFor } from './directory-preference.js'
 import type { Filter } from './filters/filter.js'
 import { readyFilter } from './filters/ready.js'
@@ -14,13 +15,12 @@ import { failuresMax, type NodeInfo } from './node-info.js'
 import { Pipeline } from './pipeline.js'
 import { placeOnTree, spreadTree, type SpreadTree } from './spread.js'
 import type { VolumeSet } from './volume-set.js'
-import { homeProblem, waitText, type VolumeHome, type VolumeHomes } from '../data/rules/volume-homes.js'
+import { homeProblem, waitForHome, type VolumeHome, type VolumeHomes } from '../data/rules/volume-homes.js'
 
 /** The node for a task, or why there is none. */
 export type Decision =
   | { task: Task; nodeId: NodeId; generic: GenericResource[]; volumes?: VolumeAttachment[]; inPlace?: boolean }
-  /** `message`: the status of the task, if it does not wait for a node. */
-  | { task: Task; nodeId: undefined; why: string; message?: string }
+  | { task: Task; nodeId: undefined; why: Failure }
 
 /** Gives the task the best of these nodes, and counts it there. */
 export type PlaceAmong = (nodes: readonly NodeInfo[]) => Decision
@@ -97,13 +97,13 @@ function placeAtHome(
   const home = must(homes[0], 'the task has a home')
   const node = nodes.get(home.nodeId)
   const why = homeProblem(homes, node?.node, task)
-  if (why !== undefined || !node) return { task, nodeId: undefined, why: why ?? '' }
+  if (why || !node) return { task, nodeId: undefined, why: why ?? { kind: 'unschedulable' } }
   // `homeProblem` has judged the node's state, and knows when a drain does not count.
   const others = filters.filter((filter) => filter !== readyFilter)
   const refusal = new Pipeline(task, others).refusal(node)
   if (!refusal) return settle(task, node, volumes)
   const problem = `cannot take it: ${refusal(1)}`
-  return { task, nodeId: undefined, why: waitText(task, home, problem, 'Change the service or that node') }
+  return { task, nodeId: undefined, why: waitForHome(task, home, problem, 'Change the service or that node') }
 }
 
 /**
@@ -116,7 +116,7 @@ class GroupPlacer {
   private readonly preferences: readonly string[]
   /** All nodes by rank. Made when it is needed. */
   private tree: SpreadTree | undefined
-  private why: string | undefined
+  private why: Failure | undefined
 
   /** `like` is any task of the group. Between two calls, other tasks may only be added to the nodes. */
   constructor(
@@ -188,7 +188,7 @@ export function confirm(
   filters: readonly Filter[],
   volumes?: VolumeSet,
 ): Decision {
-  if (!node) return { task, nodeId: undefined, why: 'no suitable node (its node was removed)' }
+  if (!node) return { task, nodeId: undefined, why: { kind: 'unschedulable', detail: 'its node was removed' } }
   const pipeline = new Pipeline(task, filters)
   return pipeline.accepts(node)
     ? settle(task, node, volumes)

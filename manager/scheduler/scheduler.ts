@@ -13,6 +13,9 @@ import {
 } from '#model/task.js'
 import { TaskState, isFailure } from '#model/task-state.js'
 import type { Volume } from '#model/volume.js'
+import type { Failure } from '#model/monitoring/failure.js'
+import { errorFields } from '#model/monitoring/failure-message.js'
+import { failureOfStartOrder } from '#model/monitoring/failure-of.js'
 import { withCheckedImage } from './checked-image.js'
 import type { Filter } from './filters/filter.js'
 import { volumeHomeFilter } from './filters/volume-home.js'
@@ -250,21 +253,24 @@ export class Scheduler implements LoopHandler {
   }
 
   /** The reason why the task may not start yet. Undefined if it may. */
-  private startsLater(task: Task): string | undefined {
+  private startsLater(task: Task): Failure | undefined {
     const view = this.deps.store.view()
     const service = task.serviceId === '' ? undefined : view.get('service', task.serviceId)
     // Without its service, the task no longer stays with its volume, and would start elsewhere with an empty one.
     // The task of a job would run, whatever it has waited for.
     const needsService = task.jobIteration !== undefined || hasData(task)
-    if (!service && task.serviceId !== '' && needsService) return 'its service was removed'
-    if (service && isAbandoned(service, task.specVersion)) return 'its job was rolled back'
+    if (!service && task.serviceId !== '' && needsService)
+      return { kind: 'obstacle', detail: 'its service was removed' }
+    if (service && isAbandoned(service, task.specVersion))
+      return { kind: 'obstacle', detail: 'its job was rolled back' }
     if (service && !mayStart(service, task.specVersion))
-      return service.startOrder?.waitsFor || 'waits for other services'
+      return failureOfStartOrder(service.startOrder) ?? { kind: 'waiting', detail: 'waits for other services' }
+    const waiting = (detail: string | undefined): Failure | undefined =>
+      detail ? { kind: 'waiting', detail } : undefined
     return (
-      (service && waitForWake(view, service)) ??
-      waitForMove(view, task) ??
+      waiting((service && waitForWake(view, service)) ?? waitForMove(view, task)) ??
       waitForRival(view, task) ??
-      this.oneOffs.obstacle(view, task)
+      waiting(this.oneOffs.obstacle(view, task))
     )
   }
 
@@ -275,7 +281,7 @@ export class Scheduler implements LoopHandler {
   }
 
   private postpone(task: Task): Decision {
-    return { task, nodeId: undefined, why: this.startsLater(task) ?? '', message: waitsForStartOrder }
+    return { task, nodeId: undefined, why: { kind: 'waiting', ...this.startsLater(task), awaits: 'turn' } }
   }
 
   /** `choose` may decide about the first few tasks only. */
@@ -332,13 +338,14 @@ export class Scheduler implements LoopHandler {
     if (task.desiredState > TaskState.complete) return false
     const timestampMs = this.deps.clock.nowMs()
     if (decision.nodeId === undefined) {
-      const message =
-        decision.message ??
-        (this.succession(tx).fitsOnlyAfterPredecessor(task) ? waitsForPredecessor : pendingScheduling)
-      if (task.status.err === decision.why && task.status.message === message) return true
+      const { why } = decision
+      const needsRoom = !why.awaits && this.succession(tx).fitsOnlyAfterPredecessor(task)
+      const error = errorFields(needsRoom ? { ...why, awaits: 'predecessor' } : why)
+      const message = why.awaits ? waitsForStartOrder : needsRoom ? waitsForPredecessor : pendingScheduling
+      if (task.status.err === error.err && task.status.message === message) return true
       tx.update('task', {
         ...task,
-        status: { ...task.status, timestampMs, appliedAtMs: timestampMs, message, err: decision.why },
+        status: { ...task.status, timestampMs, appliedAtMs: timestampMs, message, ...error },
       })
       return true
     }

@@ -5,6 +5,9 @@ import { deepEqual } from '#model/schema/equality.js'
 import { parseRepositoryAddress } from '#model/stacks/repository-address.js'
 import type { SourceChange, SourceDetails, SyncRequest } from '#model/stacks/source-requests.js'
 import { checkStackName } from '#model/stacks/stack.js'
+import { withoutOutput } from '#model/monitoring/failure.js'
+import { failureOfRevision } from '#model/monitoring/failure-of.js'
+import { describeRevisionFailure } from '#model/monitoring/failure-text.js'
 import { type StackSource } from '#model/stacks/stack-source.js'
 import { changeSettings } from './settings.js'
 import { isGranted } from '../specs/access/owners.js'
@@ -90,7 +93,9 @@ function describeSource(tx: ReadTx, source: StackSource): SourceDetails {
   const summary = summarizeSource(tx, source)
   const revision = head?.state === 'applied' ? applied?.revision : undefined
   const hasFailed = summary.state === 'failed' || summary.state === 'rolled back'
-  const verdict = tx.get('stack', id)?.revisions.find(({ number }) => number === revision)?.message
+  const judged = tx.get('stack', id)?.revisions.find(({ number }) => number === revision)
+  const failure = judged && failureOfRevision(judged)
+  const verdict = failure ? describeRevisionFailure(withoutOutput(failure)) : judged?.message
   return {
     summary,
     files: settings.files,

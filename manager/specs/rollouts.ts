@@ -1,7 +1,9 @@
 import { isOneOff } from '#model/jobs/one-off.js'
 import { isJobMode, type Service } from '#model/service.js'
-import { openRolloutOf, taskIdIn, withRolloutVerdict, type Rollouts } from '#model/services/rollout-record.js'
+import { openRolloutOf, withRolloutVerdict, type Rollouts } from '#model/services/rollout-record.js'
 import { preStartOwnerOf } from '#model/settings/own-labels.js'
+import type { Failure } from '#model/monitoring/failure.js'
+import { messageFields } from '#model/monitoring/failure-message.js'
 import { isSameRevision } from '../stacks/rules/same-revision.js'
 import type { ReadTx } from '../store/store.js'
 
@@ -18,15 +20,14 @@ export function firstRollout(service: Pick<Service, 'spec'>): Pick<Service, 'rol
  * The records of `next`, which is `old` after a change by a user or, with `failure`, after an automatic rollback. The
  * change gives the one before it its verdict, unless it asks for the same version: then both share one.
  */
-export function nextRollout(tx: ReadTx, old: Service, next: Service, failure?: string): Pick<Service, 'rollouts'> {
+export function nextRollout(tx: ReadTx, old: Service, next: Service, failure?: Failure): Pick<Service, 'rollouts'> {
   if (!firstRollout(next).rollouts) return {}
   const isJoined = failure === undefined && openRolloutOf(old) && isSameRevision(old.spec, next.spec)
   if (isJoined && old.rollouts) return { rollouts: old.rollouts }
-  const taskId = failure && taskIdIn(failure)
   const verdict =
     failure === undefined
       ? ({ outcome: 'superseded', message: '' } as const)
-      : ({ outcome: 'rolled_back', message: failure, ...(taskId && { taskId }) } as const)
+      : ({ outcome: 'rolled_back', ...messageFields(failure) } as const)
   const { recent }: Rollouts = old.rollouts ? withRolloutVerdict(old.rollouts, verdict) : { recent: [] }
   // Clients find a change by the version that the service had before it. A write that is under way has none yet.
   const id = Math.max(old.meta.version > 0 ? old.meta.version : tx.index, (recent.at(-1)?.id ?? 0) + 1)

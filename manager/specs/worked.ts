@@ -41,7 +41,7 @@ export function historyAfterUpdate(
   const keeps = keepsPrevious(tx, service, spec)
   // Other services have tasks that show the start order that nothing is to be rolled out.
   const staysReady = isSame && (isAsleep(spec) || service.runs !== undefined) && !hasActivity(service, 'held')
-  const startOrder = { followed: {}, ...service.startOrder, waitsFor: '', readyVersion: specVersion }
+  const startOrder = { followed: service.startOrder?.followed ?? {}, waitsFor: '', readyVersion: specVersion }
   return {
     ...(!keeps && { previousSpec: service.spec, previousSpecVersion: service.specVersion }),
     worked: { current: current && isSame, previous: keeps ? previous : current },

@@ -6,6 +6,8 @@ import { deepEqual } from '#model/schema/equality.js'
 import type { ServiceId } from '#model/ids.js'
 import { isJobMode, UpdateState, type Service, type ServiceSpec } from '#model/service.js'
 import { workedOf } from '#model/services/worked.js'
+import type { Failure } from '#model/monitoring/failure.js'
+import { failureMessage, messageFields } from '#model/monitoring/failure-message.js'
 import { confinementOf } from './access/services.js'
 import { admit, type Admitted } from './admit.js'
 import { withCanary } from './canaries.js'
@@ -39,8 +41,8 @@ export type SpecChange =
   /** The rollback of a stack. The spec has run before, so it has no canary, and neither waits nor runs its `pre_start`. */
   | { cause: 'restore'; service: Service; spec: ServiceSpec }
   | { cause: 'restore'; id: ServiceId; spec: ServiceSpec }
-  /** An automatic rollback. `message` says what has failed. */
-  | { cause: 'failed-update'; service: Service; message: string }
+  /** An automatic rollback. */
+  | { cause: 'failed-update'; service: Service; failure: Failure }
 
 /** The client or loop that asks for a change, and the time of the change. */
 export interface Origin {
@@ -55,9 +57,6 @@ export interface Written {
   /** For the answer to whoever asked. */
   warnings: string[]
 }
-
-/** In the status of an automatic rollback, this comes before what it takes away. */
-export const lossesMark = '. Warning: '
 
 /**
  * Admits a spec and stores it. Nothing else sets a service's `spec`, `previousSpec` or their versions. A spec that is not
@@ -97,7 +96,7 @@ export function writeSpec(tx: WriteTx, change: SpecChange, { actor, nowMs, along
     const { replaces: _, confinement: _old, failedDigests: _known, ...service } = changed(tx, change, admitted, nowMs)
     const digests = failedDigestsAfter(change.service, admitted.spec, actor, isRollback)
     const failed = digests.length > 0 && { failedDigests: { digests } }
-    const failure = change.cause === 'failed-update' ? change.message : undefined
+    const failure = change.cause === 'failed-update' ? change.failure : undefined
     const rollouts = isWithoutRollout(change.cause, service) ? {} : nextRollout(tx, change.service, service, failure)
     tx.update(
       'service',
@@ -176,13 +175,13 @@ function changed(
       }
     }
     case 'failed-update': {
-      const message = losses.length > 0 ? change.message + lossesMark + losses.join('; ') : change.message
+      const failure = { ...change.failure, ...(losses.length > 0 && { warning: losses.join('; ') }) }
       const { tolerated: _, ...status } = service.updateStatus ?? {}
       const updateStatus = {
         ...status,
         state: UpdateState.rollbackStarted,
-        message,
-        failure: change.message,
+        ...messageFields(failure),
+        rollbackReason: failureMessage(change.failure),
       }
       return { ...rolledBack(service, spec), updateStatus }
     }

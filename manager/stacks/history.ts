@@ -40,7 +40,7 @@ export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<S
     const verdict = yield* judgeAtAGlance(tx, name, last, nowMs)
     // The store has no message that changes with each task, and no verdict on a history that has not begun.
     const judged = tx.get('stack', name) ? last : withVerdict(last, verdict, nowMs)
-    revisions[revisions.length - 1] = { ...judged, message: verdict.message }
+    revisions[revisions.length - 1] = judged.outcome === 'running' ? { ...judged, message: verdict.message } : judged
   }
   const changes = changesByRevision(tx, name)
   const namesOf = (kind: MemberKind): string[] =>

@@ -3,13 +3,14 @@ import type { Service, ServiceSpec } from '#model/service.js'
 import { openRolloutOf, verdictLengthMax } from '#model/services/rollout-record.js'
 import { shortName } from '#model/stacks/stack.js'
 import type { StoredRevision } from '#model/stacks/stack-record.js'
-import { isFailure, TaskState } from '#model/task-state.js'
+import { withoutOutput, type Failure } from '#model/monitoring/failure.js'
+import { messageFields, revisionMessage } from '#model/monitoring/failure-message.js'
+import { failureOfUpdate } from '#model/monitoring/failure-of.js'
 import { isSameRevision, membersOf } from './members.js'
 import { entriesOf } from './rules/stack-entries.js'
 import { judgeService } from './service-verdict.js'
 import { completed, judgeTasks, type Verdict } from './task-verdict.js'
 import { glance } from './watch.js'
-import { byStatusTime, statusTimeMs } from '../orchestrator/slots.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
 
@@ -21,7 +22,10 @@ export function isWatched({ outcome, hasWorked }: StoredRevision): boolean {
   return outcome === 'running' || (outcome === 'failed' && !hasWorked)
 }
 
-/** What the services of a stack show about its newest revision. One that the revision has left alone only gets a remark. */
+/**
+ * What the services of a stack show about its newest revision. One that the revision has left alone only gets a remark.
+ * The message has no private output.
+ */
 export function* judge(
   tx: ReadTx,
   stack: string,
@@ -33,18 +37,25 @@ export function* judge(
   let isUp = true
   for (const service of membersOf(tx, stack, 'service')) {
     const entry = entriesOf(tx, stack, 'service', service.spec.name).at(-1)
-    const verdict = findRollback(tx, service, entry?.service, revision) ?? inShort(tx, verdictOf(service))
+    const verdict = findRollback(service, entry?.service) ?? verdictOf(service)
+    const { failure } = verdict
+    const message = failure ? revisionMessage(withoutOutput(failure)) : verdict.message
     const name = shortName(stack, service.spec.name)
     const isChanged = !entry || (entry.revision === revision.number && entry.action !== 'unchanged')
     if (isChanged || verdict.outcome === 'rolled_back' || hasRolloutSince(service, revision.timeMs)) {
       isUp &&= verdict.outcome === 'completed' || verdict.isUp === true
-      if (verdict.outcome === 'completed' && verdict.message !== '') remark ||= `${name}: ${verdict.message}`
-      if (ranks[verdict.outcome] > ranks[worst.outcome]) worst = { ...verdict, message: `${name}: ${verdict.message}` }
+      if (verdict.outcome === 'completed' && message !== '') remark ||= `${name}: ${message}`
+      if (ranks[verdict.outcome] > ranks[worst.outcome])
+        worst = {
+          ...verdict,
+          message: `${name}: ${message}`,
+          ...(failure && { failure: { ...failure, service: name } }),
+        }
     } else if (verdict.outcome !== 'completed' && !verdict.isUp)
-      remark ||= `${name}, which it has not changed: ${verdict.message}`
+      remark ||= `${name}, which it has not changed: ${message}`
     yield
   }
-  return { outcome: worst.outcome, message: (worst.message || remark).slice(0, verdictLengthMax), isUp }
+  return { ...worst, message: (worst.message || remark).slice(0, verdictLengthMax), isUp }
 }
 
 /** As `judge`, for those that have not watched the tasks. A change whose verdict is due does not count as completed. */
@@ -70,33 +81,18 @@ function hasRolloutSince(service: Service, sinceMs: number): boolean {
 
 /** The revision after a look, which is the same object if there is no news. A verdict never changes. */
 export function withVerdict(revision: StoredRevision, verdict: Verdict, nowMs: number): StoredRevision {
-  const { outcome, message, isUp } = verdict
+  const { outcome, message, failure, isUp } = verdict
   if (revision.outcome !== 'running')
     return isWatched(revision) && outcome === 'completed' ? { ...revision, hasWorked: true } : revision
   if (outcome === 'running') return revision
-  return { ...revision, outcome, message, endedAtMs: nowMs, ...(outcome === 'failed' && isUp && { hasWorked: true }) }
+  const why = failure ? { message: revisionMessage(failure).slice(0, verdictLengthMax), failure } : { message }
+  return { ...revision, outcome, ...why, endedAtMs: nowMs, ...(outcome === 'failed' && isUp && { hasWorked: true }) }
 }
 
 /** Whatever a user changes is recorded, so a service with another spec has gone back by itself. */
-function findRollback(
-  tx: ReadTx,
-  service: Service,
-  recorded: ServiceSpec | undefined,
-  { timeMs }: StoredRevision,
-): Verdict | undefined {
+function findRollback(service: Service, recorded: ServiceSpec | undefined): Verdict | undefined {
   if (!recorded || isSameRevision(recorded, service.spec)) return undefined
-  const failed = tx.tasksByService(service.id).filter((task) => isFailure(task.status.state))
-  const last = failed.sort(byStatusTime).at(-1)
-  const err = last && statusTimeMs(last) >= timeMs ? last.status.err : ''
-  return { outcome: 'rolled_back', message: `its update was rolled back${err && `: ${err}`}` }
-}
-
-/** A history outlives tasks, so it has their errors in place of their ids. */
-function inShort(tx: ReadTx, verdict: Verdict): Verdict {
-  if (verdict.outcome !== 'failed') return verdict
-  const message = verdict.message.replace(/ due to failure or early termination of task \w+/, '')
-  const { state, err = '' } = tx.get('task', verdict.taskId ?? '')?.status ?? {}
-  if (/^(update|rollback) paused|^it waits/.test(message))
-    return { ...verdict, message: err === '' || message.includes(err) ? message : `${message}: ${err}` }
-  return { ...verdict, message: err || (state === TaskState.complete ? 'its tasks exit' : message) }
+  const cause = failureOfUpdate(service)?.cause
+  const failure: Failure = { kind: 'rolled-back', ...(cause && { cause }) }
+  return { outcome: 'rolled_back', ...messageFields(failure) }
 }

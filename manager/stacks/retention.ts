@@ -1,5 +1,7 @@
 import { defaults } from '#model/defaults.js'
 import type { Stack, StoredRevision } from '#model/stacks/stack-record.js'
+import { isUnschedulable } from '#model/monitoring/failure.js'
+import { failureOfRevision } from '#model/monitoring/failure-of.js'
 import { listFailedDigests, sourceOf } from './rules/source.js'
 import { entriesOf } from './rules/stack-entries.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
@@ -25,7 +27,7 @@ export function lastGoodRevision(revisions: readonly StoredRevision[]): StoredRe
   const good = versions.slice(0, -1).findLast((version) => version.some(hasCompleted)) ?? revisions.slice(0, -1)
   // One service that never found a node must not keep a user from the only revision that there is to go back to.
   const [first] = revisions
-  const hadNoChance = first?.outcome === 'superseded' || first?.message.includes('no suitable node')
+  const hadNoChance = first && (first.outcome === 'superseded' || isUnschedulable(failureOfRevision(first)))
   const only = revisions.length === 2 && hadNoChance ? first : undefined
   return good.find(hasCompleted) ?? only
 }

@@ -1,17 +1,19 @@
 import { NodeState } from '#model/node.js'
 import { UpdateState, type Service } from '#model/service.js'
 import { hasActivity } from '#model/services/activity.js'
-import { openRolloutOf, taskIdIn } from '#model/services/rollout-record.js'
+import { openRolloutOf } from '#model/services/rollout-record.js'
 import { isAsleep } from '#model/services/sleep.js'
-import { failingMinMs, startFailures, waitingMaxMs } from '#model/services/start-limits.js'
+import { failingMinMs, waitingMaxMs } from '#model/services/start-limits.js'
 import { preStartJobName, preStartOwnerOf } from '#model/settings/own-labels.js'
 import { TaskState } from '#model/task-state.js'
-import { waitsForPreStart } from '#model/task.js'
+import { withoutOutput } from '#model/monitoring/failure.js'
+import { failureMessage } from '#model/monitoring/failure-message.js'
+import { failureOfStartOrder, failureOfUpdate } from '#model/monitoring/failure-of.js'
 import { budgetOf, membersIn } from '../orchestrator/rules/stop-budget.js'
 import { findUnmet } from '../orchestrator/start-order/conditions.js'
 import { hasSurplusMembers } from '../orchestrator/wanted-stops.js'
 import type { ReadTx } from '../store/store.js'
-import { completed, judgeTasks, type Verdict } from './task-verdict.js'
+import { completed, failedWith, judgeTasks, type Verdict } from './task-verdict.js'
 import type { Watch } from './watch.js'
 
 /** A pull that takes longer goes on without a command that waits for it. */
@@ -24,11 +26,8 @@ const firstPullCheckMs = 250
  */
 export function judgeService(tx: ReadTx, service: Service, watch: Watch, waiters: readonly string[] = []): Verdict {
   const { spec, updateStatus } = service
-  if (hasActivity(service, 'failed')) {
-    const message = updateStatus?.message ?? ''
-    const taskId = taskIdIn(message)
-    return { outcome: 'failed', message, ...(taskId && { taskId }) }
-  }
+  const failure = hasActivity(service, 'failed') ? failureOfUpdate(service) : undefined
+  if (failure) return { outcome: 'failed', message: updateStatus?.message ?? '', failure }
   if (service.runs || isAsleep(spec)) return service.canary ? waitsAtCanary : completed
   if (hasActivity(service, 'held')) return judgeHeld(tx, service, watch, waiters)
   if (service.canary) return waitsAtCanary
@@ -66,40 +65,33 @@ function judgeUpdate(tx: ReadTx, service: Service, watch: Watch): Verdict {
   const broken =
     budget && membersIn(tx, budget).find((one) => awaited.includes(one.name) && hasActivity(one.service, 'failed'))
   if (broken && watch.hasHeld(`${service.id} ${broken.name}`, failingMinMs))
-    return { outcome: 'failed', message: startFailures.failedMember(broken.name) }
+    return failedWith({ kind: 'member-failed', name: broken.name })
   return { outcome: 'running', message: 'is being updated' }
 }
 
 /** A version may wait for as long as its dependencies and its `pre_start` are on their way. */
 function judgeHeld(tx: ReadTx, service: Service, watch: Watch, waiters: readonly string[]): Verdict {
-  const waitsFor = service.startOrder?.waitsFor ?? ''
-  const waiting: Verdict = { outcome: 'running', message: waitsFor || 'waits to start' }
+  const wait = failureOfStartOrder(service.startOrder)
   // The start order may yet find that there is nothing to wait for.
-  if (waitsFor === '') return waiting
+  if (!wait) return { outcome: 'running', message: 'waits to start' }
+  const waiting: Verdict = { outcome: 'running', message: failureMessage(withoutOutput(wait)) }
   const isStuck = (why: string): boolean => watch.hasHeld(`${service.id} ${why}`, waitingMaxMs)
-  const failed = (message: string, { taskId }: Partial<Verdict> = {}): Verdict => ({
-    outcome: 'failed',
-    message,
-    ...(taskId && { taskId }),
-  })
   const unmet = waiters.includes(service.id) ? [] : findUnmet(tx, service)
   for (const name of unmet) {
     const other = tx.byName('service', name)
     if (!other) {
-      if (isStuck(name)) return failed(startFailures.missingDependency(name))
+      if (isStuck(name)) return failedWith({ kind: 'dependency-missing', name })
       continue
     }
-    if (other.updateStatus?.state.startsWith('rollback')) return failed(startFailures.rolledBackDependency(name))
-    const verdict = judgeService(tx, other, watch, [...waiters, service.id])
-    if (verdict.outcome !== 'failed') continue
+    if (other.updateStatus?.state.startsWith('rollback')) return failedWith({ kind: 'dependency-rolled-back', name })
+    const { failure: cause } = judgeService(tx, other, watch, [...waiters, service.id])
     const isPaused = other.updateStatus?.state === UpdateState.paused
-    return failed(startFailures[isPaused ? 'pausedDependency' : 'failedDependency'](name, verdict.message), verdict)
+    if (cause) return failedWith({ kind: isPaused ? 'dependency-paused' : 'dependency-failed', name, cause })
   }
   if (unmet.length > 0) return waiting
-  const job = waitsFor === waitsForPreStart ? tx.byName('service', preStartJobName(service)) : undefined
-  if (!job || preStartOwnerOf(job) !== service.id) return isStuck(waitsFor) ? failed(`it ${waitsFor}`) : waiting
-  const verdict = judgeTasks(tx, job, watch)
-  return verdict.outcome === 'failed'
-    ? failed(startFailures.failedDependency(job.spec.name, verdict.message), verdict)
-    : waiting
+  const job = wait.kind === 'pre-start-running' ? tx.byName('service', preStartJobName(service)) : undefined
+  if (!job || preStartOwnerOf(job) !== service.id)
+    return isStuck(waiting.message) ? failedWith({ kind: 'held', cause: wait }) : waiting
+  const { failure: cause } = judgeTasks(tx, job, watch)
+  return cause ? failedWith({ kind: 'dependency-failed', name: job.spec.name, cause }) : waiting
 }

@@ -5,8 +5,11 @@ import { autoscaleOf, awakeReplicasMin } from '#model/services/autoscale.js'
 import { defaultMonitorMs, monitorMsOf, steadyAfterMs, trialMsOf } from '#model/services/lasting.js'
 import * as limits from '#model/services/start-limits.js'
 import { TaskState, isFailure } from '#model/task-state.js'
-import { waitsForStartOrder, type Task } from '#model/task.js'
+import type { Task } from '#model/task.js'
 import { getsTraffic, isBack, lacksPrimary, whyNoTraffic } from '#model/services/traffic.js'
+import type { Failure } from '#model/monitoring/failure.js'
+import { failureMessage, messageFields } from '#model/monitoring/failure-message.js'
+import { awaitsTurn, failureOfTask, publicErrorOf } from '#model/monitoring/failure-of.js'
 import { listPrimaryPeers } from '../orchestrator/rules/primary-peers.js'
 import { byCreation, byStatusTime, groupBySlot, isGlobal, isJob, isWanted } from '../orchestrator/slots.js'
 import { isTaskDirty } from '../orchestrator/task-factory.js'
@@ -15,16 +18,22 @@ import type { Watch } from './watch.js'
 
 export interface Verdict {
   outcome: 'running' | 'completed' | 'failed' | 'rolled_back'
+  /** Only a message with a `failure` may have private output. */
   message: string
-  /** The task that shows the failure. */
-  taskId?: string
+  /** Set if it has failed or was rolled back. */
+  failure?: Failure
   /** Whether it has all the tasks that it can have, although it has not completed. */
   isUp?: boolean
 }
 
 export const completed: Verdict = { outcome: 'completed', message: '' }
 
-const { startFailures } = limits
+export const failedWith = (failure: Failure): Verdict => ({ outcome: 'failed', ...messageFields(failure) })
+
+/** The verdict on a failure that counts only if it lasts. */
+const failedIf = (isOver: boolean, failure: Failure): Verdict =>
+  isOver ? failedWith(failure) : { outcome: 'running', message: failureMessage(failure) }
+
 /** The orchestrator fills a slot again in a later step if the spec is new. */
 const refillMaxMs = 1_000
 
@@ -52,12 +61,11 @@ export function judgeTasks(tx: ReadTx, service: Service, watch: Watch): Verdict 
     if (!hasOld && (isDone || (up && hasLasted(tx, up, trialMsOf(monitorMs, followsCrashes(up, failed)), watch))))
       counts.proven++
     else if (!isDone) failure ??= findFailure(service, { key, current, failed, hasOld }, watch)
-    obstacle ??= current.find((task) => isWanted(task) && task.status.err !== '')?.status.err
-    obstacle ??= findWithheld(current)?.message
+    obstacle ??= describeObstacle(current)
   }
   if (slots.size === 0 && isGlobal(service)) {
     const hasNoNode = watch.hasHeld(`${service.id} no task`, limits.missingMaxMs)
-    return { outcome: hasNoNode ? 'failed' : 'running', message: startFailures.noNode, isUp: true }
+    return { ...failedIf(hasNoNode, { kind: 'no-node' }), isUp: true }
   }
   const hasOld = [...slots.values()].some((slot) => slot.hasOld)
   if (hasOld || counts.proven < needed) {
@@ -68,7 +76,7 @@ export function judgeTasks(tx: ReadTx, service: Service, watch: Watch): Verdict 
   }
   if (lacksPrimary(tx.tasksByService(service.id)) && !listPrimaryPeers(tx, service.id).some(getsTraffic)) {
     const isOver = watch.hasHeld(`${service.id} no primary`, limits.waitingMaxMs)
-    return { outcome: isOver ? 'failed' : 'running', message: startFailures.noPrimary }
+    return failedIf(isOver, { kind: 'no-primary' })
   }
   // Nodes need a moment for a change that starts no task, such as a new route or fewer replicas.
   const changedAtMs = service.specChangedAtMs ?? service.meta.createdAtMs
@@ -78,10 +86,17 @@ export function judgeTasks(tx: ReadTx, service: Service, watch: Watch): Verdict 
   return { outcome: 'running', message: 'it has just changed', isUp: true }
 }
 
-/** A task that runs, and that only its traffic check keeps from counting. */
-function findWithheld(tasks: readonly Task[]): { task: Task; message: string } | undefined {
+function describeObstacle(tasks: readonly Task[]): string | undefined {
+  const waiting = tasks.find((task) => isWanted(task) && task.status.err !== '')
+  if (waiting) return publicErrorOf(waiting)
+  const withheld = findWithheld(tasks)
+  return withheld && failureMessage(withheld)
+}
+
+/** The failure of a task that runs, and that only its traffic check keeps from counting. */
+function findWithheld(tasks: readonly Task[]): Failure | undefined {
   const task = tasks.find((one) => whyNoTraffic(one) !== undefined && !isBack(one))
-  return task && { task, message: startFailures.noTraffic(whyNoTraffic(task) ?? '') }
+  return task && { kind: 'no-traffic', taskId: task.id, nodeId: task.nodeId, detail: whyNoTraffic(task) ?? '' }
 }
 
 /** Names the nodes on which a global service still runs an older version. Empty if there are none. */
@@ -170,30 +185,26 @@ function findFailure(
   watch: Watch,
 ): Verdict | undefined {
   const slot = `${service.id} ${service.specVersion} ${key}`
-  const failure = (message: string, task: Task | undefined): Verdict => ({
-    outcome: 'failed',
-    message,
-    ...(task && { taskId: task.id }),
-  })
+  const failure = (what: Failure, task: Task | undefined): Verdict =>
+    failedWith({ ...what, ...(task && { cause: failureOfTask(task) }) })
   const latest = failed.at(-1)
   const wanted = current.filter(isWanted)
   if (wanted.length === 0 && !hasOld) {
     const newest = current.toSorted(byCreation).at(-1)
     const isOver = watch.hasHeld(`${slot} empty`, newest === latest ? refillMaxMs : limits.missingMaxMs)
-    return isOver ? failure(startFailures.ended, latest ?? newest) : undefined
+    return isOver ? failure({ kind: 'not-restarted' }, latest ?? newest) : undefined
   }
   const waiting = wanted.find(
-    ({ status }) => status.err !== '' && status.state < TaskState.running && status.message !== waitsForStartOrder,
+    ({ status }) => status.err !== '' && status.state < TaskState.running && !awaitsTurn({ status }),
   )
   if (waiting) {
     const { state } = waiting.status
     const startPeriodNs = state === TaskState.starting ? waiting.spec.container?.healthCheck?.startPeriodNs : 0
     if (watch.hasHeld(`${slot} waiting`, limits.waitingMaxMs + (startPeriodNs ?? 0) / 1e6))
-      return failure(state === TaskState.pending ? startFailures.unscheduled : startFailures.blocked, waiting)
+      return failure({ kind: state === TaskState.pending ? 'unscheduled' : 'blocked' }, waiting)
   }
   const withheld = findWithheld(wanted)
-  if (withheld && watch.hasHeld(`${slot} withheld`, limits.waitingMaxMs))
-    return failure(withheld.message, withheld.task)
+  if (withheld && watch.hasHeld(`${slot} withheld`, limits.waitingMaxMs)) return failedWith(withheld)
   // A job with a limit of attempts comes to an end by itself.
   const { maxAttempts = 0, windowNs = 0 } = service.spec.task.restart ?? {}
   if (isJob(service) && maxAttempts > 0 && windowNs === 0) return undefined
@@ -204,5 +215,5 @@ function findFailure(
   const waitsForLong = awaitsRestart && watch.hasHeld(`${slot} delayed`, limits.restartWaitMaxMs)
   // An attempt that is under way may be the one that works.
   const isHopeless = failsForLong && count >= limits.failuresMin && (awaitsRestart || hasNew)
-  return waitsForLong || isHopeless ? failure(startFailures.restarted(count), latest) : undefined
+  return waitsForLong || isHopeless ? failure({ kind: 'restarting', count }, latest) : undefined
 }

@@ -18,7 +18,7 @@ type CopiedTask = Lists<
   | 'confinement'
   | 'stopsForRestore'
 >
-type CopiedStatus = Lists<TaskStatus, 'container' | 'appliedAtMs' | 'restarts' | 'traffic' | 'primaryClaim'>
+type CopiedStatus = Lists<TaskStatus, 'container' | 'appliedAtMs' | 'restarts' | 'traffic' | 'primaryClaim' | 'failure'>
 
 /** Most lists of tasks are empty, and each would be an object for the garbage collector to visit. */
 const noItems = Object.freeze([]) as never[]
@@ -55,7 +55,12 @@ export function storedTask(task: Omit<Task, 'meta'>, meta: Meta, old: Task | und
 function storedStatus(status: TaskStatus): CopiedStatus {
   const { state, timestampMs, message, err, appliedBy, appliedAtMs, container } = status
   const ports = listOf(status.ports)
-  if (status.restarts !== undefined || status.traffic) return { ...status, ports }
+  // Whoever clears the error clears its data too.
+  if (status.restarts !== undefined || status.traffic) {
+    const { failure, ...others } = status
+    return { ...others, ports, ...(failure && err !== '' && { failure }) }
+  }
+  if (status.failure && err !== '') return { ...status, ports }
   if (appliedAtMs === undefined)
     return { state, timestampMs, message, err, ports, appliedBy, ...(container && { container }) }
   return container

@@ -5,6 +5,7 @@ const nameAsSubject =
   /^(?!(?:it|this|that|there) )\S+ (?:is|was|has|holds|does|did|cannot|must|runs|keeps|answers|failed|exited)\b/
 
 export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1)
+export const uncapitalize = (text: string): string => text.charAt(0).toLowerCase() + text.slice(1)
 
 /** An error as a sentence of its own: `no such file` becomes `No such file.` An empty text stays empty. */
 export function asSentence(text: string): string {

@@ -27,6 +27,7 @@ import {
   type Kind,
 } from './schema/kinds.js'
 import { field, message, optional, part, stored, type ModelOf } from './schema/message.js'
+import type { Failure } from './monitoring/failure.js'
 
 /** When a task that ended is restarted in its slot. */
 export const RestartCondition = { none: 'none', onFailure: 'on-failure', any: 'any' } as const
@@ -397,6 +398,8 @@ export interface StartOrder {
    * yet.
    */
   waitsFor: string
+  /** The condition as data. Read it with `failureOfStartOrder`. */
+  failure?: Failure
   /** The versions of dependencies, by service id, after whose update the tasks were last replaced. */
   followed: Record<string, number>
 }
@@ -441,7 +444,9 @@ export interface UpdateStatus {
   completedAtMs?: number
   message: string
   /** Why the update was rolled back automatically. It stays when the rollback has completed. */
-  failure?: string
+  rollbackReason?: string
+  /** Why it is paused or was rolled back, as data. Read it with `failureOfUpdate`. */
+  failure?: Failure
   /** The slots whose failures the update has tolerated so far, for the next leader. Absent without any. */
   tolerated?: { slots: string[] }
 }

@@ -7,6 +7,7 @@ import type { NodeId, ServiceId, TaskId } from './ids.js'
 import type { Network } from './network.js'
 import { TaskState } from './task-state.js'
 import type { VolumeAttachment } from './volume.js'
+import type { Failure } from './monitoring/failure.js'
 
 export interface Task {
   id: TaskId
@@ -54,6 +55,8 @@ export interface TaskStatus {
   message: string
   /** Why it cannot continue. Empty if it can. */
   err: string
+  /** The error as data. Write both with `errorFields`, and read it with `failureOfStatus`. */
+  failure?: Failure
   container?: ContainerStatus
   /** Ports published in host mode, with the numbers that the node chose. */
   ports: PortConfig[]
@@ -85,14 +88,6 @@ export const waitsForPredecessor = 'waiting for the room of the task that it rep
 
 /** Its message if something else has to happen before it starts. The error says what. */
 export const waitsForStartOrder = 'waiting for its turn to start'
-/** Its error then, while a `pre_start` of its service runs. */
-export const waitsForPreStart = 'waits until its pre_start has completed'
-
-/** The beginning of its error if its program has run, and ended with another code than 0. */
-export const nonZeroExit = 'task: non-zero exit'
-
-/** The beginning of its error if a subnet is full. */
-export const noFreeAddressIn = (subnet: string): string => `no address is free in subnet ${subnet}`
 
 export interface ContainerStatus {
   containerId: string

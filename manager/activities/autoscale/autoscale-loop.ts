@@ -3,9 +3,10 @@ import { autoscaleOf, awakeReplicasMin, type Autoscale } from '#model/services/a
 import { replicasBesideCanary } from '#model/services/canary.js'
 import { imageVolumePathsOf } from '#model/data/task-data.js'
 import type { Service } from '#model/service.js'
-import { waitsForStartOrder, type Task } from '#model/task.js'
+import type { Task } from '#model/task.js'
 import { TaskState, isFailure } from '#model/task-state.js'
 import { getsTraffic } from '#model/services/traffic.js'
+import { awaitsTurn } from '#model/monitoring/failure-of.js'
 import { decideScaling, type Peaks, type ScalingInput, type ScalingStep } from './decide.js'
 import type { RunningTask } from './recommend.js'
 import type { ClusterUsage } from '../../monitoring/usage/cluster-usage.js'
@@ -131,7 +132,7 @@ class Autoscaler implements LoopHandler {
     let perSecond = 0
     for (const task of view.tasksByService(id)) {
       perSecond += requests?.ofTask(task.id).perSecond ?? 0
-      if (!isWanted(task) || task.status.message === waitsForStartOrder) continue
+      if (!isWanted(task) || awaitsTurn(task)) continue
       if (task.status.state === TaskState.pending && task.status.err !== '') unplaced++
       if (task.status.state !== TaskState.running) continue
       const ageMs = this.ageOf(task)

@@ -1,6 +1,7 @@
 import { awaitsMembers, hasEnded, type VolumeMove } from '#model/data/volume-move.js'
 import type { MemberMove, TaskMove } from '#model/services/rebalance.js'
 import type { Service } from '#model/service.js'
+import { publicErrorOf } from '#model/monitoring/failure-of.js'
 import type { Separation } from './separations.js'
 import { nameOf, recordEnd, recordStart, startLimitMsOf, type TaskMoveEnd, type TaskMoveVerdict } from './task-moves.js'
 import { createMove, endMove, type MoveDeps } from '../../data/moves/transitions.js'
@@ -35,7 +36,10 @@ export function judgeMemberMove(
   const limitMs = startLimitMsOf(service.spec.task)
   const leftMs = limitMs - Math.min(watchedMs, nowMs - (move?.endedAtMs ?? -Infinity))
   if (leftMs > 0) return { kind: 'waiting', forMs: leftMs }
-  return { kind: 'failed', why: member.task?.status.err || `it was not back within ${Math.round(limitMs / 1000)} s` }
+  return {
+    kind: 'failed',
+    why: (member.task && publicErrorOf(member.task)) || `it was not back within ${Math.round(limitMs / 1000)} s`,
+  }
 }
 
 /** A move that a user has cancelled counts as failed, or the balancer would start it again at once. */

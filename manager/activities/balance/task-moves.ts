@@ -6,6 +6,7 @@ import type { Service, TaskSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
 import { isBack, whyNoTraffic } from '#model/services/traffic.js'
+import { publicErrorOf } from '#model/monitoring/failure-of.js'
 import { findLastingObstacle, isUpdating, restMsAfter } from './obstacles.js'
 import { raiseDesired } from '../../orchestrator/plan.js'
 import { wantedBeside } from '../../orchestrator/rules/slot-tasks.js'
@@ -73,9 +74,12 @@ export function judgeTaskMove(
   if (!task || !isWanted(task)) return { kind: 'cancelled', why: 'the new task was stopped' }
   const node = tx.get('node', task.nodeId)
   if (isInvalidNode(node)) return { kind: 'cancelled', why: `${nameOf(tx, task.nodeId)} is down or drained` }
-  const { state, err } = task.status
+  const { state } = task.status
   if (state > TaskState.running || task.rejection)
-    return { kind: 'failed', why: task.rejection?.err || err || `the new task ended as ${taskStateName(state)}` }
+    return {
+      kind: 'failed',
+      why: task.rejection?.err || publicErrorOf(task) || `the new task ended as ${taskStateName(state)}`,
+    }
 
   const old = tx.get('task', move.oldTaskId)
   const others = wantedBeside(tx, task)
@@ -96,7 +100,10 @@ export function judgeTaskMove(
   if (watchedMs < limitMs) return { kind: 'waiting', forMs: limitMs - watchedMs }
   const withheld = whyNoTraffic(task)
   if (withheld !== undefined) return { kind: 'failed', why: `the new task fails its traffic check (${withheld})` }
-  return { kind: 'failed', why: err || `the new task did not run within ${Math.round(limitMs / 1000)} s` }
+  return {
+    kind: 'failed',
+    why: publicErrorOf(task) || `the new task did not run within ${Math.round(limitMs / 1000)} s`,
+  }
 }
 
 /** Stops one of the two tasks, and gives the slot back to the orchestrator. */

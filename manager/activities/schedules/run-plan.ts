@@ -5,6 +5,9 @@ import { restartDelayMs } from '#model/services/restart-policy.js'
 import type { RestartPolicy, Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
+import type { Failure } from '#model/monitoring/failure.js'
+import { failureMessage } from '#model/monitoring/failure-message.js'
+import { failureOfTask } from '#model/monitoring/failure-of.js'
 import { exclusionReason } from '../../orchestrator/global/reconcile.js'
 import { byCreation, groupBySlot, isGlobal, isOver, isWanted, statusTimeMs } from '../../orchestrator/slots.js'
 import type { Place } from '../../orchestrator/task-factory.js'
@@ -23,7 +26,7 @@ export interface RunView {
   nowMs: number
 }
 
-export type RunOutcome = Pick<JobRun, 'state' | 'exitCode' | 'error'>
+export type RunOutcome = Pick<JobRun, 'state' | 'exitCode' | 'error' | 'failure'>
 
 export interface RunPlan {
   /** `tries` is the number that the slot has used. */
@@ -102,7 +105,9 @@ function outcomeOf({ service, tasks, nodes }: RunView, failed: Task | undefined)
   const { state, err, container } = failed.status
   const node = nodes.find(({ id }) => id === failed.nodeId)
   const where = failed.slot > 0 ? `task ${failed.slot}` : `the task on ${node ? nodeName(node) : failed.nodeId}`
-  const cause = err || failed.rejection?.err || (isOver(failed) ? taskStateName(state) : 'it lost its node')
+  const detail = failed.rejection?.err || (isOver(failed) ? taskStateName(state) : 'it lost its node')
   const exitCode = state === TaskState.failed ? container?.exitCode : undefined
-  return { state: 'failed', ...(exitCode && { exitCode }), error: `${where}: ${cause}` }
+  const cause = { ...failureOfTask(failed), ...(err === '' && { kind: 'error' as const, detail }) }
+  const failure: Failure = { kind: 'run-failed', name: where, cause }
+  return { state: 'failed', ...(exitCode && { exitCode }), error: failureMessage(failure), failure }
 }

@@ -3,6 +3,8 @@ import { conflict, invalid } from '#base/errors.js'
 import { replacedRunError, type JobRun, type JobRuns } from '#model/jobs/job-runs.js'
 import type { JobSchedule } from '#model/jobs/job-schedule.js'
 import type { Service } from '#model/service.js'
+import { withoutOutput } from '#model/monitoring/failure.js'
+import { failureMessage } from '#model/monitoring/failure-message.js'
 import type { RunOutcome } from './run-plan.js'
 import { isAwaitable } from '../../orchestrator/restart/predecessors.js'
 import { scheduleOf } from '../../specs/schedule.js'
@@ -76,7 +78,8 @@ export function endRun(tx: WriteTx, id: string, { number }: JobRun, outcome: Run
     run.number === number ? { ...run, ...outcome, error, endedAtMs: nowMs } : run,
   )
   tx.update('service', { ...service, runs: { ...service.runs, recent } })
-  const reason = state === 'complete' ? `run ${number} completed` : `run ${number} ${state}: ${error}`
+  const cause = outcome.failure ? failureMessage(withoutOutput(outcome.failure)) : error
+  const reason = state === 'complete' ? `run ${number} completed` : `run ${number} ${state}: ${cause}`
   recordDecision(tx, id, { timeMs: nowMs, kind: `run-${state}`, reason })
 }
 

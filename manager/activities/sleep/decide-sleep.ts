@@ -6,10 +6,13 @@ import { monitorMsOf } from '#model/services/lasting.js'
 import { taskSpecsEqual } from '#model/schema/equality.js'
 import { FailureAction, isUpdateOver, type Service } from '#model/service.js'
 import { isAsleep } from '#model/services/sleep.js'
-import { TaskState } from '#model/task-state.js'
-import type { Task, TaskStatus } from '#model/task.js'
+import { TaskState, taskStateName } from '#model/task-state.js'
+import type { Task } from '#model/task.js'
 import { workedOf, type ServiceVersion } from '#model/services/worked.js'
 import { getsTraffic, whyNoTraffic } from '#model/services/traffic.js'
+import type { Failure } from '#model/monitoring/failure.js'
+import { failureMessage } from '#model/monitoring/failure-message.js'
+import { failureOfTask } from '#model/monitoring/failure-of.js'
 
 export interface SleepInput {
   service: Service
@@ -37,10 +40,10 @@ export interface Measurement {
 export type SleepStep =
   | { kind: 'wait'; forMs: number }
   | { kind: 'measure' | 'doze' | 'end-phase' | 'pass-trial' }
-  /** `because` follows "update paused". */
-  | { kind: 'fail-trial'; because: string }
+  | { kind: 'fail-trial'; cause: Failure }
   | { kind: 'wake'; cause: string }
-  | { kind: 'sleep' | 'sleep-held' | 'wake-failed'; reason: string }
+  | { kind: 'sleep' | 'sleep-held'; reason: string }
+  | { kind: 'wake-failed'; reason: string; failure: Failure }
 
 /** A node watches a task's connections from the first question on. The pause keeps that work out of a wake's way. */
 const measurePauseMs = 500
@@ -109,19 +112,13 @@ function watchTrial(input: SleepInput): SleepStep {
       state > TaskState.running && state !== TaskState.shutdown && state !== TaskState.orphaned,
   )
   const mayFail = service.spec.update?.failureAction !== FailureAction.continue
-  if (failed && mayFail) {
-    const { err } = failed.status
-    return {
-      kind: 'fail-trial',
-      because: `due to failure or early termination of task ${failed.id}${err && `: ${err}`}`,
-    }
-  }
+  if (failed && mayFail) return { kind: 'fail-trial', cause: failureOfTask(failed) }
   if (tasks.some(getsTraffic)) {
     const leftMs = monitorMsOf(service.spec.update) - steadyMs
     return leftMs > 0 ? { kind: 'wait', forMs: leftMs } : { kind: 'pass-trial' }
   }
   const step = watchWake(input)
-  return step.kind === 'wake-failed' && mayFail ? { kind: 'fail-trial', because: `because it ${step.reason}` } : step
+  return step.kind === 'wake-failed' && mayFail ? { kind: 'fail-trial', cause: step.failure } : step
 }
 
 /** The tasks of a wake. Those from before the sleep are being removed. */
@@ -139,11 +136,14 @@ function holdSleep({ sleep, decisions }: Service, cause: string): SleepStep {
 /** Whether the last task has exited with 0 and none is restarted. Only a wake would start another. */
 function hasCompleted(tasks: readonly Task[]): boolean {
   if (tasks.some(({ desiredState }) => desiredState <= TaskState.running)) return false
-  return lastStatusOf(tasks.filter(({ desiredState }) => desiredState < TaskState.remove))?.state === TaskState.complete
+  return (
+    lastReported(tasks.filter(({ desiredState }) => desiredState < TaskState.remove))?.status.state ===
+    TaskState.complete
+  )
 }
 
-const lastStatusOf = (tasks: readonly Task[]): TaskStatus | undefined =>
-  tasks.toSorted((a, b) => a.status.timestampMs - b.status.timestampMs).at(-1)?.status
+const lastReported = (tasks: readonly Task[]): Task | undefined =>
+  tasks.toSorted((a, b) => a.status.timestampMs - b.status.timestampMs).at(-1)
 
 function watchIdleness({ steadyMs, measurement }: SleepInput, idleMs: number): SleepStep {
   const measureAt = (atMs: number): SleepStep =>
@@ -160,9 +160,13 @@ function watchWake(input: SleepInput): SleepStep {
   const tries = triesOf(input)
   const ended = tries.filter(({ status }) => status.state > TaskState.running)
   const limitMs = wakeWithinMs + (service.spec.task.container?.healthCheck?.startPeriodNs ?? 0) / 1e6
-  const fail = (cause: string, candidates: readonly Task[]): SleepStep => {
-    const last = lastStatusOf(candidates)
-    return { kind: 'wake-failed', reason: `cannot wake: ${cause}${last ? `: ${last.err || last.message}` : ''}` }
+  const fail = (detail: string, candidates: readonly Task[]): SleepStep => {
+    const last = lastReported(candidates)
+    const isSilent = last && last.status.err === '' && last.status.state <= TaskState.running
+    const failure: Failure = isSilent
+      ? { kind: 'wake-failed', detail: `${detail} (the last is still ${taskStateName(last.status.state)})` }
+      : { kind: 'wake-failed', detail, ...(last && { cause: failureOfTask(last) }) }
+    return { kind: 'wake-failed', reason: failureMessage(failure), failure }
   }
   const isGivenUp = ended.length > 0 && tries.every(({ desiredState }) => desiredState > TaskState.running)
   if (isGivenUp || ended.length >= wakeTriesMax)

@@ -148,7 +148,7 @@ class Sleep implements LoopHandler {
         recordWorked(tx, id, clock.nowMs())
         return setSleepPhase(tx, id, undefined)
       case 'fail-trial':
-        return failTrial(tx, service, step.because, clock.nowMs())
+        return failTrial(tx, service, step.cause, clock.nowMs())
       case 'wake':
         return wakeService(tx, id, step.cause, clock.nowMs())
       case 'sleep-held':

@@ -5,6 +5,7 @@ import { hasEnded, isBeforeSwitch, type VolumeMove } from '#model/data/volume-mo
 import { Availability, type Node } from '#model/node.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import type { Task } from '#model/task.js'
+import { failureMessage } from '#model/monitoring/failure-message.js'
 import { groupsOn, groupWith, involves, isNameInUse, slotHasTask, type BoundSlot, type VolumeGroup } from './groups.js'
 import { MemberHosts } from '../../orchestrator/rules/member-hosts.js'
 import { newTask } from '../../orchestrator/task-factory.js'
@@ -42,7 +43,7 @@ export class GroupPlacer {
     const member = group.slots.find(({ service }) => clusterOf(service.spec))
     const decision = member ? placeApart(this.hosts, member, nodes, placeAmong) : placeAmong(nodes)
     const target = decision?.nodeId && this.allNodes.get(decision.nodeId)
-    if (!target) return new Pipeline(first, [filter]).explain(nodes)
+    if (!target) return failureMessage(new Pipeline(first, [filter]).explain(nodes))
     target.remove(first.id)
     return target.node
   }

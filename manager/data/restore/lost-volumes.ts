@@ -51,7 +51,12 @@ export function updatePending(tx: WriteTx, group: Placed, change: Partial<Pendin
   for (const record of findMarked(tx, group)) {
     const { restore: old } = record
     const restore = old && { ...old, ...change }
-    if (restore && (restore.status !== old.status || restore.targetId !== old.targetId))
+    if (
+      restore &&
+      (restore.status !== old.status ||
+        (restore.remedy ?? '') !== (old.remedy ?? '') ||
+        restore.targetId !== old.targetId)
+    )
       tx.update('volumeLocation', { ...record, restore })
   }
 }
@@ -100,11 +105,13 @@ export function waitsFor({ volumes }: Pick<Placed, 'volumes'>): string {
 }
 
 /** The reason and the remedies for tasks whose volumes only their old node has. */
-export function describeMissingBackup(group: LostGroup): string {
+export function describeMissingBackup(group: LostGroup): Required<Pick<PendingRestore, 'status' | 'remedy'>> {
   const [{ service, slot }, volume = ''] = [must(group.slots[0], 'a service uses the group'), group.volumes[0]]
-  return (
-    `${waitsFor(group)}, of which the restored swarm knows no backup. Bring ${group.sourceName} back with "skep swarm join MANAGER" there, ` +
-    `or run "skep volume restore ${volume} --node NODE --from REPOSITORY --secret SECRET". ` +
-    `"${commandToGiveUp(volumeUserOf(service, slot), { volume })}" starts it without that data`
-  )
+  return {
+    status: `${waitsFor(group)}, of which the restored swarm knows no backup`,
+    remedy:
+      `Bring ${group.sourceName} back with "skep swarm join MANAGER" there, ` +
+      `or run "skep volume restore ${volume} --node NODE --from REPOSITORY --secret SECRET". ` +
+      `"${commandToGiveUp(volumeUserOf(service, slot), { volume })}" starts it without that data`,
+  }
 }

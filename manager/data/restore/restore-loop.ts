@@ -30,7 +30,7 @@ import type { Jobs } from '../../store/loop-jobs.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { GroupPlacer } from '../moves/group-placer.js'
 import { findUncleanTarget } from '../moves/takeovers.js'
-import { suggestCopies } from '../rules/promotion-hint.js'
+import { listCopyWays } from '../rules/promotion-hint.js'
 
 export interface RestoreLoopDeps extends LoopDeps, AskDeps {}
 
@@ -49,8 +49,12 @@ interface Job {
   target: Node
 }
 
+/** What users read about a restore that waits. An empty remedy replaces an earlier one. */
+type Wait = Required<Pick<PendingRestore, 'status' | 'remedy'>>
+const waitOf = (status: string, remedy = ''): Wait => ({ status, remedy })
+
 interface Failure {
-  status: string
+  wait: Wait
   /** The nodes that are asked again only when no other is left. */
   triedIds: string[]
 }
@@ -128,23 +132,23 @@ class RestoreLoop implements LoopHandler {
 
   /** Starts a job if a node can take the group now. Returns what the store should say of it. */
   private advance(tx: ReadTx, placer: GroupPlacer, group: LostGroup): Partial<PendingRestore> | undefined {
-    if (!this.choices.allowsRestore(tx, group)) return { status: this.choices.start(tx, group) }
+    if (!this.choices.allowsRestore(tx, group)) return waitOf(this.choices.start(tx, group))
     const failure = this.failures.get(group.key)
-    if (failure && this.jobs.has(group.key)) return { status: failure.status }
+    if (failure && this.jobs.has(group.key)) return failure.wait
     const target = this.chooseTarget(tx, placer, group)
-    if (target === undefined) return failure ? undefined : { status: `${waitsFor(group)}, after other restores` }
-    if (typeof target === 'string') return { status: target }
+    if (target === undefined) return failure ? undefined : waitOf(`${waitsFor(group)}, after other restores`)
+    if ('remedy' in target) return target
     this.jobs.start(group.key, { group, target })
     placer.reserve(group, target.id)
     const activity = target.id === group.sourceId ? 'checks' : 'restores from the newest backup'
     return {
       targetId: target.id,
-      status: failure?.status ?? `${waitsFor(group)}, which ${nodeName(target)} ${activity}`,
+      ...(failure?.wait ?? waitOf(`${waitsFor(group)}, which ${nodeName(target)} ${activity}`)),
     }
   }
 
   /** A node, or why there is none. Undefined while the node that should be asked is busy. */
-  private chooseTarget(tx: ReadTx, placer: GroupPlacer, group: LostGroup): Node | string | undefined {
+  private chooseTarget(tx: ReadTx, placer: GroupPlacer, group: LostGroup): Node | Wait | undefined {
     const { volumes, sourceId, sourceName, pending } = group
     const running = this.jobs.running()
     const isBusy = ({ id }: Node): boolean => {
@@ -155,7 +159,8 @@ class RestoreLoop implements LoopHandler {
     const source = tx.get('node', sourceId)
     if (source && source.status.state !== NodeState.down) {
       const isMoving = !volumes.flatMap((name) => tx.movesOfVolume(name)).every(hasEnded)
-      if (source.status.state !== NodeState.ready) return `${waitsFor(group)}, until ${sourceName} has connected`
+      if (source.status.state !== NodeState.ready)
+        return waitOf(`${waitsFor(group)}, until ${sourceName} has connected`)
       return isMoving || isBusy(source) ? undefined : source
     }
     if (findBackupRecords(tx, group).length === 0) return describeMissingBackup(group)
@@ -188,7 +193,7 @@ class RestoreLoop implements LoopHandler {
       if (typeof any !== 'string') return undefined
       problem = any
     }
-    return `${waitsFor(group)} to be restored: ${problem}. Add such a node, or change the service`
+    return waitOf(`${waitsFor(group)} to be restored: ${problem}`, 'Add such a node, or change the service')
   }
 
   private async runJob(job: Job, signal: AbortSignal): Promise<void> {
@@ -252,13 +257,14 @@ class RestoreLoop implements LoopHandler {
     const error = messageOf(thrown).slice(0, errorLengthMax)
     const status = isLacking
       ? thrown.message
-      : `${waitsFor(group)}, whose restore has failed on ${nodeName(target)} and is tried again: ${error}${suggestCopies(this.deps.store.view(), group.sourceId, group.volumes[0] ?? '')}`
+      : `${waitsFor(group)}, whose restore has failed on ${nodeName(target)} and is tried again: ${error}`
+    const ways = isLacking ? [] : listCopyWays(this.deps.store.view(), group.sourceId, group.volumes[0] ?? '', 'Run')
     const { log } = this.deps
     log.warn('cannot restore the volumes of a restored swarm', { volumes: group.volumes, node: target.id, status })
     const earlier = this.failures.get(group.key)?.triedIds ?? []
     // Once all have failed, the round begins again.
     const triedIds = isLacking ? [] : [...(earlier.includes(target.id) ? [] : earlier), target.id]
-    this.failures.set(group.key, { status, triedIds })
+    this.failures.set(group.key, { wait: waitOf(status, ways.join('. ')), triedIds })
   }
 }
 

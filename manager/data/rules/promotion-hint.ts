@@ -7,8 +7,16 @@ import type { ReadTx } from '../../store/store.js'
 
 /** Continues the remedy for a volume that its node has lost, or that is lost with its node. Empty if the store knows no copy. */
 export function suggestCopies(tx: ReadTx, nodeId: string, volume: string): string {
-  const ways = `${suggestStandbyPromotion(tx, nodeId, volume)}${suggestRestore(tx, nodeId, volume)}`
-  return ways === '' ? '' : `${ways}. "skep volume copies ${volume}" lists all copies`
+  return listCopyWays(tx, nodeId, volume)
+    .map((way) => `. ${way}`)
+    .join('')
+}
+
+/** The sentences of `suggestCopies`, without full stops. `lead` begins the first. */
+export function listCopyWays(tx: ReadTx, nodeId: string, volume: string, lead = 'Or run'): string[] {
+  const commands = [suggestStandbyPromotion(tx, nodeId, volume), suggestRestore(tx, nodeId, volume)].filter(Boolean)
+  const ways = commands.map((command, at) => `${at === 0 ? lead : 'Or run'} ${command}`)
+  return ways.length === 0 ? [] : [...ways, `"skep volume copies ${volume}" lists all copies`]
 }
 
 /** The records of the backups of the volume on that node, the one with the newest backup first. */
@@ -23,7 +31,7 @@ function suggestRestore(tx: ReadTx, nodeId: string, volume: string): string {
   const last = backupRecordsOf(tx, nodeId, volume)[0]?.last
   if (!last || findLostBackups(tx)(last)) return ''
   const elsewhere = tx.get('node', nodeId)?.status.state === NodeState.ready ? '' : ' --node NODE'
-  return `. Or run "skep volume restore ${volume}${elsewhere}" to use the backup of ${new Date(last.timeMs).toISOString()}`
+  return `"skep volume restore ${volume}${elsewhere}" to use the backup of ${new Date(last.timeMs).toISOString()}`
 }
 
 function suggestStandbyPromotion(tx: ReadTx, nodeId: string, volume: string): string {
@@ -34,5 +42,5 @@ function suggestStandbyPromotion(tx: ReadTx, nodeId: string, volume: string): st
   // A node's record changes when it is found down, and perhaps later.
   const seconds = node?.status.state === NodeState.down ? Math.ceil((node.meta.updatedAtMs - copy.momentMs) / 1000) : 0
   const loss = node && seconds > 0 ? ` (${seconds} s, or more if ${nodeName(node)} is only cut off)` : ''
-  return `. Or run "skep volume promote ${volume}" to fail over to the standby copy on ${copy.nodeName}, which loses the writes after ${new Date(copy.momentMs).toISOString()}${loss}`
+  return `"skep volume promote ${volume}" to fail over to the standby copy on ${copy.nodeName}, which loses the writes after ${new Date(copy.momentMs).toISOString()}${loss}`
 }

@@ -16,6 +16,8 @@ import { countSleepingSlots } from '#model/services/sleep.js'
 import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
 import { isPlaced, taskName, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
+import type { Failure } from '#model/monitoring/failure.js'
+import { failureMessage } from '#model/monitoring/failure-message.js'
 import { directoryHomeOf } from './directory-homes.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -41,23 +43,25 @@ export function isSameData(a: TaskData, b: TaskData): boolean {
 }
 
 /** Why the task may not get a node yet, and how to go on. Undefined if it may. */
-export function waitForRival(tx: ReadTx, task: VolumeUser): string | undefined {
-  const [first] = findRivalWaits(tx, task)
-  return first?.text
+export function waitForRival(tx: ReadTx, task: VolumeUser): Failure | undefined {
+  return findRivalWaits(tx, task)[0]
 }
 
 /** Says that new tasks of the service wait until a user acts. A rival's task that is stopping already does not count. */
 export function warnOfRivals(tx: ReadTx, service: Service): string[] {
   const waits = wantsTasks(service.spec) ? findRivalWaits(tx, volumeUserOf(service, 1)) : []
-  return [...new Set(waits.filter(({ isLasting }) => isLasting).map(({ text }) => `${service.spec.name} ${text}`))]
+  return [
+    ...new Set(waits.filter(({ remedy }) => remedy).map((wait) => `${service.spec.name} ${failureMessage(wait)}`)),
+  ]
 }
 
-function findRivalWaits(tx: ReadTx, task: VolumeUser): { text: string; isLasting: boolean }[] {
+/** Only a wait that lasts until a user acts has a remedy. */
+function findRivalWaits(tx: ReadTx, task: VolumeUser): Failure[] {
   const service = task.spec.container?.mounts.length ? tx.get('service', task.serviceId) : undefined
   if (!service) return []
   const findShared = (other: DataUser): TaskData | undefined =>
     guardedDataOf(other).find((theirs) => guardedDataOf(task).some((data) => isSameData(data, theirs)))
-  return rivalNamesOf(tx, service, task).flatMap((name) => {
+  return rivalNamesOf(tx, service, task).flatMap((name): Failure | Failure[] => {
     const rival = tx.byName('service', name)
     if (isSharing(service.spec) || (rival && isSharing(rival.spec))) return []
     const goesFirst = rival !== undefined && hasPrecedence(rival, service)
@@ -66,14 +70,15 @@ function findRivalWaits(tx: ReadTx, task: VolumeUser): { text: string; isLasting
     const writer = tasks.find((other) => mayWrite(other) && findShared(other))
     const wanted = rival && wantsTasks(rival.spec) ? findShared(volumeUserOf(rival, task.slot)) : undefined
     if (wanted && (goesFirst || writer)) {
-      const text = `waits for the service ${name}, which writes ${describeData(wanted)}: a second writer would damage it. To go on, run "skep service rm ${name}", which keeps the data. If both are meant to write there, give one the label ${sharesVolumesLabel}=true`
-      return { text, isLasting: true }
+      const detail = `waits for the service ${name}, which writes ${describeData(wanted)}: a second writer would damage it`
+      const remedy = `To go on, run "skep service rm ${name}", which keeps the data. If both are meant to write there, give one the label ${sharesVolumesLabel}=true`
+      return { kind: 'waiting', detail, remedy }
     }
     const data = writer && findShared(writer)
     if (!data) return []
     return {
-      text: `waits until task ${taskName(writer)} has ended, which writes ${describeData(data)}`,
-      isLasting: false,
+      kind: 'waiting',
+      detail: `waits until task ${taskName(writer)} has ended, which writes ${describeData(data)}`,
     }
   })
 }

@@ -17,7 +17,8 @@ import { oneOffServiceId } from '#model/jobs/one-off.js'
 import type { Service } from '#model/service.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
-import { suggestCopies } from './promotion-hint.js'
+import type { Failure } from '#model/monitoring/failure.js'
+import { listCopyWays } from './promotion-hint.js'
 import { directoryHomeOf } from './directory-homes.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -28,8 +29,8 @@ export interface VolumeHome {
   nodeName: string
   /** Set if the node is down or removed, and a newer node has its hostname. */
   rejoinedHostname?: string
-  /** Set if the node is down or removed: see `suggestCopies`. */
-  promotionHint?: string
+  /** Set if the node is down or removed: see `listCopyWays`. */
+  copyWays?: string[]
   /** Set if the node is drained, and the volume could not move away from it. */
   moveError?: string
   /** Set if the node is drained, and still runs the volume's tasks: see `keepsSourceInUse`. */
@@ -193,8 +194,8 @@ export class VolumeHomes {
     if (node && node.status.state !== NodeState.down) return { ...home, ...this.describeDrain(volume, node) }
     const [only, second] = namesakes.filter(({ status }) => status.state !== NodeState.down)
     const isNewer = only && !second && only.meta.createdAtMs >= (node?.meta.createdAtMs ?? 0)
-    const promotionHint = suggestCopies(this.view, nodeId, volume)
-    const lost = { ...home, ...(promotionHint !== '' && { promotionHint }) }
+    const copyWays = listCopyWays(this.view, nodeId, volume)
+    const lost = { ...home, ...(copyWays.length > 0 && { copyWays }) }
     return isNewer && only.description ? { ...lost, rejoinedHostname: only.description.hostname } : lost
   }
 
@@ -271,16 +272,19 @@ export function homeProblem(
   homes: readonly VolumeHome[],
   node: Node | undefined,
   task: VolumeUser,
-): string | undefined {
+): Failure | undefined {
   const [home] = homes
   if (!home) return undefined
   const pending = homes.find(({ restore }) => restore)?.restore
-  if (pending) return pending.status
+  if (pending) return { kind: 'waiting', detail: pending.status, ...(pending.remedy && { remedy: pending.remedy }) }
   const name = home.nodeName
   const other = homes.find(({ nodeId }) => nodeId !== home.nodeId)
-  if (other) return waitText(task, home, `${other.nodeName} holds ${other.volume}`, 'Use the volumes of one node')
-  const explain = (state: string, remedy: string): string =>
-    waitText(task, home, state, `${remedy}${home.promotionHint ?? ''}`)
+  if (other)
+    return {
+      ...waitForHome(task, home, `${other.nodeName} holds ${other.volume}`, 'Use the volumes of one node'),
+      kind: 'data-obstacle',
+    }
+  const explain = (state: string, remedy: string): Failure => waitForHome(task, home, state, remedy, home.copyWays)
   const moveTo = (hostname: string): string =>
     hasVolumeOfSlot(task, home)
       ? `run "skep volume restore ${home.volume} --id ${home.volume}"`
@@ -291,19 +295,34 @@ export function homeProblem(
   if (node.status.state === NodeState.down) return explain('is down', rejoined ?? `Bring ${name} back`)
   if (node.status.state !== NodeState.ready) return explain('is not connected', `Wait until skepd runs on ${name}`)
   if (hasFailedDisk(node) && node.spec.availability !== Availability.drain)
-    return explain('its disk has failed', `Run "skep node update --availability drain ${name}"`)
+    return {
+      ...explain('its disk has failed', `Run "skep node update --availability drain ${name}"`),
+      kind: 'data-obstacle',
+    }
   if (node.spec.availability === Availability.active || homes.some((one) => one.outlastsDrain)) return undefined
   const state = node.spec.availability === Availability.drain ? 'is drained' : 'is paused'
-  const activate = `"skep node update --availability active ${name}"`
-  if (home.moveError === undefined) return explain(state, `Run ${activate}`)
-  return explain(state, `The volume cannot move: ${home.moveError}. Or run ${activate}`)
+  const wait = explain(state, `Run "skep node update --availability active ${name}"`)
+  return home.moveError === undefined ? wait : { ...wait, cause: { kind: 'error', detail: home.moveError } }
 }
 
-/** The error of a task that waits for the node with its volume. `problem` continues "but". */
-export function waitText(task: VolumeUser, home: VolumeHome, problem: string, remedy: string): string {
-  const allow = commandToGiveUp(task, home)
-  const kind = home.volume.startsWith('/') ? 'directory' : 'volume'
-  return `no suitable node (${home.nodeName} holds its ${kind} ${home.volume}, but ${problem}). ${remedy}. "${allow}" lets the task start on another node, without the data of ${home.nodeName}`
+/** The failure of a task that waits for the node with its volume. `state` is what keeps that node from taking it. */
+export function waitForHome(
+  task: VolumeUser,
+  home: VolumeHome,
+  state: string,
+  remedy: string,
+  [newestCopy, ...otherCopies]: readonly string[] = [],
+): Failure {
+  const { nodeName: holder, volume } = home
+  const giveUp = `"${commandToGiveUp(task, home)}" lets the task start on another node, without the data of ${holder}`
+  return {
+    kind: 'data-node',
+    nodeName: holder,
+    name: volume,
+    detail: state,
+    remedy: newestCopy === undefined ? remedy : `${remedy}. ${newestCopy}`,
+    alternatives: [...otherCopies, giveUp].join('. '),
+  }
 }
 
 /** The command after which the task starts without its data. The policy fresh would untie the service's other slots too. */

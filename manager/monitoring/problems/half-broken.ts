@@ -6,6 +6,8 @@ import type { ProblemCode } from '#model/monitoring/problem-codes.js'
 import { describeTime } from '#model/monitoring/problem-text.js'
 import { diskObstacleOf, nodeName, type Node } from '#model/node.js'
 import { isWanted } from '#model/task.js'
+import { hasKind, outputOf } from '#model/monitoring/failure.js'
+import { splitHostProblem } from '#model/monitoring/stored-failure.js'
 import type { ReadTx } from '../../store/store.js'
 import type { JudgedFault } from './causes.js'
 import type { NodeAnswers } from './node-answers.js'
@@ -38,13 +40,14 @@ const effectsOfDisk = new Set<ProblemCode>([
 const taskFailures: readonly ProblemCode[] = ['service-down', 'service-restarting', 'job-failed']
 
 /**
- * For each resource of `host-busy`, the words in the message of a failure that its shortage has caused. A host may be busy
- * for days, so other failures there keep their own alert.
+ * Whether a shortage of this resource of `host-busy` has caused the fault. A host may be busy for days, so other failures
+ * there keep their own alert. The patterns are the kernel's errors.
  */
-const signsOfPressure: Record<string, RegExp> = {
-  cpu: /health check/,
-  memory: /out of memory|ENOMEM|cannot allocate memory/i,
-  pids: /EAGAIN|resource temporarily unavailable/i,
+function isSignOfPressure(resource: string | undefined, { message, failure }: Fault): boolean {
+  const text = `${message} ${outputOf(failure) ?? ''}`
+  if (resource === 'cpu') return hasKind(failure, 'unhealthy')
+  if (resource === 'memory') return hasKind(failure, 'out-of-memory') || /ENOMEM|cannot allocate memory/i.test(text)
+  return resource === 'pids' && /EAGAIN|resource temporarily unavailable/i.test(text)
 }
 
 /** Finds failed disks and flapping links in the nodes' records, so it also works for nodes that do not answer. */
@@ -73,7 +76,7 @@ export function halfBrokenFaults(nodes: readonly Node[], answers: NodeAnswers, n
 /** Adds the likely reason and its remedy to `node-silent`, if the node was busy when it last answered. */
 export function explainSilence(tx: ReadTx, { message, nodeId }: Fault): Pick<Fault, 'message' | 'remedy'> {
   const busy = tx.byIdPrefix('problem', `host-busy/${nodeId}/`, Infinity).find(isOpenProblem)
-  return busy ? { message: `${message} ${busy.message.replace(/^\S+: /, '')}`, remedy: busy.remedy } : { message }
+  return busy ? { message: `${message} ${splitHostProblem(busy.message).text}`, remedy: busy.remedy } : { message }
 }
 
 /** Pairs each fault with its cause. If A causes B and B causes C, the pair of B and A comes before that of C and B. */
@@ -149,7 +152,7 @@ function findCause(
 ): JudgedFault | undefined {
   const find = (wanted: ProblemCode): JudgedFault | undefined =>
     ofNode.find(({ code, level }) => code === wanted && level === 'problem')
-  const { code, message } = fault
+  const { code } = fault
   if (code === 'node-down') {
     const isYoung = nowMs - (node.outages?.timesMs.at(-1) ?? 0) < flapMaxMs
     return find('disk-failed') ?? (isYoung ? find('node-flapping') : undefined)
@@ -163,17 +166,15 @@ function findCause(
     (busy) =>
       busy.code === 'host-busy' &&
       busy.level === 'problem' &&
-      (code === 'health-unknown' ||
-        (Object.hasOwn(signsOfPressure, busy.key ?? '') && signsOfPressure[busy.key ?? '']?.test(message))),
+      (code === 'health-unknown' || isSignOfPressure(busy.key, fault)),
   )
 }
 
 /**
  * The node on which a service's tasks crash. Such a fault has no `nodeId`, so this takes the node of the last restart,
- * provided that the fault's message names it.
+ * provided that the fault is about a task there.
  */
-function lastCrashNodeOf(tx: ReadTx, { subject, code, message }: Fault): string | undefined {
+function lastCrashNodeOf(tx: ReadTx, { subject, code, taskNodeId }: Fault): string | undefined {
   if (subject.kind !== 'service' || !taskFailures.includes(code)) return undefined
-  const node = tx.get('node', tx.get('serviceRestarts', subject.id)?.recent.at(-1)?.nodeId ?? '')
-  return node && new RegExp(` on ${nodeName(node).replaceAll(/\W/g, '\\$&')}[. ]`).test(message) ? node.id : undefined
+  return tx.get('serviceRestarts', subject.id)?.recent.at(-1)?.nodeId === taskNodeId ? taskNodeId : undefined
 }

@@ -2,7 +2,7 @@ import { hasActivity } from '#model/services/activity.js'
 import type { Node } from '#model/node.js'
 import { isOpenProblem, problemId, serviceSubject, type Fault } from '#model/monitoring/problem.js'
 import type { Service } from '#model/service.js'
-import { waitsForPreStart } from '#model/task.js'
+import { failureOfStartOrder } from '#model/monitoring/failure-of.js'
 import { directoryFaults, imageVolumeFaults } from './data-faults.js'
 import { listPrimaryPeers } from '../../orchestrator/rules/primary-peers.js'
 import type { Steps } from '../../store/steps.js'
@@ -108,7 +108,8 @@ export function judgeService(tx: ReadTx, nodes: readonly Node[], service: Servic
     nodes: { get: (id) => tx.get('node', id) },
     restarts: tx.get('serviceRestarts', service.id)?.recent ?? [],
     wasDown: down !== undefined && isOpenProblem(down),
-    awaitsWork: service.startOrder?.waitsFor === waitsForPreStart || dependencies?.some(isBusy) === true,
+    awaitsWork:
+      failureOfStartOrder(service.startOrder)?.kind === 'pre-start-running' || dependencies?.some(isBusy) === true,
     findMissingNode: (slot) => findMissingNode(tx, nodes, slot),
     primaryPeers: listPrimaryPeers(tx, service.id),
   }

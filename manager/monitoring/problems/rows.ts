@@ -1,7 +1,9 @@
 import { deepEqual } from '#model/schema/equality.js'
 import { endedProblemKeptMs, isOpenProblem, type Problem } from '#model/monitoring/problem.js'
 import { problemKindOf, type ProblemCode } from '#model/monitoring/problem-codes.js'
-import { withoutMeasurements, withoutPrivateText } from '#model/monitoring/problem-text.js'
+import { withoutMeasurements } from '#model/monitoring/problem-text.js'
+import { withoutOutput } from '#model/monitoring/failure.js'
+import { publicText } from '#model/monitoring/public-text.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { JudgedFault } from './causes.js'
 import { flapMaxMs } from './half-broken.js'
@@ -82,14 +84,18 @@ function isUnknown(tx: ReadTx, { code, nodeId, subject }: Problem, answers: Node
   return seenOnReadyNodes.includes(code) && node.status.state !== 'ready'
 }
 
-function rowOf({ id, code, subject, level, message, remedy, nodeId = '', causeId }: JudgedFault, sinceMs: number): Row {
+function rowOf(
+  { id, code, subject, level, message, remedy, nodeId = '', causeId, failure }: JudgedFault,
+  sinceMs: number,
+): Row {
   return {
     id,
     code,
     subject,
     level,
-    message: withoutPrivateText(message),
-    remedy: withoutPrivateText(remedy ?? problemKindOf(code).remedy),
+    message: publicText(message),
+    remedy: publicText(remedy ?? problemKindOf(code).remedy),
+    ...(failure && { failure: withoutOutput(failure) }),
     sinceMs,
     nodeId,
     causeId,

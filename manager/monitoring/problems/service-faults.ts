@@ -1,16 +1,24 @@
 import { listSome } from '#base/list-some.js'
-import { asSentence, capitalize } from '#base/sentence.js'
+import { asSentence } from '#base/sentence.js'
 import { hasActivity } from '#model/services/activity.js'
 import { timedOutRunError } from '#model/jobs/job-runs.js'
 import { isOneOff } from '#model/jobs/one-off.js'
 import { serviceSubject, type Fault } from '#model/monitoring/problem.js'
-import { UpdateState, type Service } from '#model/service.js'
+import type { Service } from '#model/service.js'
 import { settingFaults } from '#model/settings/faults.js'
 import { preStartJobName, preStartOwnerOf } from '#model/settings/own-labels.js'
 import { limited, settingWarnings } from '#model/settings/warnings.js'
 import { stackLabel } from '#model/stacks/stack.js'
-import { isWanted, waitsForStartOrder, type Task } from '#model/task.js'
-import { describeTaskFailure, describeUpdateFailure, explainRevisionFailure } from '#model/monitoring/failure-text.js'
+import { isWanted, type Task } from '#model/task.js'
+import { describeFailure, describeRevisionFailure, describeUpdateFailure } from '#model/monitoring/failure-text.js'
+import { chainOf, hasKind, type Failure } from '#model/monitoring/failure.js'
+import {
+  awaitsTurn,
+  failureOfRevision,
+  failureOfRun,
+  failureOfStartOrder,
+  failureOfUpdate,
+} from '#model/monitoring/failure-of.js'
 import type { ReadTx } from '../../store/store.js'
 import { logsRemedy, taskFaults, turnWaitMaxMs, type ServiceFacts, type ServiceFault } from './task-faults.js'
 
@@ -27,7 +35,7 @@ export function serviceFaults(facts: ServiceFacts, tasks: readonly Task[]): Faul
   const isBetweenRuns = service.runs && service.runs.recent.at(-1)?.state !== 'running'
   const ofRun = runFaults(service)
   const ofTasks = isBetweenRuns || ofRun.length > 0 ? ofRun : taskFaults(facts, tasks)
-  const hasWaitingTask = tasks.some((task) => isWanted(task) && task.status.message === waitsForStartOrder)
+  const hasWaitingTask = tasks.some((task) => isWanted(task) && awaitsTurn(task))
   const ofHold = hasWaitingTask && ofTasks.length > 0 ? [] : holdFaults(facts)
   const subject = serviceSubject(service)
   return [...updateFaults(facts), ...ofHold, ...stopWaitFaults(facts), ...ofTasks, ...labelFaults(service)].map(
@@ -46,20 +54,33 @@ export function deploymentFaults(tx: ReadTx, nowMs: number): Fault[] {
     // Deploying the earlier file again adds no revision, but clears the status of the update.
     if (
       isRolledBack &&
-      !tx.list('service').some(({ spec, updateStatus }) => spec.labels[stackLabel] === id && updateStatus?.failure)
+      !tx
+        .list('service')
+        .some(({ spec, updateStatus }) => spec.labels[stackLabel] === id && updateStatus?.rollbackReason)
     )
       return []
-    const { service: name, cause } = explainRevisionFailure(last.message)
-    const message = `The deployment of ${id} ${isRolledBack ? 'was rolled back' : 'failed'}: ${cause}`
+    const failure = failureOfRevision(last)
+    if (!failure) return []
+    const { service: name = '' } = failure
+    const message = `The deployment of ${id} ${isRolledBack ? 'was rolled back' : 'failed'}: ${describeRevisionFailure(failure)}`
     const service = tx.byName('service', `${id}_${name}`) ?? tx.byName('service', name)
-    const remedy = service ? logsRemedy(nameOfFailed(service, last.message)) : `See "skep stack history ${id}".`
-    return [{ code: 'deployment-failed', subject: { kind: 'stack', id, name: id }, level: 'problem', message, remedy }]
+    const remedy = service ? logsRemedy(nameOfFailed(service, failure)) : `See "skep stack history ${id}".`
+    return [
+      {
+        code: 'deployment-failed',
+        subject: { kind: 'stack', id, name: id },
+        level: 'problem',
+        message,
+        remedy,
+        failure,
+      },
+    ]
   })
 }
 
-/** The service whose logs show why an update with this message has failed. */
-function nameOfFailed(service: Service, message: string): string {
-  return message.includes('pre_start failed') ? preStartJobName(service) : service.spec.name
+/** The service whose logs show why an update has failed. */
+function nameOfFailed(service: Service, failure: Failure): string {
+  return hasKind(failure, 'pre-start-failed') ? preStartJobName(service) : service.spec.name
 }
 
 /** The old version may serve, sleep or run on its schedule meanwhile, and then no task shows that the new one waits. */
@@ -68,7 +89,8 @@ function holdFaults(facts: ServiceFacts): ServiceFault[] {
   const { spec, previousSpec, startOrder, updateStatus, meta } = service
   if (!previousSpec || !hasActivity(service, 'held') || hasActivity(service, 'failed')) return []
   const isPassing = nowMs - (updateStatus?.startedAtMs ?? meta.updatedAtMs) < turnWaitMaxMs(facts)
-  const message = `The new version of ${spec.name} ${startOrder?.waitsFor || 'waits for its turn'}.`
+  const failure = failureOfStartOrder(startOrder) ?? { kind: 'waiting', detail: 'waits for its turn' }
+  const message = describeFailure(failure, `The new version of ${spec.name}`)
   const remedy = `Fix what it waits for, or cancel the update with "skep service rollback ${spec.name}".`
   return [{ code: 'update-waiting', level: isPassing ? 'warning' : 'problem', isPassing, message, remedy }]
 }
@@ -109,11 +131,21 @@ function runFaults({ spec: { name }, runs }: Service): ServiceFault[] {
   if (!run || run.state === 'complete') return []
   // A schedule may be set to stop a run in favour of the next.
   if (run.state === 'stopped' && run !== runs?.recent.at(-1) && !run.error.startsWith(timedOutRunError)) return []
-  const [, task, error = ''] = /^(task \d+|the task on \S+): (.*)$/s.exec(run.error) ?? []
-  const cause = task === undefined ? asSentence(run.error) : describeTaskFailure(capitalize(task), error)
+  const failure = failureOfRun(run)
+  const cause = failure ? describeFailure(failure, name) : asSentence(run.error)
+  const taskNodeId = chainOf(failure).at(-1)?.nodeId
   const message = `Run ${run.number} of ${name} ${run.state === 'stopped' ? 'was stopped' : 'failed'}. ${cause}`
   const remedy = `See "skep service runs --logs ${name} ${run.number}".`
-  return [{ code: 'job-failed', level: 'problem', message, remedy }]
+  return [
+    {
+      code: 'job-failed',
+      level: 'problem',
+      message,
+      remedy,
+      ...(failure && { failure }),
+      ...(taskNodeId && { taskNodeId }),
+    },
+  ]
 }
 
 function updateFaults({ service, nowMs }: ServiceFacts): ServiceFault[] {
@@ -124,13 +156,10 @@ function updateFaults({ service, nowMs }: ServiceFacts): ServiceFault[] {
     const remedy = `Continue it with "skep service promote ${name}", or cancel it with "skep service rollback ${name}".`
     return [{ code: 'update-waiting', key: 'canary', level: 'warning', message, remedy }]
   }
-  const failed = (reason: string, remedy: string): ServiceFault[] => [
-    { code: 'update-failed', level: 'problem', message: describeUpdateFailure(name, reason), remedy },
-  ]
-  if (status?.state === UpdateState.paused || status?.state === UpdateState.rollbackPaused) {
-    const retry = `After a fix, "skep service update ${name}" tries again.`
-    return failed(status.message, `${logsRemedy(nameOfFailed(service, status.message))} ${retry}`)
-  }
-  if (status?.failure === undefined || nowMs - (status.completedAtMs ?? nowMs) >= rollbackShownMs) return []
-  return failed(status.failure, logsRemedy(nameOfFailed(service, status.failure)))
+  const failure = failureOfUpdate(service)
+  const isPaused = hasActivity(service, 'failed')
+  if (!failure || (!isPaused && nowMs - (status?.completedAtMs ?? nowMs) >= rollbackShownMs)) return []
+  const retry = isPaused ? ` After a fix, "skep service update ${name}" tries again.` : ''
+  const remedy = logsRemedy(nameOfFailed(service, failure)) + retry
+  return [{ code: 'update-failed', level: 'problem', message: describeUpdateFailure(failure, name), remedy, failure }]
 }

@@ -1,12 +1,14 @@
 import { nodeName, type Node } from '#model/node.js'
 import type { Fault, Restart } from '#model/monitoring/problem.js'
 import { isJobMode, RestartCondition, type Service } from '#model/service.js'
-import { isWanted, waitsForStartOrder, type Task } from '#model/task.js'
+import { isWanted, type Task } from '#model/task.js'
 import { TaskState, taskStateName, isFailure } from '#model/task-state.js'
-import { describeTaskFailure, explainWait } from '#model/monitoring/failure-text.js'
+import { describeFailure, describeRemedy } from '#model/monitoring/failure-text.js'
 import { hasCrashed, restartOf } from '../../orchestrator/rules/restart-count.js'
 import { isCrashLoop } from '#model/monitoring/crash-loop.js'
 import { getsTraffic, isBack, lacksPrimary, whyNoTraffic } from '#model/services/traffic.js'
+import { isUnschedulable, type Failure } from '#model/monitoring/failure.js'
+import { failureOfRestart, failureOfStatus, failureOfTask } from '#model/monitoring/failure-of.js'
 import { rivalPrimaryFaults } from './traffic-faults.js'
 
 /** How long a task may take to start. An alert follows a minute later, and so within two minutes of an outage. */
@@ -20,6 +22,9 @@ interface Trouble {
   kind: (typeof kinds)[number]
   /** The cause, in whole sentences. */
   reason: string
+  failure?: Failure
+  /** The node of the task that `reason` is about. */
+  taskNodeId?: string
   remedy: string
   /** Whether it is likely to pass by itself. */
   isPassing: boolean
@@ -66,7 +71,7 @@ export function taskFaults(facts: ServiceFacts, tasks: readonly Task[]): Service
   const code = isJob(facts.service) ? 'job-failed' : 'service-down'
   const fault = (
     state: string,
-    { reason, remedy, isPassing, slot }: Trouble & { slot: readonly Task[] },
+    { reason, remedy, isPassing, slot, failure, taskNodeId }: Trouble & { slot: readonly Task[] },
   ): ServiceFault => {
     const nodeId = isPassing ? '' : (facts.findMissingNode(slot) ?? '')
     return {
@@ -76,6 +81,8 @@ export function taskFaults(facts: ServiceFacts, tasks: readonly Task[]): Service
       remedy,
       isPassing,
       nodeId,
+      ...(failure && { failure }),
+      ...(taskNodeId && { taskNodeId }),
     }
   }
   const ofLoop = loopFaults(facts, slots)
@@ -115,9 +122,14 @@ function primaryTroubles(
 }
 
 function trafficTrouble(facts: ServiceFacts, task: Task, isServing: boolean): Trouble {
-  const reason = `${describe(facts, task)} fails its traffic check: ${whyNoTraffic(task)}.`
+  const failure: Failure = {
+    kind: 'no-traffic',
+    taskId: task.id,
+    nodeId: task.nodeId,
+    detail: whyNoTraffic(task) ?? '',
+  }
   const isPassing = (isServing || !facts.wasDown) && facts.nowMs - reportedAtMs(task) < startMaxMs
-  return { kind: 'withheld', reason, remedy: logsRemedy(facts.service.spec.name), isPassing }
+  return { kind: 'withheld', ...explain(facts, task, failure), remedy: logsRemedy(facts.service.spec.name), isPassing }
 }
 
 const reportedAtMs = ({ status }: Task): number => status.appliedAtMs ?? status.timestampMs
@@ -129,9 +141,10 @@ function loopFaults(facts: ServiceFacts, slots: readonly Slot[]): ServiceFault[]
   const last = crashes.at(-1)
   if (!last) return []
   const isOnOneNode = crashes.every(({ nodeId }) => nodeId === last.nodeId)
-  const cause = last.error === '' ? describeCleanExit('A task') : describeTaskFailure('A task', last.error)
-  const message = `${name} keeps failing${isOnOneNode ? placeOf(facts, last.nodeId) : ''}. ${cause}`
-  return [{ code: 'service-restarting', level: 'problem', message, remedy: logsRemedy(name) }]
+  const failure = failureOfRestart(last)
+  const message = `${name} keeps failing${isOnOneNode ? placeOf(facts, last.nodeId) : ''}. ${describeFailure(failure, 'A task')}`
+  const place = isOnOneNode && { taskNodeId: last.nodeId }
+  return [{ code: 'service-restarting', level: 'problem', message, remedy: logsRemedy(name), failure, ...place }]
 }
 
 /** Empty unless the slot is in a crash loop. The crashes of an earlier version do not count. */
@@ -164,31 +177,29 @@ function troubleOf(facts: ServiceFacts, slot: Slot, isServing: boolean): Trouble
   const current = slot.find(isWanted)
   if (isDone(service, current ?? slot[0])) return undefined
   if (!current) {
-    const reason = describeEnd(
-      `${describe(facts, slot[0])}${isJob(service) ? '' : ' was not restarted after it'}`,
-      slot[0],
-    )
+    const cause = explain(facts, slot[0], failureOfTask(slot[0]), isJob(service) ? '' : ' was not restarted after it')
     const remedy = `${logsRemedy(name)} After a fix, "skep service update --force ${name}" starts it again.`
-    return { kind: 'ended', reason, remedy, isPassing: false }
+    return { kind: 'ended', ...cause, remedy, isPassing: false }
   }
   if (runs(facts, current)) return isBack(current) ? undefined : trafficTrouble(facts, current, isServing)
-  const { state, err, message } = current.status
+  const { state } = current.status
   const ageMs = nowMs - current.meta.createdAtMs
   // The task that it is to replace may still serve.
   const isSlotServing = slot.some((task) => runs(facts, task))
-  if (state < TaskState.running && err !== '') {
-    const forTurn = message === waitsForStartOrder
-    const usual = err.startsWith('no suitable node')
+  const wait = state < TaskState.running ? failureOfStatus(current.status) : undefined
+  if (wait) {
+    const forTurn = wait.awaits === 'turn'
+    const usual = isUnschedulable(wait)
       ? placementRemedy(name)
       : `Fix ${forTurn ? 'what it waits for' : 'the cause'}. It then starts automatically.`
-    const { cause: reason, remedy = usual } = explainWait(describe(facts, current), err)
     const isPassing = forTurn ? ageMs < turnWaitMaxMs(facts) : isSlotServing && ageMs < startMaxMs
-    return { kind: 'waiting', reason, remedy, isPassing }
+    const { alternatives: _, ...failure } = wait
+    return { kind: 'waiting', ...explain(facts, current, failure), remedy: describeRemedy(wait) ?? usual, isPassing }
   }
   const last = slot.find((task) => hasEndedByItself(task) && task.specVersion === current.specVersion)
   if (last && slot.indexOf(last) <= slot.indexOf(current) + 1) {
-    const reason = describeEnd(describe(facts, last), last)
-    return { kind: 'crashing', reason, remedy: logsRemedy(name), isPassing: !wasDown && ageMs < startMaxMs }
+    const cause = explain(facts, last, failureOfTask(last))
+    return { kind: 'crashing', ...cause, remedy: logsRemedy(name), isPassing: !wasDown && ageMs < startMaxMs }
   }
   if (isSlotServing) return undefined
   const reason = isDown(facts, current.nodeId)
@@ -196,7 +207,7 @@ function troubleOf(facts: ServiceFacts, slot: Slot, isServing: boolean): Trouble
     : `${describe(facts, current)} is still ${taskStateName(state)}.`
   const remedy = `See "skep service ps --no-trunc ${name}".`
   const isPassing = isServing ? ageMs < slowWorkMaxMs : !wasDown && ageMs < startMaxMs
-  return { kind: 'starting', reason, remedy, isPassing }
+  return { kind: 'starting', reason, taskNodeId: current.nodeId, remedy, isPassing }
 }
 
 export const logsRemedy = (name: string): string => `See "skep service logs ${name}".`
@@ -249,9 +260,12 @@ function placeOf({ nodes }: ServiceFacts, nodeId: string): string {
   return nodeId === '' ? '' : ` on ${node ? nodeName(node) : 'a removed node'}`
 }
 
-const describeCleanExit = (who: string): string => `${who} exited with code 0, but a service must keep running.`
-
-function describeEnd(who: string, { status }: Task): string {
-  if (status.err !== '') return describeTaskFailure(who, status.err)
-  return status.state === TaskState.complete ? describeCleanExit(who) : `${who} was stopped, or lost with its node.`
+/** `lead` continues "A task on h2", before the words about the failure. */
+function explain(
+  facts: ServiceFacts,
+  task: Task,
+  failure: Failure,
+  lead = '',
+): Pick<Trouble, 'reason' | 'failure' | 'taskNodeId'> {
+  return { reason: describeFailure(failure, describe(facts, task) + lead), failure, taskNodeId: task.nodeId }
 }

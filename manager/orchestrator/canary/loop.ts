@@ -113,7 +113,7 @@ class Canaries implements LoopHandler {
 
     const { kind, reason } = judgeCanary(limits, { ...watch.figures, isRunning, isFresh })
     if (kind === 'rollback') {
-      rollBack(tx, id, `update rolled back because of its canary: ${reason}`, clock.nowMs())
+      rollBack(tx, id, { kind: 'canary', detail: reason }, clock.nowMs())
       const outcome = tx.get('service', id)?.canary ? 'cannot roll back' : 'rolled back'
       const decision = { timeMs: clock.nowMs(), kind: 'canary-failed', reason: `${outcome} the canary: ${reason}` }
       recordDecision(tx, id, decision)

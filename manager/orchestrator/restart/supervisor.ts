@@ -1,14 +1,13 @@
 import type { Clock } from '#base/clock.js'
 import type { Cluster } from '#model/cluster.js'
 import { defaults } from '#model/defaults.js'
-import { hostShutDown } from '#model/hosts/host-shutdown.js'
 import type { TaskId } from '#model/ids.js'
 import { NodeState } from '#model/node.js'
 import { conditionAllows, restartDelayMs } from '#model/services/restart-policy.js'
 import type { Service } from '#model/service.js'
-import { stoppedOnDisconnect } from '#model/services/stop-on-disconnect.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
+import { failureOfStatus, isLostWithHost } from '#model/monitoring/failure-of.js'
 import { isGivenUpEarly, recordEarlyReplacement } from './early-replacement.js'
 import { HeldStarts, findBlockingTask } from './held-starts.js'
 import { RestartHistory } from './history.js'
@@ -109,12 +108,12 @@ export class RestartSupervisor {
     tx.update('task', { ...task, desiredState: TaskState.shutdown })
     const node = task.nodeId === '' ? undefined : tx.get('node', task.nodeId)
     const job = isJob(service)
-    const { state, err } = task.status
+    const { state } = task.status
     const isEarly = isGivenUpEarly(tx, task)
     const lost =
       state <= TaskState.running
         ? isMoved || isEarly || (task.nodeId !== '' && isInvalidNode(node))
-        : state === TaskState.orphaned || err === hostShutDown || err === stoppedOnDisconnect
+        : state === TaskState.orphaned || isLostWithHost(failureOfStatus(task.status))
     const key = slotKey(service, task)
     const nowMs = this.clock.monotonicMs()
     this.history.skipIdle(key, task, nowMs, nowMs - (this.runningSinceMs.get(task.id) ?? nowMs))

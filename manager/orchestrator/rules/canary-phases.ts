@@ -40,5 +40,6 @@ export function promoteCanary(tx: WriteTx, service: Service, nowMs: number, caus
 }
 
 function inProgress({ updateStatus }: Service): UpdateStatus {
-  return { ...updateStatus, state: UpdateState.updating, message: 'update in progress' }
+  const { failure: _, ...status } = updateStatus ?? {}
+  return { ...status, state: UpdateState.updating, message: 'update in progress' }
 }

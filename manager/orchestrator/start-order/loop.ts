@@ -2,8 +2,11 @@ import { deepEqual } from '#model/schema/equality.js'
 import type { ServiceId } from '#model/ids.js'
 import { isRolledBackJob, isUpdateOver, mayStart, UpdateState, type Service, type StartOrder } from '#model/service.js'
 import { preStartJobName, preStartOwnerOf } from '#model/settings/own-labels.js'
-import { isPlaced, waitsForPreStart } from '#model/task.js'
+import { isPlaced } from '#model/task.js'
 import { fallbackOf } from '#model/services/worked.js'
+import type { Failure } from '#model/monitoring/failure.js'
+import { failureMessage, messageFields } from '#model/monitoring/failure-message.js'
+import { failureOfTask } from '#model/monitoring/failure-of.js'
 import { tryWriteSpec, writeSpec, type Origin } from '../../specs/write-spec.js'
 import { batch } from '../../store/batch.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
@@ -93,7 +96,8 @@ class StartOrderLoop implements LoopHandler {
     // follow an update that a dependency got in the same deployment.
     if (begun === 'whole') return ready({ ...this.versions(tx, service), ...order.followed })
     const waitsFor = unmetDependencies(service, viewOf(tx))
-    if (waitsFor !== undefined) return this.write(tx, service, { ...order, waitsFor })
+    if (waitsFor !== undefined)
+      return this.write(tx, service, waitingFor(order, { kind: 'dependencies', detail: waitsFor }))
     if (begun === 'none' && !this.runHooks(tx, service, order)) return
     ready({ ...order.followed, ...this.versions(tx, service) })
   }
@@ -118,14 +122,14 @@ class StartOrderLoop implements LoopHandler {
     if (job && at !== undefined) {
       const { done, failed } = outcomeOf(job, tx.tasksByService(job.id))
       if (failed) {
-        const why = `pre_start failed: ${failed.status.err}`
-        if (order.waitsFor === why) return false
-        const message = `update paused due to failure or early termination of task ${failed.id}: ${why}`
+        const cause: Failure = { kind: 'pre-start-failed', cause: failureOfTask(failed) }
+        const startOrder = waitingFor(order, cause)
+        if (order.waitsFor === startOrder.waitsFor) return false
         const startedAtMs = service.updateStatus?.startedAtMs ?? this.deps.clock.nowMs()
         tx.update('service', {
           ...service,
-          startOrder: { ...order, waitsFor: why },
-          updateStatus: { state: UpdateState.paused, startedAtMs, message },
+          startOrder,
+          updateStatus: { state: UpdateState.paused, startedAtMs, ...messageFields({ kind: 'update-paused', cause }) },
         })
         return false
       }
@@ -134,7 +138,11 @@ class StartOrderLoop implements LoopHandler {
     }
     // A user's service may have the name by chance.
     if (job && preStartOwnerOf(job) !== service.id) {
-      this.write(tx, service, { ...order, waitsFor: `waits until there is no other service ${job.spec.name}` })
+      this.write(
+        tx,
+        service,
+        waitingFor(order, { kind: 'waiting', detail: `waits until there is no other service ${job.spec.name}` }),
+      )
       return false
     }
     const hook = hooks[next]
@@ -143,8 +151,11 @@ class StartOrderLoop implements LoopHandler {
     const id = this.deps.ids.objectId() as ServiceId
     const spec = jobSpec(service, hook, next)
     const refusal = tryWriteSpec(tx, { cause: 'pre-start', id, spec, owner: service }, this.origin())
-    const waitsFor = refusal === undefined ? waitsForPreStart : `pre_start cannot run: ${refusal}`
-    this.write(tx, service, { ...order, waitsFor })
+    const failure: Failure =
+      refusal === undefined
+        ? { kind: 'pre-start-running' }
+        : { kind: 'obstacle', detail: `pre_start cannot run: ${refusal}` }
+    this.write(tx, service, waitingFor(order, failure))
     return false
   }
 
@@ -197,6 +208,10 @@ class StartOrderLoop implements LoopHandler {
   private write(tx: WriteTx, service: Service, startOrder: StartOrder): void {
     if (!deepEqual(service.startOrder, startOrder)) tx.update('service', { ...service, startOrder })
   }
+}
+
+function waitingFor(order: StartOrder, failure: Failure): StartOrder {
+  return { ...order, waitsFor: failureMessage(failure), failure }
 }
 
 /** Removes the job of a version that a rollback or an update has replaced. A migration that has begun runs to its end. */

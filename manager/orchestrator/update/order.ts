@@ -3,7 +3,8 @@ import { UpdateOrder, UpdateState, type Service, type UpdateConfig } from '#mode
 import { clusterOf } from '#model/services/service-cluster.js'
 import { isBack } from '#model/services/traffic.js'
 import { TaskState } from '#model/task-state.js'
-import { hasSlotAddress, noFreeAddressIn, waitsForPredecessor, type Task } from '#model/task.js'
+import { hasSlotAddress, type Task } from '#model/task.js'
+import { awaitsPredecessor, failureOfStatus } from '#model/monitoring/failure-of.js'
 import { byCreation, isWanted, type Slot } from '../slots.js'
 
 /** The settings by which the service's tasks are replaced now. Members of a cluster stop first, and within their budget. */
@@ -26,8 +27,8 @@ export function startsBesideOld(task: Task, { order }: UpdateConfig): boolean {
 }
 
 /** Whether a new task is not prepared yet and has met no obstacle. The old tasks of its slot then run on. */
-export function isOnItsWay({ status: { state, err, message } }: Task): boolean {
-  return state < TaskState.ready && err === '' && message !== waitsForPredecessor
+export function isOnItsWay({ status: { state, err } }: Task): boolean {
+  return state < TaskState.ready && err === ''
 }
 
 /** Whether a task that runs can stand in for the old ones: it passes its traffic check, or none of them does. */
@@ -48,23 +49,24 @@ export function hadTraffic(slot: Slot, newTaskId: string): boolean {
  * far as it can beside them.
  */
 export function reasonToStopOld(task: Task, olds: readonly Task[], config: UpdateConfig): string | undefined {
-  const { state, message } = task.status
+  const { state } = task.status
   if (state > TaskState.running) return undefined
   if (state === TaskState.running) return takesOverFrom(task, olds) ? 'its replacement runs' : undefined
   if (state >= TaskState.ready)
     return startsBesideOld(task, config) ? undefined : 'its replacement has its node and its image'
   const needsAddress = config.order === UpdateOrder.stopFirst && olds.some((old) => needsAddressOf(old, task))
-  return needsAddress || message === waitsForPredecessor ? 'there is no room for its replacement beside it' : undefined
+  return needsAddress || awaitsPredecessor(task) ? 'there is no room for its replacement beside it' : undefined
 }
 
 /** Whether the allocator cannot serve the task, which asks for an address of the old one, or for one of a full subnet. */
 function needsAddressOf(old: Task, { spec, status }: Task): boolean {
-  if (status.state !== TaskState.new || status.err === '') return false
+  const failure = status.state === TaskState.new ? failureOfStatus(status) : undefined
+  if (!failure) return false
   const stripPrefixLength = (address: string): string => address.split('/', 1)[0] ?? address
   const fixed = spec.networks.flatMap(({ addresses }) => addresses.map(stripPrefixLength))
   return old.networks.some(
     ({ network, addresses }) =>
       addresses.some((address) => fixed.includes(stripPrefixLength(address))) ||
-      network.ipam?.configs.some(({ subnet }) => status.err.includes(noFreeAddressIn(subnet))),
+      network.ipam?.configs.some(({ subnet }) => failure.kind === 'no-address' && failure.name === subnet),
   )
 }

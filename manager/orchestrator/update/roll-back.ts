@@ -1,21 +1,30 @@
-import { FailureAction, UpdateState, type Service, type UpdateStatus } from '#model/service.js'
-import { lossesMark, tryWriteSpec } from '../../specs/write-spec.js'
+import { FailureAction, UpdateState, type Service } from '#model/service.js'
+import type { Failure } from '#model/monitoring/failure.js'
+import { messageFields } from '#model/monitoring/failure-message.js'
+import { tryWriteSpec } from '../../specs/write-spec.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { budgetOf } from '../rules/stop-budget.js'
 
 /** Restores the previous spec, which starts the rollback. If that spec is refused, the update pauses and says why. */
-export function rollBack(tx: WriteTx, serviceId: string, message: string, nowMs: number): void {
+export function rollBack(tx: WriteTx, serviceId: string, cause: Failure, nowMs: number): void {
   const service = tx.get('service', serviceId)
   if (!service?.updateStatus) return
   const actor = { kind: 'loop', name: 'updates' } as const
-  const refusal = tryWriteSpec(tx, { cause: 'failed-update', service, message }, { actor, nowMs })
+  const refusal = tryWriteSpec(
+    tx,
+    { cause: 'failed-update', service, failure: { kind: 'rolled-back', cause } },
+    { actor, nowMs },
+  )
   if (refusal === undefined) return
   const { canary, updateStatus } = service
-  const why = `${message.replace('rolled back', 'paused')}; it cannot be rolled back: ${refusal}`
   tx.update('service', {
     ...service,
     ...(canary && { canary: { ...canary, isWaiting: false } }),
-    updateStatus: { ...updateStatus, state: UpdateState.paused, message: why },
+    updateStatus: {
+      ...updateStatus,
+      state: UpdateState.paused,
+      ...messageFields({ kind: 'update-paused', cause, refusal }),
+    },
   })
 }
 
@@ -30,10 +39,4 @@ export function servicesRolledBackWith(tx: ReadTx, service: Service): Service[] 
       other.updateStatus?.state === UpdateState.updating &&
       other.spec.update?.failureAction === FailureAction.rollback,
   )
-}
-
-/** The message at the end of a rollback. It keeps the warning, because a client may see no earlier status. */
-export function rollbackCompletedMessage({ message }: UpdateStatus): string {
-  const at = message.indexOf(lossesMark)
-  return `rollback completed${at < 0 ? '' : message.slice(at)}`
 }

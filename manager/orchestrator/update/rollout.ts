@@ -5,7 +5,9 @@ import { monitorMsOf } from '#model/services/lasting.js'
 import { waitingMaxMs } from '#model/services/start-limits.js'
 import { isBack, trafficCheckOf } from '#model/services/traffic.js'
 import { isFailure, TaskState } from '#model/task-state.js'
-import { waitsForStartOrder, type Task } from '#model/task.js'
+import type { Task } from '#model/task.js'
+import type { Failure } from '#model/monitoring/failure.js'
+import { awaitsTurn, failureOfTask } from '#model/monitoring/failure-of.js'
 import { isWanted, type Slot, type SlotKey } from '../slots.js'
 import type { NewTask } from '../task-factory.js'
 import { chooseNextSlot, hasOwnOrder, type ClusterView } from './next-slot.js'
@@ -41,8 +43,9 @@ export type RolloutAction =
   | { kind: 'complete' }
   /** The slots of the canary have the new version. */
   | { kind: 'await-decision' }
-  | { kind: 'pause'; message: string }
-  | { kind: 'rollback'; message: string }
+  | { kind: 'pause'; failure: Failure }
+  /** `cause` is what has failed. */
+  | { kind: 'rollback'; cause: Failure }
 
 /** The progress of one slot. */
 type SlotWork = Starting | { phase: 'resting'; untilMs: number }
@@ -235,8 +238,7 @@ export class Rollout {
     const [like] = wanted
     if (key === undefined || !like || wanted.some((task) => !view.isDirty(task))) return actions
     for (const task of wanted)
-      if (task.status.message === waitsForStartOrder)
-        actions.push({ kind: 'shutdown', task, cause: 'waits for its turn, and is out of date' })
+      if (awaitsTurn(task)) actions.push({ kind: 'shutdown', task, cause: 'waits for its turn, and is out of date' })
     const [task, cause] = [view.make(key, like), `task ${like.id} is out of date`]
     // If it is alone in its slot by the time that it may start, no rollout enters that slot.
     return [...actions, { kind: 'create', task, cause }, { kind: 'start', taskId: task.id, cause }]
@@ -285,12 +287,7 @@ export class Rollout {
         task.status.state === TaskState.orphaned
       )
         continue
-      const reason = task.status.err === '' ? '' : `: ${oneLine(task.status.err)}`
-      const action = this.countFailure(
-        taskId,
-        made.slot,
-        `due to failure or early termination of task ${taskId}${reason}`,
-      )
+      const action = this.countFailure(taskId, made.slot, failureOfTask(task))
       if (action) return action
     }
     return undefined
@@ -341,12 +338,8 @@ export class Rollout {
     }
     work.trafficDueMs ??= nowMs + Math.max(waitingMaxMs, this.monitorMs)
     if (nowMs < work.trafficDueMs) return undefined
-    const reason = oneLine(task.status.traffic?.reason ?? '')
-    return this.countFailure(
-      task.id,
-      slot,
-      `because task ${task.id} does not pass its traffic check${reason && `: ${reason}`}`,
-    )
+    const detail = task.status.traffic?.reason ?? ''
+    return this.countFailure(task.id, slot, { kind: 'no-traffic', taskId: task.id, nodeId: task.nodeId, detail })
   }
 
   /** Counts a new task as failed if there was no node for it for too long. */
@@ -365,11 +358,7 @@ export class Rollout {
     made.unplacedSinceMs ??= nowMs
     if (nowMs - made.unplacedSinceMs < unplacedMaxMs) return undefined
     delete made.unplacedSinceMs
-    return this.countFailure(
-      task.id,
-      made.slot,
-      `because there is no node for task ${task.id}: ${oneLine(task.status.err)}`,
-    )
+    return this.countFailure(task.id, made.slot, { kind: 'unscheduled', cause: failureOfTask(task) })
   }
 
   /**
@@ -385,7 +374,7 @@ export class Rollout {
   }
 
   /** Returns what to do if there are too many failures now. */
-  private countFailure(taskId: TaskId, slot: SlotKey, because: string): RolloutAction | undefined {
+  private countFailure(taskId: TaskId, slot: SlotKey, cause: Failure): RolloutAction | undefined {
     this.failed.add(taskId)
     this.failedSlots.add(slot)
     const { failureAction, maxFailureRatio } = this.config
@@ -393,9 +382,9 @@ export class Rollout {
       failureAction === FailureAction.continue || this.failedSlots.size / this.all.size <= maxFailureRatio
     // A canary is there to show failures, so none is tolerated.
     if (isTolerated && !this.service.canary) return undefined
-    if (this.rollingBack) return { kind: 'pause', message: `rollback paused ${because}` }
-    if (failureAction !== FailureAction.rollback) return { kind: 'pause', message: `update paused ${because}` }
-    return { kind: 'rollback', message: `update rolled back ${because}` }
+    if (this.rollingBack) return { kind: 'pause', failure: { kind: 'rollback-paused', cause } }
+    if (failureAction !== FailureAction.rollback) return { kind: 'pause', failure: { kind: 'update-paused', cause } }
+    return { kind: 'rollback', cause }
   }
 
   /**
@@ -538,11 +527,5 @@ export function concernsRollout(task: Task, old: Task | undefined): boolean {
 
 /** Whether the allocator or the scheduler has said why the task cannot get a node now. */
 export function isUnplaced({ status }: Pick<Task, 'status'>): boolean {
-  return status.state < TaskState.assigned && status.err !== '' && status.message !== waitsForStartOrder
-}
-
-/** The start of a reason, for a message of one line. */
-function oneLine(text: string): string {
-  const line = text.replaceAll(/\s+/g, ' ').trim()
-  return line.length > 300 ? `${line.slice(0, 299)}…` : line
+  return status.state < TaskState.assigned && status.err !== '' && !awaitsTurn({ status })
 }

@@ -15,13 +15,16 @@ import type { ReadTx, WriteTx } from '../../store/store.js'
 import { awaitDecision, resumeCanary } from '../rules/canary-phases.js'
 import { othersInSlot } from '../rules/slot-tasks.js'
 import { deepEqual } from '#model/schema/equality.js'
+import type { Failure } from '#model/monitoring/failure.js'
+import { failureMessage, messageFields, rollbackCompletedMessage } from '#model/monitoring/failure-message.js'
+import { failureOfUpdate } from '#model/monitoring/failure-of.js'
 import type { ClusterView } from './next-slot.js'
 import { findUpdateWait } from './turns.js'
 import { mayBeAtWork, stateOfTask } from '../rules/members.js'
 import type { StopGate } from '../stop-gate.js'
 import { findProgress } from './progress.js'
 import { rolloutConfigOf } from './order.js'
-import { rollBack, rollbackCompletedMessage, servicesRolledBackWith } from './roll-back.js'
+import { rollBack, servicesRolledBackWith } from './roll-back.js'
 import { concernsRollout, isUnplaced, Rollout, type RolloutAction, type RolloutView } from './rollout.js'
 import type { Loop } from '../../store/loop-scope.js'
 import { awaitsStableTask, chooseCanarySlots } from '../canary/slots.js'
@@ -290,7 +293,7 @@ export class UpdateSupervisor {
         return service && awaitDecision(tx, service, this.clock.nowMs())
       }
       case 'complete':
-        this.setStatus(tx, serviceId, (old) => {
+        this.setStatus(tx, serviceId, (old, service) => {
           // The rest of an update that had ended is done. Its status stays.
           if (!old || old.state === UpdateState.completed || old.state === UpdateState.rollbackCompleted)
             return undefined
@@ -299,45 +302,52 @@ export class UpdateSupervisor {
           return {
             ...old,
             state,
-            message: back ? rollbackCompletedMessage(old) : 'update completed',
+            message: back ? rollbackCompletedMessage(failureOfUpdate(service)) : 'update completed',
             completedAtMs: this.clock.nowMs(),
           }
         })
         return recordWorked(tx, serviceId, this.clock.nowMs())
       case 'pause':
-        this.log.info('update paused', { service: serviceId, reason: action.message })
+        this.log.info('update paused', { service: serviceId, reason: failureMessage(action.failure) })
         return this.setStatus(tx, serviceId, (old) => {
           const back = old?.state === UpdateState.rollbackStarted
           return (
-            old && { ...old, state: back ? UpdateState.rollbackPaused : UpdateState.paused, message: action.message }
+            old && {
+              ...old,
+              state: back ? UpdateState.rollbackPaused : UpdateState.paused,
+              ...messageFields(action.failure),
+            }
           )
         })
       case 'rollback':
-        this.log.info('update rolled back', { service: serviceId, reason: action.message })
-        return this.rollBack(tx, serviceId, action.message)
+        this.log.info('update rolled back', {
+          service: serviceId,
+          reason: failureMessage({ kind: 'rolled-back', cause: action.cause }),
+        })
+        return this.rollBack(tx, serviceId, action.cause)
       default:
         return unreachable(action)
     }
   }
 
-  private rollBack(tx: WriteTx, serviceId: ServiceId, message: string): void {
+  private rollBack(tx: WriteTx, serviceId: ServiceId, cause: Failure): void {
     const service = tx.get('service', serviceId)
     if (!service) return
     const others = servicesRolledBackWith(tx, service)
-    rollBack(tx, serviceId, message, this.clock.nowMs())
+    rollBack(tx, serviceId, cause, this.clock.nowMs())
     for (const { id } of others) {
       this.cancel(id)
-      rollBack(tx, id, `update rolled back because that of ${service.spec.name} has failed`, this.clock.nowMs())
+      rollBack(tx, id, { kind: 'cluster-failed', name: service.spec.name }, this.clock.nowMs())
     }
   }
 
   private setStatus(
     tx: WriteTx,
     serviceId: ServiceId,
-    change: (old: UpdateStatus | undefined) => UpdateStatus | undefined,
+    change: (old: UpdateStatus | undefined, service: Service) => UpdateStatus | undefined,
   ): void {
     const service = tx.get('service', serviceId)
-    const updateStatus = service && change(service.updateStatus)
+    const updateStatus = service && change(service.updateStatus, service)
     if (service && updateStatus) tx.update('service', { ...service, updateStatus })
   }
 }

@@ -9,6 +9,8 @@ import type { JobRun } from '#model/jobs/job-runs.js'
 import type { ServiceRestarts } from '#model/monitoring/problem.js'
 import { encodeRestarts } from '#model/monitoring/problem-json.js'
 import { endpointSpec, portConfig, type Service, type ServiceSpec, type UpdateStatus } from '#model/service.js'
+import { encodeFailure, failureField } from '#model/monitoring/failure-json.js'
+import { failureOfDecision, failureOfRun, failureOfUpdate } from '#model/monitoring/failure-of.js'
 import { encodeMeta, omitEmpty } from '../encode.js'
 import { encodeServiceSpec } from './empty-objects.js'
 
@@ -67,17 +69,21 @@ export function encodeOwnRollout({ rollouts }: Service): OwnRollout {
   return id === undefined ? {} : { Skep: { Rollout: id } }
 }
 
-function encodeExtensions({ decisions, runs, rollouts, stopWait }: Service): ServiceExtensions {
+function encodeExtensions(service: Service): ServiceExtensions {
+  const { decisions, runs, rollouts, stopWait } = service
+  const failure = failureOfUpdate(service)
   return {
+    ...(failure && { UpdateFailure: encodeFailure(failure) }),
     ...(stopWait && {
       StopWait: { Message: stopWait.message, Members: stopWait.members, Since: rfc3339(stopWait.sinceMs) },
     }),
     ...(rollouts && { Rollouts: rollouts.recent.map(encodeRollout) }),
     ...(decisions && {
-      Decisions: decisions.recent.map(({ timeMs, kind, reason }) => ({
-        Time: rfc3339(timeMs),
-        Kind: kind,
-        Reason: reason,
+      Decisions: decisions.recent.map((decision) => ({
+        Time: rfc3339(decision.timeMs),
+        Kind: decision.kind,
+        Reason: decision.reason,
+        ...failureField(failureOfDecision(decision)),
       })),
     }),
     ...(runs && {
@@ -113,6 +119,7 @@ export function encodeRun(run: JobRun): ServiceRun {
     ...(run.endedAtMs !== undefined && { EndedAt: rfc3339(run.endedAtMs) }),
     ...(run.exitCode !== undefined && { ExitCode: run.exitCode }),
     ...(run.error !== '' && { Error: run.error }),
+    ...failureField(failureOfRun(run)),
   }
 }
 

@@ -1,6 +1,6 @@
 import { invalid } from '#base/errors.js'
 import { encodeRevisionDetails, encodeStack } from '#model/stacks/stack-history.js'
-import { filterHistory, filterStacks } from '../access/filters/services.js'
+import { filterRevision, filterStack, filterStacks } from '../access/filters/services.js'
 import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
 import { grantRoutes } from './grant-handlers.js'
@@ -18,14 +18,14 @@ export function stackRoutes({ swarm, access, clock }: Pick<ApiDeps, 'swarm' | 'a
 
   const inspect: Handler = async (exchange) => {
     const stack = await swarm.control().getStack(exchange.param('name'))
-    exchange.json(200, exchange.filter(encodeStack(stack), filterHistory))
+    exchange.json(200, exchange.filter(encodeStack(stack), filterStack))
   }
 
   const revision: Handler = async (exchange) => {
     const number = exchange.param('number')
     if (!/^\d{1,9}$/.test(number)) throw invalid(`invalid revision ${JSON.stringify(number)}: give its number`)
     const details = await swarm.control().getRevision(exchange.param('name'), Number(number))
-    exchange.json(200, exchange.filter(encodeRevisionDetails(details), filterHistory))
+    exchange.json(200, exchange.filter(encodeRevisionDetails(details), filterRevision))
   }
 
   return [

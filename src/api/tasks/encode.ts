@@ -7,6 +7,8 @@ import { genericResources } from '#model/services/resources.js'
 import { portConfig, type Service } from '#model/service.js'
 import { isWithdrawn, shownSlot, type ContainerStatus, type Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
+import { failureField } from '#model/monitoring/failure-json.js'
+import { failureOfStatus } from '#model/monitoring/failure-of.js'
 import { encodeMeta, omitEmpty } from '../encode.js'
 import { encodeSwarmNetwork } from '../networks/encode.js'
 import { encodeTaskSpec } from './encode-spec.js'
@@ -22,7 +24,7 @@ export function encodeTask(task: Task, others: readonly Task[] = []): SwarmTask 
     Spec: encodeTaskSpec(task.spec, task.serviceAnnotations.labels),
     ...omitEmpty({ ServiceID: task.serviceId, Slot: shownSlot(task), NodeID: task.nodeId }),
     Status: encodeStatus(task),
-    ...encodeTraffic(task, others),
+    ...encodeExtensions(task, others),
     DesiredState: taskStateName(task.desiredState) as TaskStateJson,
     ...omitEmpty({
       NetworksAttachments: task.networks.map(({ network, addresses }) => ({
@@ -48,7 +50,7 @@ export function encodeTaskSummary(task: Task, service: Service | undefined): Tas
     Status: encodeStatus(task),
     DesiredState: taskStateName(task.desiredState) as TaskStateJson,
     ...(task.jobIteration !== undefined && { JobIteration: { Index: task.jobIteration } }),
-    ...encodeTraffic(task, []),
+    ...encodeExtensions(task, []),
     Image: task.spec.container?.image ?? '',
     UpToDate: isUpToDate(task, service),
     ...((check !== 'NONE' || task.status.container?.hasImageCheck) && { HasHealthCheck: true }),
@@ -59,6 +61,11 @@ export function encodeTaskSummary(task: Task, service: Service | undefined): Tas
 export function isUpToDate(task: Task, service: Service | undefined): boolean {
   if (!service) return false
   return service.specVersion === task.specVersion || taskSpecsEqual(service.spec.task, task.spec)
+}
+
+function encodeExtensions(task: Task, others: readonly Task[]): Pick<SwarmTask, 'Skep'> {
+  const [traffic, failure] = [encodeTraffic(task, others), failureOfStatus(task.status)]
+  return failure ? { Skep: { ...traffic.Skep, ...failureField(failure) } } : traffic
 }
 
 const noContainer: ContainerStatus = { containerId: '', pid: 0, exitCode: 0 }

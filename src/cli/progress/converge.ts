@@ -1,7 +1,7 @@
 import { constants } from 'node:os'
 import { kindOf } from '#base/errors.js'
 import { goDuration } from '#base/human-duration.js'
-import { describeRevisionMessage } from '#model/monitoring/failure-text.js'
+import { describeRevisionMessage } from '#model/monitoring/failure-of-json.js'
 import type { Context } from '../context.js'
 import { errorText, ExitError } from '../errors.js'
 import { escapeInLines } from '../terminal-text.js'
@@ -137,17 +137,19 @@ class Wait {
     const { stack, number } = this.options.revision
     const read = await this.context.api.stacks.revision(stack, number).catch((thrown: unknown) => {
       // Later revisions have pushed it out, or an authorization plugin does not know the route.
-      if (kindOf(thrown) === 'notFound') return { Outcome: 'superseded', Message: '' }
-      if (kindOf(thrown) === 'forbidden') return { Outcome: 'completed', Message: '' }
+      if (kindOf(thrown) === 'notFound') return { Outcome: 'superseded', Message: '' } as const
+      if (kindOf(thrown) === 'forbidden') return { Outcome: 'completed', Message: '' } as const
       throw thrown
     })
-    const { Outcome: outcome, Message: message } = read
+    const { Outcome: outcome } = read
     // A daemon of 0.3.0 lets a revision fail at the second crash, and complete later.
     const isVerdict = this.followers.some(({ hasVerdicts }) => hasVerdicts)
     if (outcome === 'completed' || (!isVerdict && (outcome === 'running' || outcome === 'failed'))) return true
     if (outcome === 'running') return false
-    const what = { superseded: 'was superseded by a later change', rolled_back: 'was rolled back' }[outcome] ?? 'failed'
-    const cause = outcome === 'superseded' ? '' : ` ${describeRevisionMessage(outcome, message)}`
+    const what = { superseded: 'was superseded by a later change', rolled_back: 'was rolled back', failed: 'failed' }[
+      outcome
+    ]
+    const cause = outcome === 'superseded' ? '' : ` ${describeRevisionMessage(read)}`
     this.failures.push(`Revision ${number} of ${stack} ${what}.${cause}`, `See \`skep stack history ${stack}\`.`)
     return true
   }

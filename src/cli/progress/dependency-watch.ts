@@ -1,15 +1,15 @@
 import { describeCanaryFigures } from '#model/services/canary-text.js'
-import { startFailures } from '#model/services/start-limits.js'
-import { waitsForPreStart } from '#model/task.js'
+import type { Failure } from '#model/monitoring/failure.js'
+import { failureOfTaskJson } from '#model/monitoring/failure-of-json.js'
 import type { Rounds } from './rounds.js'
-import { waitsForTurn } from './task-states.js'
 import type { Snapshot } from './updater.js'
+import { isWaiting } from './task-states.js'
 
 /**
  * Says which canary a service waits for, directly or through others, if only a user can decide about it. The leader gives
  * no verdict until then.
  */
-export async function findAwaitedCanary(rounds: Rounds, snapshot: Snapshot): Promise<string | undefined> {
+export async function findAwaitedCanary(rounds: Rounds, snapshot: Snapshot): Promise<Failure | undefined> {
   const names = new Set(awaitedBy(snapshot))
   if (names.size === 0) return undefined
   const services = new Map((await rounds.allServices()).map((service) => [service.Spec?.Name, service]))
@@ -21,7 +21,8 @@ export async function findAwaitedCanary(rounds: Rounds, snapshot: Snapshot): Pro
     if (canary?.State === 'waiting') {
       // The figures of such a canary decide by themselves.
       if (describeCanaryFigures(service) !== '' && !canary.Obstacle) continue
-      return startFailures.pausedDependency(name, service.UpdateStatus?.Message ?? '')
+      const remedy = `continue with "skep service promote ${name}", or cancel with "skep service rollback ${name}"`
+      return { kind: 'dependency-paused', name, cause: { kind: 'waiting', detail: 'waits at its canary', remedy } }
     }
     const tasks = await rounds.currentTasks(service.ID ?? name)
     for (const further of awaitedBy({ ...snapshot, service, tasks })) names.add(further)
@@ -29,12 +30,8 @@ export async function findAwaitedCanary(rounds: Rounds, snapshot: Snapshot): Pro
   return undefined
 }
 
-/** The dependencies that a waiting task names in its error, where the services of a stack lack the stack's name. */
+/** The dependencies of a service that waits for any of them. One that waits at its canary is always among those. */
 function awaitedBy({ service, tasks }: Snapshot): string[] {
-  const reason = tasks.find(waitsForTurn)?.Status?.Err
-  if (reason === waitsForPreStart) return [`${service.Spec?.Name}_pre-start`]
-  const words = reason?.split(' ') ?? []
-  return (service.Spec?.Skep?.DependsOn ?? [])
-    .map(({ Service: name = '' }) => name)
-    .filter((name) => words.some((word) => name === word || name.endsWith(`_${word}`)))
+  const waits = tasks.some((task) => isWaiting(task) && failureOfTaskJson(task)?.kind === 'dependencies')
+  return waits ? (service.Spec?.Skep?.DependsOn ?? []).map(({ Service: name = '' }) => name) : []
 }

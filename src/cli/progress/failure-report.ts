@@ -1,10 +1,18 @@
 import { anySignal } from '#base/abort.js'
 import { messageOf } from '#base/errors.js'
-import { taskIdIn } from '#model/services/rollout-record.js'
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
+import { hasKind, isAboutTasks, outputOf, taskIdOf, type Failure } from '#model/monitoring/failure.js'
+import { failureOfTaskJson } from '#model/monitoring/failure-of-json.js'
+import {
+  describeFailure,
+  describeOutlook,
+  describeRemedy,
+  describeUpdateFailure,
+  isUpdateFailure,
+} from '#model/monitoring/failure-text.js'
 import type { Context } from '../context.js'
 import { Names } from '../task-table.js'
-import { failureText, isJob, latestFailure } from './task-states.js'
+import { isJob, latestFailure } from './task-states.js'
 
 /** How many lines of a failed task's log are shown, and how much of them is kept. */
 const logLinesMax = 10
@@ -12,80 +20,91 @@ const logBytesMax = 16 * 1024
 /** A node that is away must not hold up the answer. */
 const logTimeoutMs = 10_000
 
+/** A failure, and the task that shows it if the failure does not say. */
+export interface Evidence {
+  failure: Failure
+  taskId?: string | undefined
+}
+
 /** Why a change of a service has not completed. */
 export type Setback =
   | { kind: 'superseded' }
   /** `isOver`: the earlier version runs again. */
-  | { kind: 'rolled-back'; message: string; isOver: boolean }
-  | {
-      kind: 'failed'
-      message: string
-      /** The task that shows it, or its id. */
-      task?: SwarmTask | string | undefined
-      /** What is paused, if the message does not begin with that. */
-      paused?: string
-      /** Why the update was rolled back, if it is the rollback that has failed. */
-      rolledBack?: string | undefined
-    }
+  | (Evidence & { kind: 'rolled-back'; isOver: boolean })
+  /** `rolledBack`: why the update was rolled back, if it is the rollback that has failed. */
+  | (Evidence & { kind: 'failed'; rolledBack?: Failure | undefined })
 
-/** A headline, why a task failed, and what to do. */
+/** What has happened and why, what the task has printed, and what to do. The first line names the service. */
 export async function describeSetback(context: Context, service: SwarmService, setback: Setback): Promise<string> {
   const name = service.Spec?.Name ?? service.ID ?? ''
   if (setback.kind === 'superseded')
     return `The change of ${name} was superseded by a later one before it completed.\nUse \`skep service ps ${name}\` to see what runs.`
-  const join = async (headline: string, report: Promise<string | undefined>, remedy: string): Promise<string> => {
-    // Without the reason, the headline still tells what happened.
-    const reason = await report.catch(() => undefined)
-    return reason ? [headline, reason, remedy].join('\n') : headline
-  }
-  const { message } = setback
-  if (setback.kind === 'rolled-back')
-    return join(
-      `service update rolled back: ${message}`,
-      reportOfRollback(context, service.ID ?? name, message),
-      `${setback.isOver ? 'The service runs as before. ' : ''}Use \`skep service ps ${name}\` to see the tasks that failed.`,
-    )
-  const { task, rolledBack, paused = /^(update|rollback) paused/.exec(message)?.[1] } = setback
-  const report = reportOfTask(context, task)
-  if (paused !== undefined) {
-    const back = paused === 'update' ? `, or \`skep service rollback ${name}\` to return to the previous version` : ''
-    return join(
-      `service ${paused} paused: ${message}`,
-      report,
-      `Use \`skep service update ${name}\` to continue${back}.`,
-    )
-  }
-  const before = rolledBack === undefined ? '' : `service update rolled back: ${rolledBack}\n`
-  const headline = isJob(service) ? `job ${name} does not complete` : `service ${name} does not start`
-  return join(`${before}${headline}: ${message}`, report, `Use \`skep service ps ${name}\` to see its tasks.`)
+  // Without the task, the failure still tells what happened.
+  const task = await findTask(context, service, setback).catch(() => undefined)
+  const taskName = task && (await nameOf(context, task).catch(() => undefined))
+  const failure = task ? withCauseOf(task, setback.failure) : setback.failure
+  const headline = isUpdateFailure(failure)
+    ? describeUpdateFailure(failure, name, taskName)
+    : describeStartFailure(service, failure, taskName)
+  const earlier =
+    setback.kind === 'failed' && setback.rolledBack ? [describeUpdateFailure(setback.rolledBack, name)] : []
+  // A task that never had a container has no log.
+  const log = task?.Status?.ContainerStatus?.ContainerID ? await lastLines(context, task) : []
+  const outputTitle = hasKind(failure, 'unhealthy') ? 'The output of its health check:' : 'The whole error:'
+  return [
+    ...earlier,
+    headline,
+    ...section(outputTitle, outputOf(failure)?.split('\n') ?? []),
+    ...section('The last lines of its log:', log),
+    describeNextStep(name, setback, failure),
+  ].join('\n')
 }
 
-/** The lines that tell why a task failed: its name and node, its error, and the end of its log. */
-async function failureReport(context: Context, task: SwarmTask): Promise<string> {
+function describeStartFailure(service: SwarmService, failure: Failure, taskName: string | undefined): string {
+  const name = service.Spec?.Name ?? service.ID ?? ''
+  const state = isJob(service) ? `Job ${name} does not complete.` : `Service ${name} does not start.`
+  return `${state} ${describeFailure(failure, name, taskName)} ${describeOutlook(failure)}`.trimEnd()
+}
+
+function describeNextStep(name: string, setback: Setback, failure: Failure): string {
+  if (setback.kind === 'rolled-back')
+    return `${setback.isOver ? 'The service runs as before. ' : ''}Use \`skep service ps ${name}\` to see the tasks that failed.`
+  if (!isUpdateFailure(failure)) return describeRemedy(failure) ?? `Use \`skep service ps ${name}\` to see its tasks.`
+  const mayGoBack = failure.kind === 'update-paused' && failure.refusal === undefined
+  const back = mayGoBack ? `, or \`skep service rollback ${name}\` to return to the previous version` : ''
+  return `Use \`skep service update ${name}\` to continue${back}.`
+}
+
+const section = (title: string, lines: readonly string[]): string[] =>
+  lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)]
+
+/** The message of a rollback that is complete names no task, so the last one that has failed stands in. */
+async function findTask(
+  { api }: Context,
+  service: SwarmService,
+  { failure, taskId }: Evidence,
+): Promise<SwarmTask | undefined> {
+  const id = taskIdOf(failure) ?? taskId
+  if (id !== undefined) return api.tasks.inspect(id)
+  if (failure.kind !== 'rolled-back' || failure.cause) return undefined
+  return latestFailure(await api.tasks.list({ service: [service.ID ?? ''], 'desired-state': ['shutdown'] }))
+}
+
+/** `web.1 on host2` */
+async function nameOf(context: Context, task: SwarmTask): Promise<string> {
   const names = new Names(context.api)
   const service = await names.service(task.ServiceID ?? '')
   const node = await names.node(task.NodeID ?? '')
-  const name = `${service}.${task.Slot ? String(task.Slot) : (task.NodeID ?? '')}`
-  const lines = [`${name}${node === '' ? '' : ` on ${node}`}: ${failureText(task)}`]
-  // A task that never had a container has no log.
-  if (task.Status?.ContainerStatus?.ContainerID) {
-    const log = await lastLines(context, task)
-    if (log.length > 0) lines.push('The last lines of its log:', ...log.map((line) => `  ${line}`))
-  }
-  return lines.join('\n')
+  return `${service}${task.Slot ? `.${task.Slot}` : ''}${node === '' ? '' : ` on ${node}`}`
 }
 
-async function reportOfTask(context: Context, task: SwarmTask | string | undefined): Promise<string | undefined> {
-  if (task === undefined) return undefined
-  return failureReport(context, typeof task === 'string' ? await context.api.tasks.inspect(task) : task)
-}
-
-/** The report for the task that made the managers roll back an update, also if the rollback is complete already. */
-async function reportOfRollback(context: Context, serviceId: string, message: string): Promise<string | undefined> {
-  const named = await reportOfTask(context, taskIdIn(message))
-  if (named !== undefined) return named
-  const failed = latestFailure(await context.api.tasks.list({ service: [serviceId], 'desired-state': ['shutdown'] }))
-  return failed && failureReport(context, failed)
+/** Docker's engine and a leader of 0.4.0 may name a task without its error. */
+function withCauseOf(task: SwarmTask, failure: Failure): Failure {
+  if (failure.cause) return { ...failure, cause: withCauseOf(task, failure.cause) }
+  const own = task.Status?.State === 'complete' ? ({ kind: 'exited', exitCode: 0 } as const) : failureOfTaskJson(task)
+  if (!own) return failure
+  if (failure.kind === 'stopped') return own
+  return isUpdateFailure(failure) || isAboutTasks(failure) ? { ...failure, cause: own } : failure
 }
 
 async function lastLines(context: Context, task: SwarmTask): Promise<string[]> {

@@ -1,5 +1,6 @@
 import { kindOf, messageOf } from '#base/errors.js'
 import type { RolloutJson, SwarmService } from '#model/engine-api/extensions.js'
+import { failureOfRolloutJson } from '#model/monitoring/failure-of-json.js'
 import type { Context } from '../context.js'
 import { CanaryWatch } from './canary-watch.js'
 import { findAwaitedCanary } from './dependency-watch.js'
@@ -121,17 +122,18 @@ export class Follower {
     next: RolloutJson | undefined,
     snapshot: Snapshot,
   ): Promise<'completed' | Setback | undefined> {
-    const { Outcome: outcome, Message: message = '', TaskID: task } = own
-    if (outcome === 'completed') return 'completed'
-    if (outcome === 'failed') return { kind: 'failed', message, task }
-    if (outcome === 'running') {
+    if (own.Outcome === 'running') {
       const canary = await findAwaitedCanary(this.rounds, snapshot)
-      return canary === undefined ? undefined : { kind: 'failed', message: canary }
+      return canary && { kind: 'failed', failure: canary }
     }
+    const failure = failureOfRolloutJson(own)
+    if (!failure) return own.Outcome === 'completed' ? 'completed' : { kind: 'superseded' }
+    if (own.Outcome === 'failed') return { kind: 'failed', failure, taskId: own.TaskID }
     if (next?.Outcome === 'running') return undefined
-    return next?.Outcome === 'failed'
-      ? { kind: 'failed', message: next.Message ?? '', task: next.TaskID, rolledBack: message }
-      : { kind: 'rolled-back', message, isOver: next?.Outcome === 'completed' }
+    const ofRollback = next?.Outcome === 'failed' && failureOfRolloutJson(next)
+    return ofRollback
+      ? { kind: 'failed', failure: ofRollback, taskId: next.TaskID, rolledBack: failure }
+      : { kind: 'rolled-back', failure, isOver: next?.Outcome === 'completed' }
   }
 
   private followCanary(service: SwarmService): void {
@@ -153,7 +155,6 @@ export class Follower {
     const failure = await describeSetback(this.context, service, setback)
     const isBack = setback.kind === 'rolled-back' && setback.isOver
     this.shown.end(service, isBack ? `Service ${this.ref} converged` : undefined, setback.kind.replace('-', ' '))
-    const isNamed = !this.options.isSummary || failure.split('\n', 1)[0]?.includes(` ${this.ref} `)
-    this.result = { failure: isNamed ? failure : `${this.ref}: ${failure}` }
+    this.result = { failure }
   }
 }

@@ -1,5 +1,7 @@
 import { listSome } from '#base/list-some.js'
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
+import { failureOfUpdateJson } from '#model/monitoring/failure-of-json.js'
+import { describeFailure } from '#model/monitoring/failure-text.js'
 import { ProgressLines, type Progress } from './lines.js'
 import { failureText, isJob, isWaiting, isWanted, latestFailure, monitorMsOf } from './task-states.js'
 import { updaterFor, type Snapshot, type Updater } from './updater.js'
@@ -45,8 +47,10 @@ export class ServiceProgress {
     const { details } = this
     const { service, tasks } = snapshot
     const { State: state, Message: message = '' } = service.UpdateStatus ?? {}
-    if (state === 'rollback_started' && !this.wasRollingBack && message !== '')
-      details.show({ id: 'rollback', text: message })
+    if (state === 'rollback_started' && !this.wasRollingBack && message !== '') {
+      const failure = failureOfUpdateJson(service)
+      details.show({ id: 'rollback', text: failure ? describeFailure(failure, 'A new task') : message })
+    }
     this.wasRollingBack = state === 'rollback_started'
     if (state === 'rollback_completed' && this.convergedAtMs === undefined) this.atEnd = message
     this.updater ??= updaterFor(service, details)

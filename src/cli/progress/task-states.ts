@@ -1,6 +1,6 @@
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
 import { defaultMonitorMs } from '#model/services/lasting.js'
-import { waitsForStartOrder } from '#model/task.js'
+import { failureOfTaskJson } from '#model/monitoring/failure-of-json.js'
 
 /** The states of a task up to running, as numbers for bars. 10 and above are final states. */
 const numbers: Record<string, number> = {
@@ -67,7 +67,7 @@ export function isWaiting(task: SwarmTask): boolean {
   return isWanted(task) && Boolean(error) && state !== 'running' && !failedStates.has(state)
 }
 
-export const waitsForTurn = (task: SwarmTask): boolean => isWaiting(task) && task.Status?.Message === waitsForStartOrder
+export const waitsForTurn = (task: SwarmTask): boolean => isWaiting(task) && failureOfTaskJson(task)?.awaits === 'turn'
 
 /** The newest task of a slot that ended by itself. */
 export function latestFailure(slot: readonly SwarmTask[]): SwarmTask | undefined {

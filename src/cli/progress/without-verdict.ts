@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { SwarmService } from '#model/engine-api/extensions.js'
-import { taskIdIn } from '#model/services/rollout-record.js'
 import { waitingMaxMs } from '#model/services/start-limits.js'
+import type { Failure } from '#model/monitoring/failure.js'
+import { failureOfRolloutJson, failureOfUpdateJson } from '#model/monitoring/failure-of-json.js'
 import type { Setback } from './failure-report.js'
 import { isJob, monitorMsOf, waitsForTurn } from './task-states.js'
 import type { Snapshot } from './updater.js'
@@ -16,7 +17,7 @@ const warnAfterMs = 20_000
  */
 export class WaitWithoutVerdict {
   /** Why the update was rolled back. */
-  private rolledBack: string | undefined
+  private rolledBack: Failure | undefined
   private lackingSinceMs: number | undefined
   private hasWarned = false
 
@@ -31,15 +32,22 @@ export class WaitWithoutVerdict {
   check(snapshot: Snapshot, stableForMs: number | undefined, nowMs: number): 'completed' | Setback | undefined {
     const { service } = snapshot
     const { State: state = '', Message: message = '' } = service.UpdateStatus ?? {}
-    if (state.endsWith('paused'))
-      return { kind: 'failed', message, task: taskIdIn(message), paused: state === 'paused' ? 'update' : 'rollback' }
-    if (snapshot.rollback && !this.wantsRollback) this.rolledBack ??= message
+    if (state === 'paused' || state === 'rollback_paused') {
+      const kind = state === 'paused' ? 'update-paused' : 'rollback-paused'
+      const known = failureOfUpdateJson(service)
+      return {
+        kind: 'failed',
+        failure: known?.kind === kind ? known : { kind, cause: { kind: 'error', detail: message } },
+      }
+    }
+    if (snapshot.rollback && !this.wantsRollback)
+      this.rolledBack ??= failureOfUpdateJson(service) ?? { kind: 'rolled-back' }
     else if (!isDeepStrictEqual(containerOf(service), containerOf(this.first))) return { kind: 'superseded' }
     const isRollingOut = state === 'updating' || state === 'rollback_started'
     if (stableForMs === undefined) return this.checkLack(snapshot, isRollingOut, nowMs)
     if (isJob(service)) return isRollingOut ? undefined : 'completed'
     if (isRollingOut || stableForMs < monitorMsOf(service)) return undefined
-    return this.rolledBack === undefined ? 'completed' : { kind: 'rolled-back', message: this.rolledBack, isOver: true }
+    return this.rolledBack === undefined ? 'completed' : { kind: 'rolled-back', failure: this.rolledBack, isOver: true }
   }
 
   /** A failed verdict stands if the service does not recover in time. Without one, the wait has no end. */
@@ -47,8 +55,8 @@ export class WaitWithoutVerdict {
     const last = service.Skep?.Rollouts?.at(-1)
     if (last && isRollingOut && !tasks.some(waitsForTurn)) this.lackingSinceMs = nowMs
     const lackingMs = nowMs - (this.lackingSinceMs ??= nowMs)
-    if (last?.Outcome === 'failed')
-      return lackingMs < waitingMaxMs ? undefined : { kind: 'failed', message: last.Message ?? '', task: last.TaskID }
+    const failure = last?.Outcome === 'failed' && failureOfRolloutJson(last)
+    if (failure) return lackingMs < waitingMaxMs ? undefined : { kind: 'failed', failure, taskId: last.TaskID }
     if (lackingMs < warnAfterMs || this.hasWarned) return undefined
     this.hasWarned = true
     this.warn(

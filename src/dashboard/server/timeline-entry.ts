@@ -1,7 +1,9 @@
 import type { ClusterEvent } from '#model/control.js'
 import type { EventMessage } from '#model/engine-api/system.js'
 import { categoryOf, type EventCategory } from '#model/monitoring/history.js'
-import { describeRevisionMessage } from '#model/monitoring/failure-text.js'
+import { failureOfRevision } from '#model/monitoring/failure-of.js'
+import { describeRevisionFailure } from '#model/monitoring/failure-text.js'
+import type { RevisionOutcome } from '#model/stacks/stack-history.js'
 
 /** An event of the swarm in words. */
 export interface TimelineEntry {
@@ -70,17 +72,17 @@ function describe({ table, action, attributes }: ClusterEvent): Wording {
   }
 }
 
-function describeDeployment({ revision, outcome = '', rollbackTo, commit, message }: Attributes): Wording {
+function describeDeployment({ revision, outcome = '', rollbackTo, commit, message = '', reason }: Attributes): Wording {
   const facts = [
     `revision ${revision}`,
     rollbackTo && `a rollback to revision ${rollbackTo}`,
     commit && `commit ${commit.replace(/^([0-9a-f]{7})[0-9a-f]{33,}/, '$1')}`,
   ]
   const text = facts.filter(Boolean).join(', ')
-  return [
-    outcome === 'running' ? 'deploying' : outcome,
-    message ? `${text}: ${describeRevisionMessage(outcome, message)}` : text,
-  ]
+  // An event of 0.4.0 has no reason.
+  const failure = reason === undefined ? failureOfRevision({ outcome: outcome as RevisionOutcome, message }) : undefined
+  const why = reason ?? (failure ? describeRevisionFailure(failure) : message)
+  return [outcome === 'running' ? 'deploying' : outcome, why ? `${text}: ${why}` : text]
 }
 
 function describeUpdate(attributes: Attributes): Wording {

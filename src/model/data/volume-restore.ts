@@ -6,6 +6,8 @@ export interface PendingRestore {
   targetId: string
   /** Why the volume's tasks wait, with the remedy if there is a fault. */
   status: string
+  /** What a user can do about that. May be empty. */
+  remedy?: string
 }
 
 /** Has a node provide volumes that tasks use together. */

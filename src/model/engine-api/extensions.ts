@@ -5,6 +5,7 @@
 import type { RestartsJson } from '../monitoring/problem-json.js'
 import type { RevisionOutcome } from '../stacks/stack-history.js'
 import type { Service, Task } from './swarm.js'
+import type { FailureJson } from '../monitoring/failure-json.js'
 
 export type SwarmService = Omit<Service, 'UpdateStatus'> & {
   PreviousSpec?: Service['Spec']
@@ -18,6 +19,7 @@ export interface RolloutJson {
   Outcome: RevisionOutcome
   Message?: string
   TaskID?: string
+  Failure?: FailureJson
 }
 
 /** The leader's data about a service, outside its spec. */
@@ -25,7 +27,9 @@ export interface ServiceExtensions {
   /** The latest changes of the service with the leader's verdicts, oldest first. */
   Rollouts?: RolloutJson[]
   /** The latest steps that the leader took by itself, oldest first. */
-  Decisions?: { Time: string; Kind: string; Reason: string }[]
+  Decisions?: { Time: string; Kind: string; Reason: string; Failure?: FailureJson }[]
+  /** Why the last update is paused, or was rolled back automatically. */
+  UpdateFailure?: FailureJson
   /** While an update, drain or the like waits for these members of a cluster. `Message` is a sentence for users. */
   StopWait?: { Message: string; Members: string[]; Since: string }
   /** From an update with a canary until its promotion or rollback. `Watched` is in nanoseconds. */
@@ -58,6 +62,7 @@ export interface ServiceRun {
   EndedAt?: string
   ExitCode?: number
   Error?: string
+  Failure?: FailureJson
 }
 
 /** A network as the objects of Swarm mode contain it, with its spec apart from the allocated values. */
@@ -98,6 +103,8 @@ export type SwarmTask = Omit<Task, 'NetworksAttachments'> & {
 }
 
 export interface TaskExtensions {
+  /** `Status.Err` as data. */
+  Failure?: FailureJson
   /** Only while a task with a traffic check runs and is not to stop. `Reason` says why it gets no traffic. */
   Traffic?: { State: 'on' | 'off' | 'primary' | 'replica'; Reason?: string }
 }

@@ -1,3 +1,5 @@
+import type { Failure } from '../monitoring/failure.js'
+
 export const scheduleLabel = 'skep.schedule'
 
 /** The labels of a job's schedule, by the flags that set them. */
@@ -25,6 +27,8 @@ export interface JobRun {
   exitCode?: number
   /** Why it failed or was stopped. */
   error: string
+  /** Set if a task has failed it. Read it with `failureOfRun`. */
+  failure?: Failure
 }
 
 /** The error of a run that was stopped in favour of the run with this number. */

@@ -1,5 +1,6 @@
 import type { ProblemCode } from './problem-codes.js'
 import type { SubjectJson } from './problem-json.js'
+import type { FailureJson } from './failure-json.js'
 
 /** The answer of `skep doctor` and `GET /skep/v1/doctor`. */
 export interface DoctorReport {
@@ -29,6 +30,8 @@ export interface Finding {
   Message: string
   /** The remedy. Absent if nothing has to be done, or the message says it. */
   Remedy?: string
+  /** The failure of a task or an update that the message is about. */
+  Failure?: FailureJson
   /** The kind of problem. Absent if the level is `ok`, and from older daemons. */
   Code?: ProblemCode
   /** A node leaves it out if the finding is about the node itself. */

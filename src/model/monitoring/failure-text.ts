@@ -1,89 +1,128 @@
-/**
- * Tasks, updates and revisions keep their errors in Docker's words, one inside the other:
- * `worker: update paused: task: non-zero exit (3)`. These functions make sentences of them.
- */
+/* The sentences about a failure that users read, in commands, problems, alerts and the dashboard. None has its output. */
 import { asSentence, capitalize } from '#base/sentence.js'
-import { nonZeroExit } from '../task.js'
+import type { Failure } from './failure.js'
+import { dataKindOf, failureMessage } from './failure-message.js'
 
-const exitError = new RegExp(`^${nonZeroExit} \\((-?\\d+)\\)(?:: (.*))?$`, 's')
-const updateError =
-  /^(?:its )?(update|rollback) (?:was )?(paused|rolled back)(?: due to failure or early termination of task \w+| because ([^:]*))?(?:: (.*?))?(?:; it cannot be rolled back: (.*?))?(\. Warning: .*)?$/s
-
-/** `who` begins the sentence. `withoutPrivateText` removes the output of a health check by the words before it. */
-export function describeTaskFailure(who: string, error: string): string {
-  const [, ofPreStart] = /^pre_start failed: (.*)/s.exec(error) ?? []
-  if (ofPreStart !== undefined) return describeTaskFailure(`${who} did not start because its pre_start`, ofPreStart)
-  const [, code, reason] = exitError.exec(error) ?? []
-  if (reason === 'out of memory') return `${who} ran out of memory and exited with code ${code}.`
-  if (code !== undefined) return `${who} exited with code ${code}.${reason ? ` ${asSentence(reason)}` : ''}`
-  const [isUnhealthy, output] = /^unhealthy container(?:: (.*))?$/s.exec(error) ?? []
-  if (isUnhealthy) return `${who} failed its health check${output ? ` (${output})` : ''}.`
-  return `${who} failed. ${asSentence(error)}`.trim()
-}
-
-/** Why an update has stopped, given the message of its status. Undefined if the message does not say that. */
-export function describeUpdateCause(who: string, message: string): string | undefined {
-  const [isKnown, , , because, error = '', refusal, losses = ''] = updateError.exec(message) ?? []
-  if (!isKnown) return undefined
-  const cause = because === undefined ? describeTaskFailure(who, error) : describeOtherCause(who, because, error)
-  const after = [refusal && `It cannot be rolled back. ${asSentence(refusal)}`, asSentence(losses.slice(2))]
-  return [cause.trim(), ...after].filter(Boolean).join(' ')
-}
-
-function describeOtherCause(who: string, because: string, error: string): string {
-  if (because.startsWith('there is no node')) return explainWait(who, error).cause
-  const what = because === 'of its canary' ? `${who} failed as a canary` : because.replace(/^it /, `${who} `)
-  return `${what}. ${asSentence(error)}`
+/**
+ * The cause, in whole sentences. `who` begins the first, as `web` or `A new task`. `task` takes its place in the sentence
+ * about a task, if the reader knows that task by name.
+ */
+export function describeFailure(failure: Failure, who: string, task?: string): string {
+  const { kind, name = '', detail = '', exitCode, cause } = failure
+  const subject = task ?? who
+  const describeCause = (owner = who): string => (cause ? describeFailure(cause, owner, task) : '')
+  switch (kind) {
+    case 'exited':
+      if (exitCode === 0) return `${subject} exited with code 0, but a service must keep running.`
+      return join(`${subject} exited with code ${exitCode}.`, asSentence(detail))
+    case 'out-of-memory':
+      return `${subject} ran out of memory and exited with code ${exitCode}.`
+    case 'unhealthy':
+      return `${subject} failed its health check.`
+    case 'host-shut-down':
+    case 'cut-off':
+      return `${subject} failed. ${asSentence(failureMessage(failure))}`
+    case 'stopped':
+      return `${subject} was stopped, or lost with its node.`
+    case 'error':
+      return join(`${subject} failed.`, asSentence(detail))
+    case 'unschedulable':
+      return `${subject} has no suitable node${detail && ` (${detail})`}.`
+    case 'data-node':
+    case 'data-obstacle':
+      return describeDataNode(failure)
+    case 'no-address':
+    case 'obstacle':
+      return `${subject} cannot start. ${asSentence(detail)}`
+    case 'dependencies':
+    case 'waiting':
+      return endSentence(`${subject} ${detail}`)
+    case 'pre-start-running':
+      return `${subject} ${failureMessage(failure)}.`
+    case 'pre-start-failed':
+      return describeFailure(cause ?? { kind: 'error' }, `${who} did not start because its pre_start`)
+    case 'no-traffic':
+      return `${subject} fails its traffic check${detail && `: ${detail}`}.`
+    case 'no-primary':
+      return `No task of ${who} passes the traffic check for the primary.`
+    case 'no-node':
+      return `No ready and active node meets the constraints of ${who}.`
+    case 'unscheduled':
+      return describeCause() || `${subject} has no node.`
+    case 'blocked':
+    case 'held':
+      return describeCause() || `${subject} cannot start.`
+    case 'not-restarted':
+    case 'restarting':
+      return describeCause() || `${subject} failed.`
+    case 'canary':
+      return `${who} failed as a canary. ${asSentence(detail)}`
+    case 'wake-failed':
+      return join(`${who} cannot wake.`, asSentence(detail), describeCause('A task'))
+    case 'run-failed':
+      return describeCause(capitalize(name))
+    case 'dependency-missing':
+      return `${who} waits for ${name}, which does not exist.`
+    case 'dependency-rolled-back':
+      return `${who} waits for ${name}, which was rolled back. Deploy or update ${name} again.`
+    case 'dependency-paused':
+      return join(`${who} waits for ${name}, whose update is paused.`, describeCause(name))
+    case 'dependency-failed':
+      return join(`${who} waits for ${name}, which does not start either.`, describeCause(name))
+    case 'member-failed':
+      return `${who} waits for ${name}, whose update has failed.`
+    case 'cluster-failed':
+      return `The update of ${name}, which is in the same cluster, has failed.`
+    case 'update-paused':
+    case 'rollback-paused':
+    case 'rolled-back': {
+      const { refusal, warning } = failure
+      const refused = refusal === undefined ? '' : join('It cannot be rolled back.', asSentence(refusal))
+      // Docker's message names a task that has failed, but not its error.
+      const why = !cause || cause.kind === 'stopped' ? `${subject} failed.` : describeCause()
+      return join(why, refused, warning && endSentence(`Warning: ${warning}`))
+    }
+  }
 }
 
 /** `The update of web is paused. A new task exited with code 3.` */
-export function describeUpdateFailure(service: string, message: string): string {
-  const [, kind = 'update', state] = updateError.exec(message) ?? []
-  const outcome = state === undefined ? 'failed' : state === 'paused' ? 'is paused' : 'was rolled back'
-  return `The ${kind} of ${service} ${outcome}. ${describeUpdateCause('A new task', message) ?? asSentence(message)}`
+export function describeUpdateFailure(failure: Failure, service: string, task?: string): string {
+  const { kind, detail = '' } = failure
+  if (!isUpdateFailure(failure)) return join(`The update of ${service} failed.`, asSentence(detail))
+  const what = kind === 'rollback-paused' ? 'rollback' : 'update'
+  const outcome = kind === 'rolled-back' ? 'was rolled back' : 'is paused'
+  return `The ${what} of ${service} ${outcome}. ${describeFailure(failure, 'A new task', task)}`
 }
 
-/** Splits the message of a revision that has failed. `service` is the name without the stack's, and may be empty. */
-export function explainRevisionFailure(message: string): { service: string; cause: string } {
-  const [, service = '', error = ''] = /^([\w.-]+): (.*)$/s.exec(message) ?? []
-  if (service === '') return { service, cause: asSentence(message) }
-  if (error === 'its tasks exit') return { service, cause: `${service} exited instead of staying up.` }
-  if (error.startsWith('no suitable node')) return { service, cause: explainWait(service, error).cause }
-  if (/^(a|no) task \w+ (its|the) traffic check/.test(error))
-    return { service, cause: asSentence(error).replace(' task ', ` task of ${service} `) }
-  if (error.startsWith('it waits ')) return { service, cause: asSentence(error).replace(/^It/, service) }
-  return { service, cause: describeUpdateCause(service, error) ?? describeTaskFailure(service, error) }
+export const isUpdateFailure = ({ kind }: Failure): boolean =>
+  kind === 'update-paused' || kind === 'rollback-paused' || kind === 'rolled-back'
+
+/** `worker exited with code 3.` */
+export function describeRevisionFailure(failure: Failure): string {
+  return failure.service === undefined ? asSentence(failure.detail ?? '') : describeFailure(failure, failure.service)
 }
 
-/** The message of a revision with any outcome. */
-export function describeRevisionMessage(outcome: string, message: string): string {
-  return outcome === 'failed' || outcome === 'rolled_back' ? explainRevisionFailure(message).cause : message
+/** What becomes of the tasks of a version that has failed. Empty if the cause says it. */
+export function describeOutlook({ kind, count }: Failure): string {
+  if (kind === 'restarting')
+    return `It has failed ${count === 1 ? 'once' : `${count} times`}, and is still being restarted.`
+  if (kind === 'not-restarted') return 'It is not restarted.'
+  if (kind === 'unscheduled' || kind === 'no-node') return 'It will start when a node can take it.'
+  return kind === 'blocked' ? 'It will start when the cause is fixed.' : ''
 }
 
-/** See `waitText`, whose last sentence offers a start without the data. That is no remedy to be followed in a hurry. */
-const homeError =
-  /^no suitable node \((\S+) holds its (volume|directory) (.+?), but (.+?)\)\. (?:(The volume cannot move: .*)\. Or )?(.*)\. "skep [^"]+" lets the task start on /s
-/** The first words of the remedies that the errors of waiting tasks contain. */
-const remedyStart = /(?<=\.) (?=(?:Bring|To go on|If its disk|Add such|Or run)\b)/
-
-/** Splits the error of a task that waits into the cause and, if it has one, the remedy. */
-export function explainWait(who: string, error: string): { cause: string; remedy?: string } {
-  const [, node, kind, name, state = '', moveError, ways = ''] = homeError.exec(error) ?? []
-  if (node !== undefined) {
-    const clause = state.includes(' holds ') ? `but ${state}` : `which ${state}`
-    // The way that loses nothing comes first, and then the newest copy.
-    const remedy = ways.split(/\. (?=Or run |"skep volume copies )/, 2).join('. ')
-    return {
-      cause: `Its ${kind} ${name} is on ${node}, ${clause}.${moveError ? ` ${moveError}.` : ''}`,
-      remedy: `${capitalize(remedy)}.`,
-    }
-  }
-  if (error.startsWith('no suitable node')) return { cause: `${who} has ${error}.` }
-  const isOwnText = /^(waits|its volume) /.test(error)
-  const at = isOwnText ? error.search(remedyStart) : -1
-  const text = at < 0 ? error : error.slice(0, at)
-  const cause = text.startsWith('waits ')
-    ? `${who} ${text.replace(/\.?$/, '.')}`
-    : `${who} cannot start. ${asSentence(text)}`
-  return at < 0 ? { cause } : { cause, remedy: asSentence(error.slice(at).replace(/^ Or run/, 'Run')) }
+/** The remedy of the failure or of its cause, if one has any. */
+export function describeRemedy({ remedy, cause }: Failure): string | undefined {
+  return remedy ? asSentence(remedy) : cause && describeRemedy(cause)
 }
+
+function describeDataNode({ kind, name = '', nodeName, detail = '', cause }: Failure): string {
+  const moveError = cause && `The volume cannot move: ${cause.detail}.`
+  return join(
+    `Its ${dataKindOf(name)} ${name} is on ${nodeName}, ${kind === 'data-node' ? 'which' : 'but'} ${detail}.`,
+    moveError,
+  )
+}
+
+const endSentence = (text: string): string => (text.endsWith('.') ? text : `${text}.`)
+const join = (...sentences: (string | undefined)[]): string => sentences.filter(Boolean).join(' ')

@@ -1,6 +1,7 @@
 import type { Finding } from './doctor-report.js'
 import type { Fault, Problem, ProblemSubject, ServiceRestarts } from './problem.js'
 import { problemKindOf, type ProblemCode } from './problem-codes.js'
+import { failureField, type FailureJson } from './failure-json.js'
 
 /** The answer of `GET /skep/v1/problems`. */
 export interface ProblemsJson {
@@ -26,6 +27,7 @@ export interface ProblemJson {
   Level: Problem['level']
   Message: string
   Remedy: string
+  Failure?: FailureJson
   Since: string
   EndedAt?: string
   NodeID: string
@@ -48,6 +50,7 @@ export function encodeProblem(problem: Omit<Problem, 'meta'>): ProblemJson {
     Level: problem.level,
     Message: problem.message,
     Remedy: problem.remedy,
+    ...failureField(problem.failure),
     Since: new Date(problem.sinceMs).toISOString(),
     ...(problem.endedMs !== undefined && { EndedAt: new Date(problem.endedMs).toISOString() }),
     NodeID: problem.nodeId,
@@ -60,13 +63,17 @@ export function encodeRestarts({ id, total, recent }: ServiceRestarts): Restarts
 }
 
 /** A fault or problem as a line of doctor's report. */
-export function findingOf({ code, subject, level, message, remedy }: Fault | Problem, sinceMs?: number): Finding {
+export function findingOf(
+  { code, subject, level, message, remedy, failure }: Fault | Problem,
+  sinceMs?: number,
+): Finding {
   const kind = problemKindOf(code)
   return {
     Check: kind.check,
     Level: level,
     Message: message,
     Remedy: remedy ?? kind.remedy,
+    ...failureField(failure),
     Code: code as ProblemCode,
     Subject: encodeSubject(subject),
     ...(sinceMs !== undefined && { Since: new Date(sinceMs).toISOString() }),

@@ -1,24 +1,14 @@
 import type { Finding } from './doctor-report.js'
 
-const textLengthMax = 1_000
 /**
  * The runtime quotes a program that it cannot find, and repeats a path after `stat`. By a common mistake, that is a whole
  * command line or `NAME=value`. The group is its first word. The text may have been cut anywhere.
  */
 const commandAsProgram = /(exec: "[^\s"=\\]*(?:[\s=]|\\.))(?:[^"\\]|\\.)*"?(?:: stat .*?(?=: no such file|$))?/gs
 
-/**
- * A text as it may be stored and sent in an alert. It loses what a health check or hook has printed, the template of a variable,
- * the arguments of a command, and the password in a URL.
- */
-export function withoutPrivateText(text: string): string {
-  return text
-    .replace(/(unhealthy container|invalid template)\b.*/is, '$1')
-    .replace(/(failed its health check) \(.*/s, '$1.')
-    .replace(/((?:post_start|pre_stop) hook) ".*/s, '$1 failed')
-    .replaceAll(commandAsProgram, '$1…"')
-    .replaceAll(/:\/\/[^\s/]*:[^\s/]*@/g, '://')
-    .slice(0, textLengthMax)
+/** Removes the arguments of a command that the runtime quotes, and the password in a URL. */
+export function withoutSecrets(text: string): string {
+  return text.replaceAll(commandAsProgram, '$1…"').replaceAll(/:\/\/[^\s/]*:[^\s/]*@/g, '://')
 }
 
 /** `2026-01-02 03:04:05 UTC`, of a time in milliseconds or in RFC 3339. */

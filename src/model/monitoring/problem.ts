@@ -3,6 +3,7 @@ import { nodeName, type Node } from '../node.js'
 import type { Meta } from '../object.js'
 import type { ProblemCode } from './problem-codes.js'
 import type { Service } from '../service.js'
+import type { Failure } from './failure.js'
 
 /** An ended problem stays in the store this long, so that every reader sees its end. */
 export const endedProblemKeptMs = 15 * 60_000
@@ -37,6 +38,8 @@ export interface Problem {
    */
   message: string
   remedy: string
+  /** The failure of a task or an update that the message is about, without its output. */
+  failure?: Failure
   sinceMs: number
   /** Absent while the problem lasts, and while nobody knows, as when its node is down. */
   endedMs?: number
@@ -54,6 +57,10 @@ export interface Fault extends Pick<Problem, 'subject' | 'level' | 'message'> {
   /** Without it, the problem gets the remedy of its code. */
   remedy?: string
   nodeId?: string
+  /** Only doctor shows its output. */
+  failure?: Failure
+  /** The node on which the tasks fail or wait, if they all do so on one. That node need not be the cause. */
+  taskNodeId?: string
   /** It is part of ordinary work, as a task that starts. Doctor shows it as a warning, and it is not stored. */
   isPassing?: boolean
   /** What the node has reported, if a node has found it. */
@@ -86,4 +93,6 @@ export interface Restart {
   specVersion: number
   /** The task's error. Empty after exit code 0. */
   error: string
+  /** Read it with `failureOfRestart`. */
+  failure?: Failure
 }

@@ -39,7 +39,8 @@ const reportFields = shape<Partial<HostReport>>({
   NodeID: text,
   DataPathMtu: whole,
   Findings: listOf(
-    complete<Finding>({
+    // Only the findings of a manager about services have a failure.
+    complete<Omit<Finding, 'Failure'>>({
       Check: text,
       Level: oneOf('ok', 'warning', 'problem'),
       Message: text,

@@ -1,3 +1,5 @@
+import type { Failure } from '../monitoring/failure.js'
+
 /** A step that the leader took for a service by itself, or left out. */
 export interface Decision {
   timeMs: number
@@ -5,6 +7,8 @@ export interface Decision {
   kind: string
   /** A sentence for users, which says what was done and why. */
   reason: string
+  /** Why a wake has failed. Read it with `failureOfDecision`. */
+  failure?: Failure
 }
 
 /** The latest decisions about a service. They are outside its spec, so neither an update nor a rollback changes them. */

@@ -1,5 +1,8 @@
 import type { RolloutJson } from '../engine-api/extensions.js'
 import type { RevisionOutcome } from '../stacks/stack-history.js'
+import { taskIdOf, type Failure } from '../monitoring/failure.js'
+import { failureField } from '../monitoring/failure-json.js'
+import { failureOfRollout } from '../monitoring/failure-of.js'
 
 /** A change of a service, with the leader's verdict on it. Its outcome changes once, from `running`. */
 export interface RolloutRecord {
@@ -10,6 +13,8 @@ export interface RolloutRecord {
   message: string
   /** The task that shows the failure, which may belong to a dependency or a `pre_start`. */
   taskId?: string
+  /** Read it with `failureOfRollout`. */
+  failure?: Failure
 }
 
 export interface Rollouts {
@@ -26,19 +31,28 @@ export function openRolloutOf({ rollouts }: { rollouts?: Rollouts }): RolloutRec
 }
 
 /** The records with a verdict on the newest one, unless that has one already. */
-export function withRolloutVerdict(rollouts: Rollouts, verdict: Omit<RolloutRecord, 'id'>): Rollouts {
+export function withRolloutVerdict(rollouts: Rollouts, verdict: Omit<RolloutRecord, 'id' | 'taskId'>): Rollouts {
   const open = openRolloutOf({ rollouts })
   if (!open) return rollouts
-  const { outcome, message, taskId } = verdict
-  const ended = { id: open.id, outcome, message: message.slice(0, verdictLengthMax), ...(taskId && { taskId }) }
+  const { outcome, message, failure } = verdict
+  const taskId = taskIdOf(failure)
+  const ended = {
+    id: open.id,
+    outcome,
+    message: message.slice(0, verdictLengthMax),
+    ...(taskId && { taskId }),
+    ...(failure && { failure }),
+  }
   return { recent: rollouts.recent.with(-1, ended) }
 }
 
-export function encodeRollout({ id, outcome, message, taskId }: RolloutRecord): RolloutJson {
-  return { ID: id, Outcome: outcome, ...(message !== '' && { Message: message }), ...(taskId && { TaskID: taskId }) }
-}
-
-/** The task that the message of an update names. */
-export function taskIdIn(message: string): string | undefined {
-  return /\btask ([a-z0-9]{25})\b/.exec(message)?.[1]
+export function encodeRollout(record: RolloutRecord): RolloutJson {
+  const { id, outcome, message, taskId } = record
+  return {
+    ID: id,
+    Outcome: outcome,
+    ...(message !== '' && { Message: message }),
+    ...(taskId && { TaskID: taskId }),
+    ...failureField(failureOfRollout(record)),
+  }
 }

@@ -43,7 +43,7 @@ export function fillIn(
     return compileTemplate(text, { strictFields: true, ...(functions && { functions }) })(values)
   } catch (thrown) {
     if (!(thrown instanceof TemplateError)) throw thrown
-    throw invalid(`invalid template ${JSON.stringify(shorten(text))}: ${thrown.message}`)
+    throw invalid(`invalid template ${JSON.stringify(shorten(text))}: ${thrown.message}`, thrown)
   }
 }
 

@@ -3,6 +3,9 @@ import type { PlannedChange } from './change-plan.js'
 import { encodeHold, type StackHold, type StackHoldJson } from './stack-hold.js'
 import { encodeExpiry, type Expiry, type ExpiryJson } from './stack-lifetime.js'
 import { encodeSourceSummary, type SourceSummary, type SourceSummaryJson } from './stack-source.js'
+import type { Failure } from '../monitoring/failure.js'
+import { failureField, type FailureJson } from '../monitoring/failure-json.js'
+import { failureOfRevision } from '../monitoring/failure-of.js'
 
 /**
  * How a revision came about:
@@ -36,6 +39,8 @@ export interface Revision {
   outcome: RevisionOutcome
   /** What has failed, what a running revision waits for, or what is still wrong after a completed one. May be empty. */
   message: string
+  /** Why it has failed or was rolled back. Read it with `failureOfRevision`. */
+  failure?: Failure
   endedAtMs?: number
   /** Its services have run although it has not completed: after its failure, or just before the next revision. */
   hasWorked?: boolean
@@ -88,6 +93,7 @@ export interface RevisionJson {
   Commit?: string
   Outcome: RevisionOutcome
   Message: string
+  Failure?: FailureJson
   EndedAt?: string
   /** Its services have run although it has not completed, so a rollback may lead to it. */
   HasWorked?: boolean
@@ -160,6 +166,7 @@ function encodeRevision(revision: Revision): RevisionJson {
     ...(commit !== undefined && { Commit: commit }),
     Outcome: revision.outcome,
     Message: revision.message,
+    ...failureField(failureOfRevision(revision)),
     ...(endedAtMs !== undefined && { EndedAt: new Date(endedAtMs).toISOString() }),
     ...(revision.hasWorked && { HasWorked: true }),
     Summary: revision.summary,

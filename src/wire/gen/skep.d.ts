@@ -1177,6 +1177,9 @@ export namespace skep {
             /** RolloutRecord taskId. */
             taskId?: (string|null);
 
+            /** RolloutRecord failure. */
+            failure?: (skep.v1.Failure.$Properties|null);
+
             /**
              * Creates a new RolloutRecord instance using the specified properties.
              * @param [properties] Properties to set
@@ -1220,6 +1223,9 @@ export namespace skep {
 
                 /** RolloutRecord taskId */
                 taskId?: (string|null);
+
+                /** RolloutRecord failure */
+                failure?: (skep.v1.Failure.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -1743,6 +1749,9 @@ export namespace skep {
             /** Decision reason. */
             reason: string;
 
+            /** Decision failure. */
+            failure?: (skep.v1.Failure.$Properties|null);
+
             /**
              * Creates a new Decision instance using the specified properties.
              * @param [properties] Properties to set
@@ -1783,6 +1792,9 @@ export namespace skep {
 
                 /** Decision reason */
                 reason?: (string|null);
+
+                /** Decision failure */
+                failure?: (skep.v1.Failure.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -2057,6 +2069,9 @@ export namespace skep {
             /** JobRun error. */
             error: string;
 
+            /** JobRun failure. */
+            failure?: (skep.v1.Failure.$Properties|null);
+
             /**
              * Creates a new JobRun instance using the specified properties.
              * @param [properties] Properties to set
@@ -2110,6 +2125,9 @@ export namespace skep {
                 /** JobRun error */
                 error?: (string|null);
 
+                /** JobRun failure */
+                failure?: (skep.v1.Failure.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -2145,6 +2163,9 @@ export namespace skep {
 
             /** StartOrder followed. */
             followed: { [k: string]: number };
+
+            /** StartOrder failure. */
+            failure?: (skep.v1.Failure.$Properties|null);
 
             /**
              * Creates a new StartOrder instance using the specified properties.
@@ -2186,6 +2207,9 @@ export namespace skep {
 
                 /** StartOrder followed */
                 followed?: ({ [k: string]: number }|null);
+
+                /** StartOrder failure */
+                failure?: (skep.v1.Failure.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -6002,6 +6026,9 @@ export namespace skep {
             /** PendingRestore status. */
             status: string;
 
+            /** PendingRestore remedy. */
+            remedy?: (string|null);
+
             /**
              * Creates a new PendingRestore instance using the specified properties.
              * @param [properties] Properties to set
@@ -6042,6 +6069,9 @@ export namespace skep {
 
                 /** PendingRestore status */
                 status?: (string|null);
+
+                /** PendingRestore remedy */
+                remedy?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -8470,6 +8500,9 @@ export namespace skep {
             /** Revision hasWorked. */
             hasWorked?: (boolean|null);
 
+            /** Revision failure. */
+            failure?: (skep.v1.Failure.$Properties|null);
+
             /**
              * Creates a new Revision instance using the specified properties.
              * @param [properties] Properties to set
@@ -8537,6 +8570,9 @@ export namespace skep {
 
                 /** Revision hasWorked */
                 hasWorked?: (boolean|null);
+
+                /** Revision failure */
+                failure?: (skep.v1.Failure.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -9370,6 +9406,9 @@ export namespace skep {
             /** Problem causeId. */
             causeId: string;
 
+            /** Problem failure. */
+            failure?: (skep.v1.Failure.$Properties|null);
+
             /**
              * Creates a new Problem instance using the specified properties.
              * @param [properties] Properties to set
@@ -9434,6 +9473,9 @@ export namespace skep {
 
                 /** Problem causeId */
                 causeId?: (string|null);
+
+                /** Problem failure */
+                failure?: (skep.v1.Failure.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -9637,6 +9679,9 @@ export namespace skep {
             /** Restart error. */
             error: string;
 
+            /** Restart failure. */
+            failure?: (skep.v1.Failure.$Properties|null);
+
             /**
              * Creates a new Restart instance using the specified properties.
              * @param [properties] Properties to set
@@ -9683,6 +9728,9 @@ export namespace skep {
 
                 /** Restart error */
                 error?: (string|null);
+
+                /** Restart failure */
+                failure?: (skep.v1.Failure.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -12512,6 +12560,161 @@ export namespace skep {
         }
 
         /**
+         * Properties of a Failure.
+         * @deprecated Use skep.v1.Failure.$Properties instead.
+         */
+        interface IFailure extends skep.v1.Failure.$Properties {
+        }
+
+        /** Represents a Failure. */
+        class Failure {
+
+            /**
+             * Constructs a new Failure.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Failure.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Failure kind. */
+            kind: string;
+
+            /** Failure taskId. */
+            taskId?: (string|null);
+
+            /** Failure nodeId. */
+            nodeId?: (string|null);
+
+            /** Failure exitCode. */
+            exitCode?: (number|null);
+
+            /** Failure service. */
+            service?: (string|null);
+
+            /** Failure name. */
+            name?: (string|null);
+
+            /** Failure nodeName. */
+            nodeName?: (string|null);
+
+            /** Failure count. */
+            count?: (number|null);
+
+            /** Failure detail. */
+            detail?: (string|null);
+
+            /** Failure output. */
+            output?: (string|null);
+
+            /** Failure remedy. */
+            remedy?: (string|null);
+
+            /** Failure alternatives. */
+            alternatives?: (string|null);
+
+            /** Failure refusal. */
+            refusal?: (string|null);
+
+            /** Failure warning. */
+            warning?: (string|null);
+
+            /** Failure awaits. */
+            awaits?: (string|null);
+
+            /** Failure cause. */
+            cause?: (skep.v1.Failure.$Properties|null);
+
+            /**
+             * Creates a new Failure instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Failure instance
+             */
+            static create(properties: skep.v1.Failure.$Shape): skep.v1.Failure & skep.v1.Failure.$Shape;
+            static create(properties?: skep.v1.Failure.$Properties): skep.v1.Failure;
+
+            /**
+             * Encodes the specified Failure message. Does not implicitly {@link skep.v1.Failure.verify|verify} messages.
+             * @param message Failure message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Failure.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Failure message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Failure & skep.v1.Failure.$Shape} Failure
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Failure & skep.v1.Failure.$Shape;
+        }
+
+        namespace Failure {
+
+            /** Properties of a Failure. */
+            interface $Properties {
+
+                /** Failure kind */
+                kind?: (string|null);
+
+                /** Failure taskId */
+                taskId?: (string|null);
+
+                /** Failure nodeId */
+                nodeId?: (string|null);
+
+                /** Failure exitCode */
+                exitCode?: (number|null);
+
+                /** Failure service */
+                service?: (string|null);
+
+                /** Failure name */
+                name?: (string|null);
+
+                /** Failure nodeName */
+                nodeName?: (string|null);
+
+                /** Failure count */
+                count?: (number|null);
+
+                /** Failure detail */
+                detail?: (string|null);
+
+                /** Failure output */
+                output?: (string|null);
+
+                /** Failure remedy */
+                remedy?: (string|null);
+
+                /** Failure alternatives */
+                alternatives?: (string|null);
+
+                /** Failure refusal */
+                refusal?: (string|null);
+
+                /** Failure warning */
+                warning?: (string|null);
+
+                /** Failure awaits */
+                awaits?: (string|null);
+
+                /** Failure cause */
+                cause?: (skep.v1.Failure.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Failure. */
+            type $Shape = skep.v1.Failure.$Properties;
+        }
+
+        /**
          * Properties of an UpdateStatus.
          * @deprecated Use skep.v1.UpdateStatus.$Properties instead.
          */
@@ -12542,11 +12745,14 @@ export namespace skep {
             /** UpdateStatus message. */
             message: string;
 
-            /** UpdateStatus failure. */
-            failure?: (string|null);
+            /** UpdateStatus rollbackReason. */
+            rollbackReason?: (string|null);
 
             /** UpdateStatus tolerated. */
             tolerated?: (skep.v1.ToleratedFailures.$Properties|null);
+
+            /** UpdateStatus failure. */
+            failure?: (skep.v1.Failure.$Properties|null);
 
             /**
              * Creates a new UpdateStatus instance using the specified properties.
@@ -12592,11 +12798,14 @@ export namespace skep {
                 /** UpdateStatus message */
                 message?: (string|null);
 
-                /** UpdateStatus failure */
-                failure?: (string|null);
+                /** UpdateStatus rollbackReason */
+                rollbackReason?: (string|null);
 
                 /** UpdateStatus tolerated */
                 tolerated?: (skep.v1.ToleratedFailures.$Properties|null);
+
+                /** UpdateStatus failure */
+                failure?: (skep.v1.Failure.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -12960,6 +13169,9 @@ export namespace skep {
             /** TaskStatus primaryClaim. */
             primaryClaim?: (number|null);
 
+            /** TaskStatus failure. */
+            failure?: (skep.v1.Failure.$Properties|null);
+
             /**
              * Creates a new TaskStatus instance using the specified properties.
              * @param [properties] Properties to set
@@ -13024,6 +13236,9 @@ export namespace skep {
 
                 /** TaskStatus primaryClaim */
                 primaryClaim?: (number|null);
+
+                /** TaskStatus failure */
+                failure?: (skep.v1.Failure.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

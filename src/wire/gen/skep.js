@@ -1705,6 +1705,7 @@ export const skep = $root.skep = (() => {
             RolloutRecord.prototype.outcome = "";
             RolloutRecord.prototype.message = "";
             RolloutRecord.prototype.taskId = null;
+            RolloutRecord.prototype.failure = null;
 
             let $oneOfFields;
 
@@ -1733,6 +1734,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(26).string(message.message);
                 if (message.taskId != null)
                     writer.uint32(34).string(message.taskId);
+                if (message.failure != null)
+                    $root.skep.v1.Failure.encode(message.failure, writer.uint32(42).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1798,6 +1801,12 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.taskId = reader.stringVerify();
                             message._taskId = "taskId";
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            message.failure = $root.skep.v1.Failure.decode(reader, reader.size(), $undefined, _depth + 1, message.failure);
                             continue;
                         }
                     }
@@ -2539,6 +2548,7 @@ export const skep = $root.skep = (() => {
             Decision.prototype.timeMs = 0;
             Decision.prototype.kind = "";
             Decision.prototype.reason = "";
+            Decision.prototype.failure = null;
 
             Decision.create = function(properties) {
                 return new Decision(properties);
@@ -2557,6 +2567,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(18).string(message.kind);
                 if (message.reason != null && message.reason !== "")
                     writer.uint32(26).string(message.reason);
+                if (message.failure != null)
+                    $root.skep.v1.Failure.encode(message.failure, writer.uint32(82).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2615,6 +2627,12 @@ export const skep = $root.skep = (() => {
                                 message.reason = value;
                             else
                                 delete message.reason;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            message.failure = $root.skep.v1.Failure.decode(reader, reader.size(), $undefined, _depth + 1, message.failure);
                             continue;
                         }
                     }
@@ -2970,6 +2988,7 @@ export const skep = $root.skep = (() => {
             JobRun.prototype.state = "";
             JobRun.prototype.exitCode = null;
             JobRun.prototype.error = "";
+            JobRun.prototype.failure = null;
 
             let $oneOfFields;
 
@@ -3016,6 +3035,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(48).int32(message.exitCode);
                 if (message.error != null && message.error !== "")
                     writer.uint32(58).string(message.error);
+                if (message.failure != null)
+                    $root.skep.v1.Failure.encode(message.failure, writer.uint32(82).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3106,6 +3127,12 @@ export const skep = $root.skep = (() => {
                                 delete message.error;
                             continue;
                         }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            message.failure = $root.skep.v1.Failure.decode(reader, reader.size(), $undefined, _depth + 1, message.failure);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -3139,6 +3166,7 @@ export const skep = $root.skep = (() => {
             StartOrder.prototype.readyVersion = null;
             StartOrder.prototype.waitsFor = "";
             StartOrder.prototype.followed = $util.emptyObject;
+            StartOrder.prototype.failure = null;
 
             let $oneOfFields;
 
@@ -3166,6 +3194,8 @@ export const skep = $root.skep = (() => {
                 if (message.followed != null)
                     for (let keys = $Object.keys(message.followed), i = 0; i < keys.length; ++i)
                         writer.uint32(26).fork().uint32(10).string(keys[i]).uint32(16).uint64(message.followed[keys[i]]).ldelim();
+                if (message.failure != null)
+                    $root.skep.v1.Failure.encode(message.failure, writer.uint32(34).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3249,6 +3279,12 @@ export const skep = $root.skep = (() => {
                             if (key === "__proto__")
                                 $util.makeProp(message.followed, key);
                             message.followed[key] = value;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.failure = $root.skep.v1.Failure.decode(reader, reader.size(), $undefined, _depth + 1, message.failure);
                             continue;
                         }
                     }
@@ -9071,6 +9107,15 @@ export const skep = $root.skep = (() => {
             PendingRestore.prototype.backupTimeMs = 0;
             PendingRestore.prototype.targetId = "";
             PendingRestore.prototype.status = "";
+            PendingRestore.prototype.remedy = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(PendingRestore.prototype, "_remedy", {
+                get: $util.oneOfGetter($oneOfFields = ["remedy"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             PendingRestore.create = function(properties) {
                 return new PendingRestore(properties);
@@ -9089,6 +9134,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(18).string(message.targetId);
                 if (message.status != null && message.status !== "")
                     writer.uint32(26).string(message.status);
+                if (message.remedy != null)
+                    writer.uint32(34).string(message.remedy);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -9147,6 +9194,13 @@ export const skep = $root.skep = (() => {
                                 message.status = value;
                             else
                                 delete message.status;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.remedy = reader.stringVerify();
+                            message._remedy = "remedy";
                             continue;
                         }
                     }
@@ -12907,6 +12961,7 @@ export const skep = $root.skep = (() => {
             Revision.prototype.summary = null;
             Revision.prototype.isScaling = null;
             Revision.prototype.hasWorked = null;
+            Revision.prototype.failure = null;
 
             let $oneOfFields;
 
@@ -12981,6 +13036,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(88).bool(message.isScaling);
                 if (message.hasWorked != null)
                     writer.uint32(160).bool(message.hasWorked);
+                if (message.failure != null)
+                    $root.skep.v1.Failure.encode(message.failure, writer.uint32(170).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -13105,6 +13162,12 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.hasWorked = reader.bool();
                             message._hasWorked = "hasWorked";
+                            continue;
+                        }
+                    case 21: {
+                            if (wireType !== 2)
+                                break;
+                            message.failure = $root.skep.v1.Failure.decode(reader, reader.size(), $undefined, _depth + 1, message.failure);
                             continue;
                         }
                     }
@@ -14392,6 +14455,7 @@ export const skep = $root.skep = (() => {
             Problem.prototype.endedMs = null;
             Problem.prototype.nodeId = "";
             Problem.prototype.causeId = "";
+            Problem.prototype.failure = null;
 
             let $oneOfFields;
 
@@ -14434,6 +14498,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(82).string(message.nodeId);
                 if (message.causeId != null && message.causeId !== "")
                     writer.uint32(90).string(message.causeId);
+                if (message.failure != null)
+                    $root.skep.v1.Failure.encode(message.failure, writer.uint32(98).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -14556,6 +14622,12 @@ export const skep = $root.skep = (() => {
                                 message.causeId = value;
                             else
                                 delete message.causeId;
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            message.failure = $root.skep.v1.Failure.decode(reader, reader.size(), $undefined, _depth + 1, message.failure);
                             continue;
                         }
                     }
@@ -14822,6 +14894,7 @@ export const skep = $root.skep = (() => {
             Restart.prototype.nodeId = "";
             Restart.prototype.specVersion = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
             Restart.prototype.error = "";
+            Restart.prototype.failure = null;
 
             Restart.create = function(properties) {
                 return new Restart(properties);
@@ -14844,6 +14917,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(32).uint64(message.specVersion);
                 if (message.error != null && message.error !== "")
                     writer.uint32(42).string(message.error);
+                if (message.failure != null)
+                    $root.skep.v1.Failure.encode(message.failure, writer.uint32(50).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -14920,6 +14995,12 @@ export const skep = $root.skep = (() => {
                                 message.error = value;
                             else
                                 delete message.error;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            message.failure = $root.skep.v1.Failure.decode(reader, reader.size(), $undefined, _depth + 1, message.failure);
                             continue;
                         }
                     }
@@ -19248,6 +19329,327 @@ export const skep = $root.skep = (() => {
             return Endpoint;
         })();
 
+        v1.Failure = (function() {
+
+            const Failure = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Failure.prototype.kind = "";
+            Failure.prototype.taskId = null;
+            Failure.prototype.nodeId = null;
+            Failure.prototype.exitCode = null;
+            Failure.prototype.service = null;
+            Failure.prototype.name = null;
+            Failure.prototype.nodeName = null;
+            Failure.prototype.count = null;
+            Failure.prototype.detail = null;
+            Failure.prototype.output = null;
+            Failure.prototype.remedy = null;
+            Failure.prototype.alternatives = null;
+            Failure.prototype.refusal = null;
+            Failure.prototype.warning = null;
+            Failure.prototype.awaits = null;
+            Failure.prototype.cause = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Failure.prototype, "_taskId", {
+                get: $util.oneOfGetter($oneOfFields = ["taskId"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Failure.prototype, "_nodeId", {
+                get: $util.oneOfGetter($oneOfFields = ["nodeId"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Failure.prototype, "_exitCode", {
+                get: $util.oneOfGetter($oneOfFields = ["exitCode"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Failure.prototype, "_service", {
+                get: $util.oneOfGetter($oneOfFields = ["service"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Failure.prototype, "_name", {
+                get: $util.oneOfGetter($oneOfFields = ["name"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Failure.prototype, "_nodeName", {
+                get: $util.oneOfGetter($oneOfFields = ["nodeName"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Failure.prototype, "_count", {
+                get: $util.oneOfGetter($oneOfFields = ["count"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Failure.prototype, "_detail", {
+                get: $util.oneOfGetter($oneOfFields = ["detail"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Failure.prototype, "_output", {
+                get: $util.oneOfGetter($oneOfFields = ["output"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Failure.prototype, "_remedy", {
+                get: $util.oneOfGetter($oneOfFields = ["remedy"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Failure.prototype, "_alternatives", {
+                get: $util.oneOfGetter($oneOfFields = ["alternatives"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Failure.prototype, "_refusal", {
+                get: $util.oneOfGetter($oneOfFields = ["refusal"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Failure.prototype, "_warning", {
+                get: $util.oneOfGetter($oneOfFields = ["warning"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Failure.prototype, "_awaits", {
+                get: $util.oneOfGetter($oneOfFields = ["awaits"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            Failure.create = function(properties) {
+                return new Failure(properties);
+            };
+
+            Failure.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.kind != null && message.kind !== "")
+                    writer.uint32(10).string(message.kind);
+                if (message.taskId != null)
+                    writer.uint32(18).string(message.taskId);
+                if (message.nodeId != null)
+                    writer.uint32(26).string(message.nodeId);
+                if (message.exitCode != null)
+                    writer.uint32(32).int32(message.exitCode);
+                if (message.service != null)
+                    writer.uint32(42).string(message.service);
+                if (message.name != null)
+                    writer.uint32(50).string(message.name);
+                if (message.nodeName != null)
+                    writer.uint32(58).string(message.nodeName);
+                if (message.count != null)
+                    writer.uint32(64).uint64(message.count);
+                if (message.detail != null)
+                    writer.uint32(74).string(message.detail);
+                if (message.output != null)
+                    writer.uint32(82).string(message.output);
+                if (message.remedy != null)
+                    writer.uint32(90).string(message.remedy);
+                if (message.alternatives != null)
+                    writer.uint32(98).string(message.alternatives);
+                if (message.refusal != null)
+                    writer.uint32(106).string(message.refusal);
+                if (message.warning != null)
+                    writer.uint32(114).string(message.warning);
+                if (message.awaits != null)
+                    writer.uint32(122).string(message.awaits);
+                if (message.cause != null)
+                    $root.skep.v1.Failure.encode(message.cause, writer.uint32(130).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Failure.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Failure();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.kind = value;
+                            else
+                                delete message.kind;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.taskId = reader.stringVerify();
+                            message._taskId = "taskId";
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.nodeId = reader.stringVerify();
+                            message._nodeId = "nodeId";
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            message.exitCode = reader.int32();
+                            message._exitCode = "exitCode";
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            message.service = reader.stringVerify();
+                            message._service = "service";
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            message.name = reader.stringVerify();
+                            message._name = "name";
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            message.nodeName = reader.stringVerify();
+                            message._nodeName = "nodeName";
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            message.count = reader.uint64();
+                            message._count = "count";
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            message.detail = reader.stringVerify();
+                            message._detail = "detail";
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            message.output = reader.stringVerify();
+                            message._output = "output";
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            message.remedy = reader.stringVerify();
+                            message._remedy = "remedy";
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            message.alternatives = reader.stringVerify();
+                            message._alternatives = "alternatives";
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 2)
+                                break;
+                            message.refusal = reader.stringVerify();
+                            message._refusal = "refusal";
+                            continue;
+                        }
+                    case 14: {
+                            if (wireType !== 2)
+                                break;
+                            message.warning = reader.stringVerify();
+                            message._warning = "warning";
+                            continue;
+                        }
+                    case 15: {
+                            if (wireType !== 2)
+                                break;
+                            message.awaits = reader.stringVerify();
+                            message._awaits = "awaits";
+                            continue;
+                        }
+                    case 16: {
+                            if (wireType !== 2)
+                                break;
+                            message.cause = $root.skep.v1.Failure.decode(reader, reader.size(), $undefined, _depth + 1, message.cause);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Failure;
+        })();
+
         v1.UpdateStatus = (function() {
 
             const UpdateStatus = function (properties) {
@@ -19261,8 +19663,9 @@ export const skep = $root.skep = (() => {
             UpdateStatus.prototype.startedAtMs = null;
             UpdateStatus.prototype.completedAtMs = null;
             UpdateStatus.prototype.message = "";
-            UpdateStatus.prototype.failure = null;
+            UpdateStatus.prototype.rollbackReason = null;
             UpdateStatus.prototype.tolerated = null;
+            UpdateStatus.prototype.failure = null;
 
             let $oneOfFields;
 
@@ -19279,8 +19682,8 @@ export const skep = $root.skep = (() => {
             });
 
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(UpdateStatus.prototype, "_failure", {
-                get: $util.oneOfGetter($oneOfFields = ["failure"]),
+            $Object.defineProperty(UpdateStatus.prototype, "_rollbackReason", {
+                get: $util.oneOfGetter($oneOfFields = ["rollbackReason"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -19303,10 +19706,12 @@ export const skep = $root.skep = (() => {
                     writer.uint32(25).double(message.completedAtMs);
                 if (message.message != null && message.message !== "")
                     writer.uint32(34).string(message.message);
-                if (message.failure != null)
-                    writer.uint32(42).string(message.failure);
+                if (message.rollbackReason != null)
+                    writer.uint32(42).string(message.rollbackReason);
                 if (message.tolerated != null)
                     $root.skep.v1.ToleratedFailures.encode(message.tolerated, writer.uint32(50).fork(), _depth + 1).ldelim();
+                if (message.failure != null)
+                    $root.skep.v1.Failure.encode(message.failure, writer.uint32(58).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -19375,14 +19780,20 @@ export const skep = $root.skep = (() => {
                     case 5: {
                             if (wireType !== 2)
                                 break;
-                            message.failure = reader.stringVerify();
-                            message._failure = "failure";
+                            message.rollbackReason = reader.stringVerify();
+                            message._rollbackReason = "rollbackReason";
                             continue;
                         }
                     case 6: {
                             if (wireType !== 2)
                                 break;
                             message.tolerated = $root.skep.v1.ToleratedFailures.decode(reader, reader.size(), $undefined, _depth + 1, message.tolerated);
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            message.failure = $root.skep.v1.Failure.decode(reader, reader.size(), $undefined, _depth + 1, message.failure);
                             continue;
                         }
                     }
@@ -19869,6 +20280,7 @@ export const skep = $root.skep = (() => {
             TaskStatus.prototype.restarts = null;
             TaskStatus.prototype.traffic = null;
             TaskStatus.prototype.primaryClaim = null;
+            TaskStatus.prototype.failure = null;
 
             let $oneOfFields;
 
@@ -19924,6 +20336,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.TrafficStatus.encode(message.traffic, writer.uint32(82).fork(), _depth + 1).ldelim();
                 if (message.primaryClaim != null)
                     writer.uint32(88).uint64(message.primaryClaim);
+                if (message.failure != null)
+                    $root.skep.v1.Failure.encode(message.failure, writer.uint32(98).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -20041,6 +20455,12 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.primaryClaim = reader.uint64();
                             message._primaryClaim = "primaryClaim";
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            message.failure = $root.skep.v1.Failure.decode(reader, reader.size(), $undefined, _depth + 1, message.failure);
                             continue;
                         }
                     }

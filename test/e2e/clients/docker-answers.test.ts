@@ -129,6 +129,9 @@ describe('answers about services, tasks and nodes', function () {
         ...['--health-interval', '200ms', '--health-retries', '1', 'busybox', 'sleep', '1000'],
       )
     assert.equal(code, 1)
-    assert.match(stderr, /job migrate does not complete: .*\nmigrate\S+ on h1: unhealthy container: old schema\n/)
+    assert.match(
+      stderr,
+      /Job migrate does not complete\. migrate\S* on h1 failed its health check\..*\n.*\n  old schema\n/,
+    )
   })
 })

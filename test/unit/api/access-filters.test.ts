@@ -3,13 +3,14 @@ import { Readable } from 'node:stream'
 import { seesContainer } from '#api/access/filters/containers.js'
 import { filterFindings, filterProblems } from '#api/access/filters/problems.js'
 import { filterVolumeStatuses } from '#api/access/filters/resources.js'
-import { filterTask } from '#api/access/filters/services.js'
+import { filterRevision, filterService, filterTask } from '#api/access/filters/services.js'
 import { filterChanges } from '#api/access/filters/streams.js'
 import { Scope } from '#api/access/scope.js'
 import { RecentMap } from '#base/recent-map.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import { problemCodes } from '#model/monitoring/problem-codes.js'
 import type { ProblemJson, SubjectJson } from '#model/monitoring/problem-json.js'
+import type { RevisionJson } from '#model/stacks/stack-history.js'
 import { fakeDeps } from '../../support/api/fake-backends.js'
 
 /** A viewer of the stack `shop`, which owns these ids and names. */
@@ -80,6 +81,43 @@ describe("the filters of users' answers", () => {
   it("cut the command of a hook from a task's error", () => {
     const { Status } = filterTask(viewerOf([]), { Status: { Err: 'post_start hook "login hunter2" ended with 1' } })
     assert.equal(Status?.Err, 'post_start hook failed')
+  })
+
+  it('take the output of a health check out of every text by its failure, whatever the words', () => {
+    const [scope, text] = [viewerOf(['web']), 'other words: hunter2']
+    const Cause = { Kind: 'unhealthy', TaskID: 't1', Output: 'hunter2' } as const
+    const paused = { Kind: 'update-paused', Refusal: 'secret a is gone', Cause } as const
+    const run = { Number: 1, State: 'failed', StartedAt: '', Error: text } as const
+    const service = filterService(scope, {
+      UpdateStatus: { State: 'paused', Message: text },
+      Skep: {
+        UpdateFailure: paused,
+        Rollouts: [{ ID: 1, Outcome: 'failed', Message: text, Failure: paused }],
+        Decisions: [{ Time: '', Kind: 'wake-failed', Reason: text, Failure: { Kind: 'wake-failed', Cause } }],
+        Schedule: { Schedule: '', Runs: [{ ...run, Failure: { Kind: 'run-failed', Name: 'task 1', Cause } }] },
+      },
+    })
+    const task = filterTask(scope, { Status: { Err: text }, Skep: { Failure: Cause } })
+    const revision = filterRevision(scope, { Message: text, Failure: { ...paused, Service: 'web' } } as RevisionJson)
+    const Subject = { Kind: 'service', ID: 'web', Name: 'web' } as const
+    const findings = filterFindings(scope, [{ Check: 'tasks', Level: 'problem', Message: '', Subject, Failure: Cause }])
+    assert.equal(findings.length, 1)
+    assert.doesNotMatch(JSON.stringify([service, task, revision, findings]), /hunter2/)
+    assert.equal(task.Status?.Err, 'unhealthy container')
+    assert.equal(
+      service.UpdateStatus?.Message,
+      'update paused due to failure or early termination of task t1: unhealthy container; it cannot be rolled back: secret a is gone',
+    )
+  })
+
+  it('hide other stacks in a failure', () => {
+    const Cause = { Kind: 'waiting', Detail: 'waits for blog_db', Remedy: 'Remove blog_db' } as const
+    const UpdateFailure = { Kind: 'dependency-failed', Name: 'blog_db', Refusal: 'blog_db has it', Cause } as const
+    const seen = [
+      filterService(viewerOf(['web']), { Skep: { UpdateFailure } }),
+      filterTask(viewerOf(['web']), { Status: { Err: 'waits' }, Skep: { Failure: Cause } }),
+    ]
+    assert.equal(JSON.stringify(seen).match(/\[hidden\]/g)?.length, 6)
   })
 
   it("hide other stacks in the messages of the user's own tasks and problems", () => {

@@ -173,7 +173,7 @@ describe('convergence of a service on a daemon that gives no verdicts', () => {
       { tasks: [], update: { State: 'paused', Message: 'too many failures' } },
     ])
     assert.equal(code, 1)
-    assert.equal(stderr, 'service update paused: too many failures')
+    assert.match(stderr, /^The update of web is paused\. A new task failed\. Too many failures\.\n/)
   })
 
   it('explains why a task failed and paused the update, with the end of its log', async () => {
@@ -182,11 +182,20 @@ describe('convergence of a service on a daemon that gives no verdicts', () => {
     ])
     assert.equal(code, 1)
     assert.deepEqual(stderr.split('\n'), [
-      `service update paused: update paused ${because}`,
-      'web.1 on node1: task: non-zero exit (1)',
+      'The update of web is paused. web.1 on node1 exited with code 1.',
       'The last lines of its log:',
       '  "no database"',
       'Use `skep service update web` to continue, or `skep service rollback web` to return to the previous version.',
+    ])
+  })
+
+  it('shows what a health check has printed apart from the sentence', async () => {
+    const Message = `update paused ${because}: unhealthy container: old schema`
+    const { stderr } = await follow(replicated(1), [{ tasks: [], update: { State: 'paused', Message } }])
+    assert.deepEqual(stderr.split('\n').slice(0, 3), [
+      'The update of web is paused. web.1 on node1 failed its health check.',
+      'The output of its health check:',
+      '  old schema',
     ])
   })
 
@@ -198,11 +207,11 @@ describe('convergence of a service on a daemon that gives no verdicts', () => {
     // The command itself inspects the service first.
     const update = await follow(replicated(1), [steps[0]!, ...steps], { line: 'service update svc1' })
     assert.equal(update.code, 1)
-    assert.match(update.stderr, /^service update rolled back: .*\nweb\.1 on node1: task: non-zero exit \(1\)\n/)
+    assert.match(update.stderr, /^The update of web was rolled back\. web\.1 on node1 exited with code 1\.\n/)
     const late = { tasks: ['running', failedStep], update: steps[1]!.update }
     const missed = await follow(replicated(1), [late], { line: 'service update svc1' })
     assert.equal(missed.code, 1)
-    assert.match(missed.stderr, /\nweb\.2 on node1: task: non-zero exit \(1\)\n/)
+    assert.match(missed.stderr, / web\.2 on node1 exited with code 1\.\n/)
     for (const line of ['service rollback svc1', 'service update --rollback svc1'])
       assert.equal((await follow(replicated(1), steps, { line })).code, 0, line)
   })
@@ -295,12 +304,12 @@ describe('convergence of a service on a daemon that gives no verdicts', () => {
   })
 
   it('shows a rollback and its result', async () => {
-    const started = { State: 'rollback_started', Message: 'update rolled back due to failure' }
+    const started = { State: 'rollback_started', Message: `update rolled back ${because}: no image` }
     const { lines } = await follow(replicated(1), [
       { tasks: ['preparing'], update: started },
       { tasks: ['running'], update: { State: 'rollback_completed', Message: 'rollback completed' } },
     ])
-    assert.ok(lines.includes('rollback: update rolled back due to failure'))
+    assert.ok(lines.includes('rollback: A new task failed. No image.'))
     assert.ok(lines.includes('overall progress: rolling back update: 1 out of 1 tasks'))
     assert.deepEqual(lines.slice(-2), ['verify: Service svc1 converged', 'rollback: rollback completed'])
   })

@@ -110,8 +110,8 @@ describe('a deployment', () => {
   }
 
   for (const [action, reason] of [
-    ['pause', /it waits for shop_db \(update paused/],
-    ['rollback', /it waits for shop_db, which was rolled back/],
+    ['pause', /shop_app waits for shop_db, whose update is paused/],
+    ['rollback', /shop_app waits for shop_db, which was rolled back/],
     ['continue', undefined],
   ] as const)
     it(`holds a service back whose dependency fails with the action ${action}`, async () => {

@@ -158,8 +158,8 @@ for (const hasVerdicts of [true, false])
         const options = { clock: steppedClock() }
         assert.equal((await deploy(file('good'), undefined, options)).code, 0)
         const { code, stderr } = await deploy(file('bad'), undefined, options)
-        assert.match(stderr, /^service shop_db does not start: a task failed \d times/m)
-        assert.match(stderr, /^service shop_web does not start: it waits for shop_db/m)
+        assert.match(stderr, /^Service shop_db does not start\. shop_db\.1 on \w+ .* It has failed \d times/m)
+        assert.match(stderr, /^Service shop_web does not start\. shop_web waits for shop_db/m)
         await daemon.manager.pass(10_000, 1_000)
         assert.deepEqual([code, outcomes()], [1, ['completed', 'failed']])
         daemon.manager.agent.behave = () => 'run'
@@ -174,7 +174,10 @@ for (const hasVerdicts of [true, false])
         'a job that is not restarted': ['--mode replicated-job --restart-condition none bad', /not restarted/],
         'a global service that crashes': ['--mode global bad', /\d times/],
         'a long delay of the restart': ['--restart-delay 1h bad', /once/],
-        'a task without a node': ['--constraint node.hostname==none good', /not scheduled/],
+        'a task without a node': [
+          '--constraint node.hostname==none good',
+          /no suitable node.* when a node can take it/,
+        ],
         'a global service without a node': ['--mode global --constraint node.hostname==none good', /no ready/i],
       } as const
       for (const [name, [flags, reason]] of Object.entries(hopeless))
@@ -203,7 +206,7 @@ for (const hasVerdicts of [true, false])
       const create = 'service create --no-resolve-image --name web --update-failure-action rollback good'
       assert.equal((await run(create, options)).code, 0)
       const { code, stderr } = await run('service update --no-resolve-image --image bad web', options)
-      assert.match(stderr, /^service update rolled back: [^]*The service runs as before/)
+      assert.match(stderr, /^The update of web was rolled back\. web\.1 on [^]*The service runs as before/)
       assert.equal(code, 1)
       for (const line of ['service update web', 'service update --label-add a=b web', 'service scale web=0'])
         assert.equal((await run(line, options)).code, 0, line)

@@ -29,6 +29,7 @@ import {
   type VolumePublish,
 } from '#model/volume.js'
 import { anyOf } from '#test/support/api/arbitrary-fields.js'
+import { failureKinds, type Failure } from '#model/monitoring/failure.js'
 
 // Any objects of the model, typed by the model itself, so that a field which is missing in proto/ fails the round trip.
 
@@ -142,6 +143,30 @@ export const anyNetwork = record<Network>(
   'isFromFile',
 )
 
+const plainFailure = fc.record(
+  {
+    kind: fc.constantFrom(...failureKinds),
+    taskId: text,
+    nodeId: text,
+    exitCode: small,
+    service: text,
+    name: text,
+    nodeName: text,
+    count,
+    detail: text,
+    output: text,
+    remedy: text,
+    alternatives: text,
+    refusal: text,
+    warning: text,
+    awaits: fc.constantFrom('turn' as const, 'predecessor' as const),
+  } satisfies Record<Exclude<keyof Failure, 'cause'>, unknown>,
+  { requiredKeys: ['kind'], noNullPrototype: true },
+)
+const failure = fc.oneof(
+  plainFailure,
+  fc.tuple(plainFailure, plainFailure).map(([outer, cause]): Failure => ({ ...outer, cause })),
+)
 const jobRun = record<JobRun>(
   {
     number: count,
@@ -151,7 +176,9 @@ const jobRun = record<JobRun>(
     state: fc.constantFrom('running', 'complete', 'failed', 'stopped'),
     exitCode: small,
     error: text,
+    failure,
   },
+  'failure',
   'scheduledMs',
   'endedAtMs',
   'exitCode',
@@ -194,16 +221,19 @@ export const anyService = record<Service>(
         startedAtMs: timeMs,
         completedAtMs: timeMs,
         message: text,
-        failure: text,
+        rollbackReason: text,
+        failure,
         tolerated: record({ slots: list(text) }),
       },
+      'failure',
       'tolerated',
       'startedAtMs',
       'completedAtMs',
     ),
     jobStatus: record<NonNullable<Service['jobStatus']>>({ jobIteration: count, lastExecutionMs: timeMs }),
     startOrder: record<NonNullable<Service['startOrder']>>(
-      { readyVersion: count, waitsFor: text, followed: map(count) },
+      { readyVersion: count, waitsFor: text, failure, followed: map(count) },
+      'failure',
       'readyVersion',
     ),
     stopWait: record<NonNullable<Service['stopWait']>>({ message: text, members: list(text), sinceMs: timeMs }),
@@ -211,7 +241,8 @@ export const anyService = record<Service>(
     rollouts: record<NonNullable<Service['rollouts']>>({
       recent: list(
         record<RolloutRecord>(
-          { id: count, outcome: fc.constantFrom('running', 'failed'), message: text, taskId: text },
+          { id: count, outcome: fc.constantFrom('running', 'failed'), message: text, taskId: text, failure },
+          'failure',
           'taskId',
         ),
       ),
@@ -222,7 +253,10 @@ export const anyService = record<Service>(
     replaces: record({ names: list(text) }),
     failedDigests: record({ digests: list(text) }),
     slotAddresses: record({ kept: list(record({ slot: text, networkId: text, addresses: list(text) })) }),
-    decisions: record<Decisions>({ count, recent: list(record<Decision>({ timeMs, kind: text, reason: text })) }),
+    decisions: record<Decisions>({
+      count,
+      recent: list(record<Decision>({ timeMs, kind: text, reason: text, failure }, 'failure')),
+    }),
     runs: jobRuns,
     move: record<NonNullable<Service['move']>>(
       {
@@ -293,7 +327,9 @@ export const anyTaskStatus = record<Task['status']>(
     restarts: count,
     traffic: record({ passes: fc.boolean(), reason: text }),
     primaryClaim: count,
+    failure,
   },
+  'failure',
   'traffic',
   'primaryClaim',
   'restarts',

@@ -1,9 +1,10 @@
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
-import type { StackJson } from '#model/stacks/stack-history.js'
+import type { RevisionJson, StackJson } from '#model/stacks/stack-history.js'
 import type { UsageJson } from '#model/monitoring/usage.js'
 import type { OwnedObjects } from '../backend.js'
 import type { Scope } from '../scope.js'
 import { filterLabels, filterMessages, filterTexts, pick } from './values.js'
+import { revisionWithoutOutput, serviceWithoutOutput, taskWithoutOutput } from './failures.js'
 
 type ServiceSpec = NonNullable<SwarmService['Spec']>
 type TaskSpec = NonNullable<SwarmTask['Spec']>
@@ -13,10 +14,21 @@ export function filterObjects<T extends OwnedObjects['service' | 'task']>(scope:
 }
 
 export function filterStacks(scope: Scope, stacks: StackJson[]): StackJson[] {
-  return stacks.filter(({ Name }) => scope.seesStack(Name)).map((stack) => filterHistory(scope, stack))
+  return stacks.filter(({ Name }) => scope.seesStack(Name)).map((stack) => filterStack(scope, stack))
 }
 
-/** Takes a stack or one of its revisions. */
+export function filterStack(scope: Scope, stack: StackJson): StackJson {
+  return filterHistory(
+    scope,
+    scope.seesValues ? stack : { ...stack, Revisions: stack.Revisions.map(revisionWithoutOutput) },
+  )
+}
+
+export function filterRevision<T extends RevisionJson>(scope: Scope, revision: T): T {
+  return filterHistory(scope, scope.seesValues ? revision : revisionWithoutOutput(revision))
+}
+
+/** Takes a stack, one of its revisions, or its source. */
 export function filterHistory<T>(scope: Scope, json: T): T {
   return filterTexts(scope, filterMessages(scope, json))
 }
@@ -29,7 +41,7 @@ export function filterUsage(scope: Scope, usage: UsageJson): UsageJson {
 export function filterService(scope: Scope, whole: SwarmService): SwarmService {
   const service = { ...whole, ...filterMessages(scope, pick(whole, 'UpdateStatus', 'Skep')) }
   if (scope.seesValues) return service
-  const { Spec, PreviousSpec, ...state } = service
+  const { Spec, PreviousSpec, ...state } = serviceWithoutOutput(service)
   return {
     ...filterTexts(scope, state),
     ...(Spec && { Spec: serviceSpecForViewer(scope, Spec) }),
@@ -38,9 +50,9 @@ export function filterService(scope: Scope, whole: SwarmService): SwarmService {
 }
 
 export function filterTask(scope: Scope, whole: SwarmTask): SwarmTask {
-  const task = whole.Status?.Err ? { ...whole, Status: filterMessages(scope, whole.Status) } : whole
+  const task = whole.Status?.Err ? { ...whole, ...filterMessages(scope, pick(whole, 'Status', 'Skep')) } : whole
   if (scope.seesValues) return task
-  const { Spec = {}, Labels, NetworksAttachments: networks = [], ...state } = task
+  const { Spec = {}, Labels, NetworksAttachments: networks = [], ...state } = taskWithoutOutput(task)
   return {
     ...filterTexts(scope, state),
     Labels: filterLabels(scope, Labels),

@@ -6,6 +6,7 @@ import { seesContainer } from './containers.js'
 import { describeInGeneral, filterFindings, visibilityOf } from './problems.js'
 import { filterService } from './services.js'
 import { filterLabels, filterMessages, filterTexts, pick } from './values.js'
+import { taskWithoutOutput } from './failures.js'
 
 /** Undefined for an event that the user may not see. */
 export function filterEvent(scope: Scope, event: EventMessage): EventMessage | undefined {
@@ -68,7 +69,9 @@ export async function* filterChanges(scope: Scope, lines: AsyncIterable<SwarmCha
     yield {
       ...pick(line, 'Nodes', 'HasProblemSet', 'HasLeader'),
       ...(services && { Services: services.map((service) => filterService(scope, service)) }),
-      ...(tasks && { Tasks: filterTexts(scope, filterMessages(scope, tasks)) }),
+      ...(tasks && {
+        Tasks: filterTexts(scope, filterMessages(scope, scope.seesValues ? tasks : tasks.map(taskWithoutOutput))),
+      }),
       ...(Findings && { Findings: filterFindings(scope, Findings).map(withOwnUsers) }),
       ...(Removed.length > 0 && { Removed }),
     }

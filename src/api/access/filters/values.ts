@@ -1,10 +1,11 @@
 import { BackupLabel } from '#model/data/backup-labels.js'
 import { httpLabel, httpRoutesOf } from '#model/http/http-route.js'
 import { splitHttpRoutes, splitWords } from '#model/http/http-route-text.js'
-import { withoutPrivateText } from '#model/monitoring/problem-text.js'
 import { ownLabels } from '#model/settings/own-labels.js'
 import { findSetting } from '#model/settings/settings.js'
 import { trafficCheckLabel } from '#model/services/traffic-check.js'
+import { publicText } from '#model/monitoring/public-text.js'
+import type { FailureJson } from '#model/monitoring/failure-json.js'
 import type { Labels, Scope } from '../scope.js'
 
 /** Filters name what they keep, so that a new field is hidden until somebody has decided about it. */
@@ -13,22 +14,31 @@ export function pick<T extends object, K extends keyof T>(object: T | undefined,
   return Object.fromEntries(entries) as Pick<T, K>
 }
 
-/** Errors of tasks quote commands and the output of health checks. A viewer gets each text in the JSON without those. */
+/**
+ * Errors of tasks quote commands and the output of health checks. A viewer gets the JSON without those. A text that has a
+ * failure beside it goes through `failures.ts` first.
+ */
 export function filterTexts<T>(scope: Scope, json: T): T {
   if (scope.seesValues) return json
-  const clean = (_key: string, value: unknown) => (typeof value === 'string' ? withoutPrivateText(value) : value)
+  const clean = (key: string, value: unknown) =>
+    key === 'Output' ? undefined : typeof value === 'string' ? publicText(value) : value
   return JSON.parse(JSON.stringify(json, clean)) as T
 }
 
-const messageKey = /^(err|error|message|reason|remedy)$/i
+const messageKey = /^(err|error|message|reason|remedy|detail|output|alternatives|refusal|warning)$/i
+/** These keys hold a failure, whose `Name` may be that of a service. */
+const failureKey = /^(Failure|UpdateFailure|Cause)$/
 
 /**
  * The message of an own object may name another stack, as in "service blog_web has the same route". Do not pass specs,
  * whose labels can have any key.
  */
 export function filterMessages<T>(scope: Scope, json: T): T {
-  const clean = (key: string, value: unknown) =>
-    typeof value === 'string' && messageKey.test(key) ? scope.hideNames(value) : value
+  const clean = (key: string, value: unknown): unknown => {
+    if (typeof value === 'string') return messageKey.test(key) ? scope.hideNames(value) : value
+    const name = failureKey.test(key) ? (value as FailureJson | undefined)?.Name : undefined
+    return name === undefined ? value : { ...(value as FailureJson), Name: scope.hideNames(name) }
+  }
   return JSON.parse(JSON.stringify(json, clean)) as T
 }
 

@@ -5,10 +5,9 @@ import { kindOf } from '#base/errors.js'
 import { DaemonError } from '#client/http.js'
 import type { SwarmTask } from '#model/engine-api/extensions.js'
 import type { OneOffCreateRequest, OneOffCreateResponse } from '#model/engine-api/one-off.js'
-import { hostShutDown } from '#model/hosts/host-shutdown.js'
 import { oneOffExpiryMs, oneOffRenewalPeriodMs } from '#model/jobs/one-off.js'
-import { stoppedOnDisconnect } from '#model/services/stop-on-disconnect.js'
-import { nonZeroExit } from '#model/task.js'
+import { isLostWithHost } from '#model/monitoring/failure-of.js'
+import { failureOfTaskJson } from '#model/monitoring/failure-of-json.js'
 import type { Context } from '../../context.js'
 import { errorText, ExitError } from '../../errors.js'
 import { detachKeysOf } from '../../options/configured.js'
@@ -133,7 +132,8 @@ class OneOff {
       const task = await this.inspect()
       const { State: state = '', Err: reason = '' } = task?.Status ?? {}
       if (task && isStopped(task)) throw stoppedError(task, 0)
-      if (state === wanted || state === 'complete' || reason.startsWith(nonZeroExit)) return
+      const { kind } = (task && failureOfTaskJson(task)) ?? {}
+      if (state === wanted || state === 'complete' || kind === 'exited' || kind === 'out-of-memory') return
       if (endStates.includes(state))
         throw new ExitError(
           state === 'failed' ? startFailureCode(reason) : notRunCode,
@@ -159,13 +159,8 @@ class OneOff {
 }
 
 /** Whether the swarm has ended the task, not its command. */
-export function isStopped({ DesiredState: desired, Status: status }: SwarmTask): boolean {
-  return (
-    desired === 'shutdown' ||
-    desired === 'remove' ||
-    status?.Err === hostShutDown ||
-    status?.Err === stoppedOnDisconnect
-  )
+export function isStopped(task: SwarmTask): boolean {
+  return task.DesiredState === 'shutdown' || task.DesiredState === 'remove' || isLostWithHost(failureOfTaskJson(task))
 }
 
 export function describeStop({ DesiredState: desired, Status: status }: SwarmTask): string {

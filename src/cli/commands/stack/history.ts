@@ -10,10 +10,13 @@ import {
 } from '#model/stacks/revision-text.js'
 import type { RevisionDetailsJson, RevisionJson } from '#model/stacks/stack-history.js'
 import { checkStackName } from '#model/stacks/stack.js'
+import { describeRevisionMessage, failureOfRevisionJson } from '#model/monitoring/failure-of-json.js'
+import { outputOf } from '#model/monitoring/failure.js'
 import { verb } from '../../command.js'
 import { ExitError } from '../../errors.js'
 import { listFormatHelp, printListing, printOne, type Listing } from '../../formatter.js'
 import { ago, ellipsis, goTime } from '../../units.js'
+import { escapeInLines } from '../../terminal-text.js'
 
 const summaryLengthMax = 60
 
@@ -66,7 +69,8 @@ function revisionListing(nowMs: number, isWhole: boolean): Listing<RevisionJson>
 }
 
 function revisionText(stack: string, revision: RevisionDetailsJson, nowMs: number): string {
-  const { CreatedAt: created, Commit: commit, Message: message } = revision
+  const { CreatedAt: created, Commit: commit } = revision
+  const [message, output] = [describeRevisionMessage(revision), outputOf(failureOfRevisionJson(revision))]
   const section = (title: string, lines: string[]): string[] =>
     lines.length === 0 ? [] : ['', `${title}:`, ...lines.map((line) => `  ${line}`)]
   const images = Object.entries(revision.Images).map(([name, image]) => `${withoutStack(stack, name)}: ${image}`)
@@ -76,6 +80,7 @@ function revisionText(stack: string, revision: RevisionDetailsJson, nowMs: numbe
     `By:        ${revision.Actor.Text}`,
     ...(commit === undefined ? [] : [`Commit:    ${commit}`]),
     `Outcome:   ${describeOutcome(revision)}${message === '' ? '' : `: ${message}`}`,
+    ...section('Output', output ? escapeInLines(output).split('\n') : []),
     ...section('Changes', describeChanges(stack, revision)),
     ...section('Images', images),
     '',

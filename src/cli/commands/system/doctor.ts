@@ -5,8 +5,11 @@ import { flag } from '#base/flags.js'
 import { parseHost } from '#client/host.js'
 import { checkHostCommand, type DoctorReport, type Finding, type HostReport } from '#model/monitoring/doctor-report.js'
 import { execOk } from '#sys/exec.js'
+import { outputOf } from '#model/monitoring/failure.js'
+import { decodeFailure } from '#model/monitoring/failure-json.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
+import { escapeInLines } from '../../terminal-text.js'
 
 export const doctor = verb({
   name: 'doctor',
@@ -70,9 +73,14 @@ function doctorText(report: DoctorReport): string {
 /** Findings under a title, with their levels and remedies. */
 export function findingsText(title: string, findings: readonly Finding[]): string {
   const width = Math.max(...findings.map(({ Check: check }) => check.length))
-  const lines = findings.map(({ Check: check, Level: level, Message: message, Remedy: remedy }) => {
+  const lines = findings.map(({ Check: check, Level: level, Message: message, Remedy: remedy, Failure: failure }) => {
     const line = `  ${level.toUpperCase().replace('OK', 'ok').padEnd(9)}${check.padEnd(width)}  ${message}\n`
-    return remedy === undefined ? line : `${line}${' '.repeat(width + 13)}-> ${remedy}\n`
+    const output = outputOf(failure && decodeFailure(failure))
+    const below = [
+      ...(output ? `Output: ${escapeInLines(output)}`.split('\n') : []),
+      ...(remedy === undefined ? [] : [`-> ${remedy}`]),
+    ]
+    return line + below.map((text) => `${' '.repeat(width + 13)}${text}\n`).join('')
   })
   return `${title}\n${lines.join('')}`
 }

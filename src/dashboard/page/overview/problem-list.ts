@@ -3,6 +3,8 @@ import type { ContainerSummary } from '#model/engine-api/container.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { ObjectFinding } from '#model/engine-api/swarm-changes.js'
 import { problemKindOf } from '#model/monitoring/problem-codes.js'
+import { splitHostProblem } from '#model/monitoring/stored-failure.js'
+import type { FailureKind } from '#model/monitoring/failure.js'
 import { compareNames } from '../format.js'
 import { containerHealth, containerName, serviceName } from '../live/objects.js'
 import { paths } from '../paths.js'
@@ -53,6 +55,25 @@ const sectionOf = ({ Code }: Finding): string => (Code ? problemKindOf(Code).sec
 export const isBetweenHosts = (finding: ObjectFinding): boolean =>
   finding.ServiceID === undefined && sectionOf(finding) === 'between'
 
+const codesWithLogs = new Set(['service-restarting', 'update-failed', 'job-late', 'route-failing', 'several-primaries'])
+/** A task with such a failure has not started. */
+const kindsWithoutLogs = new Set<FailureKind>([
+  'unschedulable',
+  'data-node',
+  'data-obstacle',
+  'no-address',
+  'dependencies',
+  'pre-start-running',
+  'waiting',
+  'obstacle',
+])
+
+/** Whether the logs of a service may tell more about its problem. */
+export function hasLogsToShow({ Code = 'host-fault', Failure }: Finding): boolean {
+  if (Code !== 'service-down' && Code !== 'job-failed') return codesWithLogs.has(Code)
+  return !Failure || !kindsWithoutLogs.has(Failure.Kind)
+}
+
 function findPage(finding: ObjectFinding): string | undefined {
   const { Check, Subject, NodeID } = finding
   if (routeChecks.has(Check) || Subject?.Kind === 'route') return paths.routes
@@ -62,12 +83,11 @@ function findPage(finding: ObjectFinding): string | undefined {
   return isBetweenHosts(finding) ? paths.nodes : undefined
 }
 
-/** Hosts that were set up alike have the same faults, which are told once. Each message begins with `HOST: `. */
+/** Hosts that were set up alike have the same faults, which are told once. */
 function mergeHosts(problems: readonly Problem[]): Problem[] {
   const merged = new Map<string, { first: Problem; text: string; names: string[] }>()
   for (const problem of problems.toSorted((a, b) => compareNames(a.Since ?? '', b.Since ?? ''))) {
-    const [name = ''] = problem.Message.split(': ', 1)
-    const text = problem.Message.slice(name.length)
+    const { host: name, text } = splitHostProblem(problem.Message)
     const same = merged.get(problem.Level + text) ?? { first: problem, text, names: [] }
     same.names.push(name)
     merged.set(problem.Level + text, same)
@@ -75,7 +95,7 @@ function mergeHosts(problems: readonly Problem[]): Problem[] {
   return [...merged.values()].map(({ first, text, names }) => {
     const subject =
       names.length > 3 ? `${names[0] ?? ''} and ${names.length - 1} other nodes` : names.sort(compareNames).join(', ')
-    return { ...first, Message: subject + text }
+    return { ...first, Message: subject === '' ? text : `${subject}: ${text}` }
   })
 }
 

@@ -10,6 +10,7 @@ import { useCall } from '../live/hooks.js'
 import { containers, findings, hasLeader, hasProblemSet, healthByService, host, services } from '../live/state.js'
 import { paths } from '../paths.js'
 import { listProblems, type Problem } from './problem-list.js'
+import { hasLogsToShow } from './problem-list.js'
 
 /** The doctor asks every node, so it runs rarely. */
 const doctorEveryMs = 60_000
@@ -49,9 +50,9 @@ export function Problems(): VNode {
   )
 }
 
-export function ProblemRow({ Level, Message, Remedy, Code, Subject, Since: since, href }: Problem): VNode {
-  // The page can show the logs for which the remedy has a command.
-  const hasLogs = Subject?.Kind === 'service' && /skep service (logs|runs --logs) /.test(Remedy ?? '')
+export function ProblemRow(problem: Problem): VNode {
+  const { Level, Message, Remedy, Code, Subject, Since: since, href } = problem
+  const hasLogs = Subject?.Kind === 'service' && hasLogsToShow(problem)
   const remedy = Code === 'service-restarting' ? undefined : Remedy
   const [, subject = Message, reason = ''] = /^(.+?\.)( .*)$/s.exec(Message) ?? []
   const sentence = (

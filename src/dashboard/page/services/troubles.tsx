@@ -1,4 +1,5 @@
-import { explainWait } from '#model/monitoring/failure-text.js'
+import { describeFailure } from '#model/monitoring/failure-text.js'
+import { failureOfTaskJson } from '#model/monitoring/failure-of-json.js'
 import { computed } from '@preact/signals'
 import type { VNode } from 'preact'
 import { nowMs, Time } from '../components/time.js'
@@ -22,8 +23,13 @@ export function Troubles({ service, tasks }: ServiceProps): VNode | null {
   const problems = (healthByService.value.get(service.ID ?? '')?.findings ?? []).filter(
     ({ Check }) => !(Check === 'update' && isUpdateOpen(service)),
   )
-  const isTold = ({ kind, reason }: Trouble): boolean =>
-    kind !== 'failed' && problems.some(({ Message }) => Message.endsWith(explainWait('A task', reason).cause))
+  const isTold = ({ kind, task }: Trouble): boolean => {
+    const wait = kind === 'failed' ? undefined : failureOfTaskJson(task)
+    return (
+      wait !== undefined &&
+      problems.some(({ Failure }) => Failure?.Kind === wait.kind && Failure.Detail === wait.detail)
+    )
+  }
   const troubles = listTroubles({ service, tasks }, coarseNowMs.value).filter((trouble) => !isTold(trouble))
   if (troubles.length + problems.length === 0) return null
   return (
@@ -49,11 +55,12 @@ export function Troubles({ service, tasks }: ServiceProps): VNode | null {
 
 function TroubleRow({ kind, reason, task, slots, name }: Trouble & { name: string }): VNode {
   const node = nodes.value.get(task.NodeID ?? '')
+  const wait = kind === 'failed' ? undefined : failureOfTaskJson(task)
   return (
     <div class="service-trouble" data-tone={kind === 'failed' ? 'bad' : 'warning'}>
       <span class="dot" />
       <div>
-        <strong>{kind === 'failed' ? reason : explainWait('A task', reason).cause}</strong>
+        <strong>{wait ? describeFailure(wait, 'A task') : reason}</strong>
         <p class="muted">
           <a href={paths.task(task.ID ?? '')}>{name}</a> {kind === 'failed' ? 'failed' : 'started waiting'}{' '}
           <Time at={task.Status?.Timestamp} />

@@ -1,7 +1,8 @@
 import type { ComponentChildren, VNode } from 'preact'
 import { describeCanaryFigures } from '#model/services/canary-text.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
-import { describeUpdateCause } from '#model/monitoring/failure-text.js'
+import { describeFailure } from '#model/monitoring/failure-text.js'
+import { failureOfUpdateJson } from '#model/monitoring/failure-of-json.js'
 import type { SpecChange } from '../../server/spec-changes.js'
 import { ErrorNote, Section } from '../components/layout.js'
 import { Badge } from '../components/status.js'
@@ -19,7 +20,8 @@ export function OpenUpdate({ service, tasks, children }: ServiceProps & { childr
   const { updated, starting, old } = countProgress({ service, tasks })
   const total = updated + starting + old
   const message = (tone === 'bad' && service.UpdateStatus?.Message) || ''
-  const detail = describeCanaryFigures(service) || (describeUpdateCause('A new task', message) ?? message)
+  const failure = message === '' ? undefined : failureOfUpdateJson(service)
+  const detail = describeCanaryFigures(service) || (failure ? describeFailure(failure, 'A new task') : message)
   return (
     <section class="card service-update" aria-label="Update" data-tone={tone}>
       <div class="padded">

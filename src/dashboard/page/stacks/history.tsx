@@ -8,7 +8,7 @@ import {
   withoutStack,
 } from '#model/stacks/revision-text.js'
 import type { RevisionJson, RevisionOutcome } from '#model/stacks/stack-history.js'
-import { describeRevisionMessage } from '#model/monitoring/failure-text.js'
+import { describeRevisionMessage } from '#model/monitoring/failure-of-json.js'
 import type { Tone } from '#model/monitoring/health.js'
 import { ErrorNote, Facts, Loading, Section } from '../components/layout.js'
 import { Badge } from '../components/status.js'
@@ -64,7 +64,7 @@ export function Revision({ stack, revision, children }: RevisionProps): VNode {
     Cause: describeCause(revision),
     By: revision.Actor.Text,
     Commit: revision.Commit && <code>{revision.Commit}</code>,
-    Outcome: `${describeOutcome(revision)}${revision.Message && `: ${describeRevisionMessage(revision.Outcome, revision.Message)}`}`,
+    Outcome: `${describeOutcome(revision)}${revision.Message && `: ${describeRevisionMessage(revision)}`}`,
     Changes: listLines(details ? describeChanges(stack, details) : []),
     Images: listLines(images.map(([name, image]) => `${withoutStack(stack, name)}: ${formatImage(image)}`)),
   }

@@ -17,6 +17,7 @@ import { ManualClock } from '#test/support/clocks/manual-clock.js'
 import { MemoryKeyValue } from '#test/support/cluster/memory-key-value.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import { asRoot } from '#test/support/skip.js'
+import { failureMessage } from '#model/monitoring/failure-message.js'
 
 describe("the guard of a task's volumes", () => {
   const name = 'pg-wal'
@@ -50,7 +51,8 @@ describe("the guard of a task's volumes", () => {
       mounts: [{ type: 'volume', source: name, target: '/data', readOnly: false, consistency: '' }],
     })
     const spec = serviceSpec('db', { labels, task: taskSpec({ container }) })
-    return (await guard.findObstacle(volumeUserOf({ id: 'db' as ServiceId, spec }, 1))) ?? ''
+    const failure = await guard.findObstacle(volumeUserOf({ id: 'db' as ServiceId, spec }, 1))
+    return failure ? failureMessage(failure) : ''
   }
 
   const listProblems = async (): Promise<unknown[]> => (await lossFindings(volumes)).map(({ Code }) => Code)

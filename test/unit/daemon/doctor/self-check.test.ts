@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { SelfCheck } from '#daemon/doctor/self-check.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
-import { withoutPrivateText } from '#model/monitoring/problem-text.js'
+import { publicText } from '#model/monitoring/public-text.js'
 import { ManualClock } from '#test/support/clocks/manual-clock.js'
 
 describe("a node's check of itself", () => {
@@ -33,7 +33,7 @@ describe("a node's check of itself", () => {
 
 describe('the stored text of a problem', () => {
   it('has neither the password of a URL nor the template of a variable', () => {
-    assert.equal(withoutPrivateText('rest:https://me:p@ss@host:8000/a refuses'), 'rest:https://host:8000/a refuses')
+    assert.equal(publicText('rest:https://me:p@ss@host:8000/a refuses'), 'rest:https://host:8000/a refuses')
     const commands = {
       'post_start hook "login hunter2" exited with 1: wrong hunter2': 'post_start hook failed',
       'exec: "redis": not found': 'exec: "redis": not found',
@@ -43,7 +43,7 @@ describe('the stored text of a problem', () => {
       'exec: "/redis -p hunter2": stat /redis -p hunter2: no such file': 'exec: "/redis …": no such file',
       'exec: "/redis -p hunter2": stat /redis -p hunt': 'exec: "/redis …"',
     }
-    for (const [text, shown] of Object.entries(commands)) assert.equal(withoutPrivateText(text), shown)
-    assert.equal(withoutPrivateText('failed: invalid template "KEY={{x"'), 'failed: invalid template')
+    for (const [text, shown] of Object.entries(commands)) assert.equal(publicText(text), shown)
+    assert.equal(publicText('failed: invalid template "KEY={{x"'), 'failed: invalid template')
   })
 })

@@ -6,7 +6,7 @@ import { restoreEmpty } from '#manager/data/restore/restore-empty.js'
 import { stopMembers } from '#manager/data/rules/member-restores.js'
 import { describeLoss } from '#model/data/protection.js'
 import type { EmptyRestoreOrder } from '#model/data/volume-copy.js'
-import { explainWait } from '#model/monitoring/failure-text.js'
+import { describeRemedy } from '#model/monitoring/failure-text.js'
 import { questions } from '#model/questions/questions.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
@@ -14,6 +14,7 @@ import { nodesAnswering } from '#test/support/cluster/asked-nodes.js'
 import { TestManager } from '#test/support/cluster/manager-loops.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import type { Control } from '#model/control.js'
+import { parseTaskError } from '#model/monitoring/stored-failure.js'
 import { controlFixture } from '../control/fixture.js'
 
 const mountsOf = (...sources: string[]) =>
@@ -135,7 +136,7 @@ describe('one member with volumes of its own', () => {
       manager.tasks(idOf('db')).find(({ status }) => status.state === TaskState.pending)?.status.err ?? ''
     assert.match(waitOf(), /"skep volume restore data-2 --empty --node NODE" lets the task start on another node/)
     assert.doesNotMatch(waitOf(), /fresh/)
-    assert.equal(explainWait('db', waitOf()).remedy, `Bring ${second.nodeId} back.`)
+    assert.equal(describeRemedy(parseTaskError(waitOf())), `Bring ${second.nodeId} back.`)
     await assert.rejects(giveUp('data-2'), /is down: choose another node for the empty volume with --node/)
     await assert.rejects(giveUp('data-9'), /no service is tied to a volume data-9/)
 

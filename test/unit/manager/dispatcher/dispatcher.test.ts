@@ -288,6 +288,17 @@ describe('Dispatcher', () => {
       assert.deepEqual(summaries((await agent.assigned?.takeAll()) ?? []), [])
     })
 
+    it('keep the failure that a node reports, but not one with causes', async () => {
+      const agent = fixture.agent('n1')
+      for (const id of ['t1', 't2']) await fixture.assign(id, 'n1')
+      await agent.register()
+      const failure = { kind: 'error', detail: 'no image' } as const
+      await agent.report('t1', { state: TaskState.failed, err: 'no image', failure })
+      await agent.report('t2', { state: TaskState.failed, err: 'no image', failure: { ...failure, cause: failure } })
+      const stored = ['t1', 't2'].map((id) => fixture.store.view().get('task', id)?.status.failure)
+      assert.deepEqual(stored, [failure, undefined])
+    })
+
     it('add secrets and configs with the first task that uses them, and remove them with the last', async () => {
       await fixture.store.update((tx) => {
         tx.create('secret', secret('s1'))

@@ -12,6 +12,7 @@ import { defaultFilters, Pipeline } from '#manager/scheduler/pipeline.js'
 import { confirm, place, type Decision } from '#manager/scheduler/place.js'
 import { testNode } from '#test/support/cluster/manager-loops.js'
 import { network, task, taskSpec } from '#test/support/cluster/objects.js'
+import { failureMessage } from '#model/monitoring/failure-message.js'
 
 const meta = { version: 1, createdAtMs: 0, updatedAtMs: 0 }
 const info = (id: string, over: Parameters<typeof testNode>[1] = {}): NodeInfo =>
@@ -44,7 +45,8 @@ const tally = (decisions: Decision[]) => {
   for (const { nodeId } of decisions) counts[nodeId ?? '-'] = (counts[nodeId ?? '-'] ?? 0) + 1
   return counts
 }
-const reasonOf = (decisions: Decision[]) => decisions.flatMap((one) => (one.nodeId === undefined ? [one.why] : []))[0]
+const reasonOf = (decisions: Decision[]) =>
+  decisions.flatMap((one) => (one.nodeId === undefined ? [failureMessage(one.why)] : []))[0]
 
 describe('placement', () => {
   it('spreads tasks evenly', () => {
@@ -177,7 +179,7 @@ describe('placement', () => {
       [node],
     )
     assert.deepEqual(
-      decisions.map((one) => (one.nodeId === undefined ? one.why : one.generic)),
+      decisions.map((one) => (one.nodeId === undefined ? failureMessage(one.why) : one.generic)),
       [
         [
           { kind: 'gpu', value: 'g0' },
@@ -215,7 +217,7 @@ describe('placement', () => {
     const placed = (nodes: NodeInfo[], spec: Partial<TaskSpec>, count = 1, serviceId = 's') => {
       for (const { node } of nodes) node.description!.containerFieldMax = newestContainerField
       const decisions = run(tasks(count, spec, { serviceId: serviceId as Task['serviceId'] }), nodes)
-      return decisions.map((one) => one.nodeId ?? one.why)
+      return decisions.map((one) => one.nodeId ?? failureMessage(one.why))
     }
 
     it('chooses nodes that report all of them, and names a missing one', () => {

@@ -1,98 +1,182 @@
 import { strict as assert } from 'node:assert'
-import { waitText, type VolumeHome } from '#manager/data/rules/volume-homes.js'
+import { waitForHome, type VolumeHome } from '#manager/data/rules/volume-homes.js'
 import type { VolumeUser } from '#model/data/local-volumes.js'
+import { outputOf, taskIdOf, withoutOutput, type Failure } from '#model/monitoring/failure.js'
+import { decodeFailure, encodeFailure } from '#model/monitoring/failure-json.js'
+import { failureMessage, revisionMessage } from '#model/monitoring/failure-message.js'
+import { failureOfStatus } from '#model/monitoring/failure-of.js'
 import {
-  describeTaskFailure,
+  describeFailure,
+  describeRemedy,
+  describeRevisionFailure,
   describeUpdateFailure,
-  explainRevisionFailure,
-  explainWait,
 } from '#model/monitoring/failure-text.js'
-import { withoutPrivateText } from '#model/monitoring/problem-text.js'
+import { publicText } from '#model/monitoring/public-text.js'
+import {
+  parseRevisionMessage,
+  parseTaskError,
+  parseUpdateMessage,
+  parseVerdict,
+  parseWakeFailure,
+} from '#model/monitoring/stored-failure.js'
+import { TaskState } from '#model/task-state.js'
 
 const ofTask = 'due to failure or early termination of task k3j2h1'
 
-describe('the sentences about a failure', () => {
-  it('say how a task has ended', () => {
+/* The texts in this file are those that 0.4.0 stores. Each is made again, unchanged, from the failure that it stands for. */
+describe('a failure', () => {
+  it('says how a task has ended, or why it waits', () => {
     const sentences = {
       'task: non-zero exit (3)': 'A task exited with code 3.',
       'task: non-zero exit (137): out of memory': 'A task ran out of memory and exited with code 137.',
-      'unhealthy container: no schema': 'A task failed its health check (no schema).',
+      'unhealthy container: no schema': 'A task failed its health check.',
+      'post_start hook "login" exited with 1: no': 'A task failed. post_start hook failed.',
+      'the host was shut down': 'A task failed. The host was shut down.',
       'pull access denied': 'A task failed. Pull access denied.',
-      'crun failed': 'A task failed. crun failed.',
       'shop_data is in use': 'A task failed. shop_data is in use.',
+      'no suitable node': 'A task has no suitable node.',
+      'no suitable node (2 nodes drained)': 'A task has no suitable node (2 nodes drained).',
+      'no suitable node (h2 is drained). Wait for h2': 'A task has no suitable node (h2 is drained).',
+      'waits until db is healthy': 'A task waits until db is healthy.',
+      'waits until its pre_start has completed': 'A task waits until its pre_start has completed.',
+      'waits for the service old. To go on, run "a"': 'A task waits for the service old.',
     }
-    for (const [error, sentence] of Object.entries(sentences))
-      assert.equal(describeTaskFailure('A task', error), sentence)
+    for (const [error, sentence] of Object.entries(sentences)) {
+      const failure = parseTaskError(error)
+      assert.deepEqual([describeFailure(failure, 'A task'), failureMessage(failure)], [sentence, error])
+    }
+    assert.equal(describeRemedy(parseTaskError('waits for the service old. To go on, run "a"')), 'To go on, run "a".')
   })
 
-  it("say why an update has stopped, without the task's id", () => {
+  it("says why an update has stopped, without the task's id", () => {
     const sentences = {
-      [`update paused ${ofTask}: task: non-zero exit (1)`]:
-        'The update of web is paused. A new task exited with code 1.',
-      [`rollback paused ${ofTask}`]: 'The rollback of web is paused. A new task failed.',
+      [`update paused ${ofTask}: task: non-zero exit (1)`]: 'is paused. A new task exited with code 1.',
+      [`update paused ${ofTask}`]: 'is paused. A new task failed.',
       [`update paused ${ofTask}: pre_start failed: task: non-zero exit (2)`]:
-        'The update of web is paused. A new task did not start because its pre_start exited with code 2.',
+        'is paused. A new task did not start because its pre_start exited with code 2.',
       [`update paused ${ofTask}: task: non-zero exit (1); it cannot be rolled back: secret a is gone`]:
-        'The update of web is paused. A new task exited with code 1. It cannot be rolled back. Secret a is gone.',
+        'is paused. A new task exited with code 1. It cannot be rolled back. Secret a is gone.',
+      [`update paused ${ofTask}: unhealthy container: no schema; it cannot be rolled back: secret a is gone`]:
+        'is paused. A new task failed its health check. It cannot be rolled back. Secret a is gone.',
+      [`update rolled back ${ofTask}: no image. Warning: the route a.test is lost`]:
+        'was rolled back. A new task failed. No image. Warning: the route a.test is lost.',
       'update rolled back because of its canary: too many requests failed':
-        'The update of web was rolled back. A new task failed as a canary. Too many requests failed.',
+        'was rolled back. A new task failed as a canary. Too many requests failed.',
+      'update rolled back because that of db has failed':
+        'was rolled back. The update of db, which is in the same cluster, has failed.',
+      'update paused because task k3j2h1 does not pass its traffic check: HTTP status 503':
+        'is paused. A new task fails its traffic check: HTTP status 503.',
+      'update paused because it cannot wake: 3 tasks have ended: task: non-zero exit (1)':
+        'is paused. A new task cannot wake. 3 tasks have ended. A task exited with code 1.',
       'update paused because there is no node for task k3j2h1: no suitable node (2 nodes drained)':
-        'The update of web is paused. A new task has no suitable node (2 nodes drained).',
+        'is paused. A new task has no suitable node (2 nodes drained).',
     }
-    for (const [message, sentence] of Object.entries(sentences))
-      assert.equal(describeUpdateFailure('web', message), sentence)
+    for (const [message, sentence] of Object.entries(sentences)) {
+      const failure = parseUpdateMessage(message, true)!
+      assert.equal(describeUpdateFailure(failure, 'web'), `The update of web ${sentence}`)
+      assert.equal(failureMessage(failure), message)
+      assert.equal(taskIdOf(failure), message.includes('k3j2h1') ? 'k3j2h1' : undefined)
+      assert.deepEqual(decodeFailure(encodeFailure(failure)), failure)
+    }
   })
 
-  it('name the service that has failed a deployment', () => {
-    for (const step of ['', 'update paused: ', 'its update was rolled back: '])
-      assert.deepEqual(explainRevisionFailure(`worker: ${step}task: non-zero exit (3)`), {
-        service: 'worker',
-        cause: 'worker exited with code 3.',
-      })
+  it('names the service that has failed a deployment', () => {
+    const exit = 'task: non-zero exit (3)'
+    const sentences = {
+      [exit]: 'worker exited with code 3.',
+      [`update paused: ${exit}`]: 'worker exited with code 3.',
+      [`its update was rolled back: ${exit}`]: 'worker exited with code 3.',
+      'its tasks exit': 'worker exited with code 0, but a service must keep running.',
+      'a task fails its traffic check (HTTP status 503)': 'worker fails its traffic check: HTTP status 503.',
+      'it waits for shop_db, which does not exist': 'worker waits for shop_db, which does not exist.',
+      [`it waits for shop_db (update paused: ${exit})`]:
+        'worker waits for shop_db, whose update is paused. shop_db exited with code 3.',
+      [`it waits for shop_db, which does not start either (a task failed 3 times, and is still being restarted): ${exit}`]:
+        'worker waits for shop_db, which does not start either. shop_db exited with code 3.',
+    }
+    for (const [message, sentence] of Object.entries(sentences)) {
+      const failure = parseRevisionMessage(`worker: ${message}`)
+      assert.equal(describeRevisionFailure(failure), sentence)
+      // A manager of 0.4.0 drops the failure, and the next one reads the text that this release has made.
+      assert.equal(describeRevisionFailure(parseRevisionMessage(revisionMessage(failure))), sentence)
+    }
   })
 
-  it('name the node with the volume, and offer no start without the data', () => {
+  it('names the node with the volume, and offers no start without the data', () => {
     const task = { serviceAnnotations: { name: 'db' }, spec: {} } as VolumeUser
-    const explain = (state: string, remedy: string): unknown =>
-      explainWait('A task', waitText(task, { nodeName: 'host2', volume: 'data' } as VolumeHome, state, remedy))
-    assert.deepEqual(explain('is down', 'Bring host2 back'), {
-      cause: 'Its volume data is on host2, which is down.',
-      remedy: 'Bring host2 back.',
-    })
-    assert.deepEqual(explain('is down', 'Bring host2 back. Or run "a". Or run "b". "skep volume copies data" lists'), {
-      cause: 'Its volume data is on host2, which is down.',
-      remedy: 'Bring host2 back. Or run "a".',
-    })
-    assert.deepEqual(explain('is drained', 'The volume cannot move: no room. Or run "a"'), {
-      cause: 'Its volume data is on host2, which is drained. The volume cannot move: no room.',
-      remedy: 'Run "a".',
-    })
-  })
-
-  it('take the remedy out of the error of a task that waits', () => {
-    assert.deepEqual(explainWait('A task', 'waits for the service old. To go on, run "a"'), {
-      cause: 'A task waits for the service old.',
-      remedy: 'To go on, run "a".',
-    })
-  })
-
-  it('lose what is private when they are stored', () => {
-    const errors = [
-      'unhealthy container: wrong (password). Run hunter2',
-      'invalid template "KEY={{hunter2"',
-      'post_start hook "login hunter2" exited with 1',
-      'task: non-zero exit (127): exec: "redis -p hunter2": not found',
-    ]
-    for (const error of errors) {
-      const sentences = [
-        describeTaskFailure('A task', error),
-        describeUpdateFailure('web', `update paused ${ofTask}: pre_start failed: ${error}`),
-        describeUpdateFailure('web', `update rolled back because of its canary: ${error}`),
-        explainRevisionFailure(`web: update paused: ${error}`).cause,
-        JSON.stringify(explainWait('A task', error).remedy ?? ''),
-        explainWait('A task', error).cause,
-      ]
-      for (const sentence of sentences) assert.doesNotMatch(withoutPrivateText(sentence), /hunter2/)
+    const home = { nodeName: 'host2', volume: 'data' } as VolumeHome
+    const explain = (failure: Failure): unknown[] => {
+      assert.deepEqual(parseTaskError(failureMessage(failure)), failure)
+      return [describeFailure(failure, 'A task'), describeRemedy(failure)]
     }
+    const ways = ['Or run "a"', 'Or run "b"', '"skep volume copies data" lists']
+    assert.deepEqual(explain(waitForHome(task, home, 'is down', 'Bring host2 back', ways)), [
+      'Its volume data is on host2, which is down.',
+      'Bring host2 back. Or run "a".',
+    ])
+    const cause = { kind: 'error', detail: 'no room' } as const
+    assert.deepEqual(explain({ ...waitForHome(task, home, 'is drained', 'Run "a"'), cause }), [
+      'Its volume data is on host2, which is drained. The volume cannot move: no room.',
+      'Run "a".',
+    ])
+    assert.deepEqual(explain({ ...waitForHome(task, home, 'its disk has failed', 'Run "a"'), kind: 'data-obstacle' }), [
+      'Its volume data is on host2, but its disk has failed.',
+      'Run "a".',
+    ])
+  })
+
+  it('is read from the text only if its data is missing, or of a later release', () => {
+    const status = { state: TaskState.failed, message: '', err: 'task: non-zero exit (3)' }
+    assert.equal(failureOfStatus({ ...status, failure: { kind: 'unhealthy' } })?.kind, 'unhealthy')
+    assert.equal(failureOfStatus(status)?.kind, 'exited')
+    assert.equal(failureOfStatus({ ...status, failure: { kind: 'melted' } as unknown as Failure })?.kind, 'exited')
+    assert.equal(failureOfStatus({ ...status, err: '', failure: { kind: 'unhealthy' } }), undefined)
+  })
+
+  it('keeps private output to itself, whatever words that has', () => {
+    const outputs = [
+      'hunter2',
+      'wrong (password). Run hunter2',
+      'a\nb) hunter2\n',
+      'x; it cannot be rolled back: hunter2',
+      'x. Warning: hunter2',
+      'x. To go on, run hunter2',
+      'a task failed 3 times, and is still being restarted): hunter2',
+      'hunter2 unhealthy container: task: non-zero exit (1): hunter2',
+    ]
+    const errors = outputs.flatMap((output) => [
+      `unhealthy container: ${output}`,
+      `invalid template "KEY={{${output}"`,
+      `post_start hook "login" exited with 1: ${output}`,
+    ])
+    for (const error of [...errors, 'task: non-zero exit (127): exec: "redis -p hunter2": not found']) {
+      const paused = `update paused ${ofTask}: ${error}`
+      const failures = [
+        parseTaskError(error),
+        parseTaskError(`pre_start failed: ${error}`, false),
+        parseWakeFailure(`cannot wake: its task has ended: ${error}`),
+        parseUpdateMessage(paused)!,
+        parseUpdateMessage(`${paused}; it cannot be rolled back: secret a is gone`, true)!,
+        parseUpdateMessage(`update paused ${ofTask}: pre_start failed: ${error}`, true)!,
+        parseUpdateMessage(`update rolled back ${ofTask}: ${error}`, true)!,
+        parseVerdict(`it waits for db (${paused})`),
+        parseRevisionMessage(`web: ${error}`),
+        parseRevisionMessage(`web: update paused: ${error}`),
+        parseRevisionMessage(
+          `web: it waits for db, which does not start either (its tasks ended and are not restarted): ${error}`,
+        ),
+      ]
+      for (const whole of failures) {
+        const failure = withoutOutput(whole)
+        const texts = [failureMessage(failure), revisionMessage(failure), describeFailure(failure, 'web')]
+        assert.doesNotMatch(JSON.stringify([failure, texts]), /hunter2/, error)
+        for (const text of texts) assert.equal(publicText(text), text, 'nothing else is taken away')
+        if (errors.includes(error)) assert.match(outputOf(whole) ?? '', /hunter2/, 'an admin gets it')
+      }
+    }
+  })
+
+  it('is taken out of a problem that 0.4.0 has made', () => {
+    assert.equal(publicText('A task failed its health check (a\nb) hunter2).'), 'A task failed its health check.')
   })
 })

@@ -5,6 +5,7 @@ import type { Service, UpdateConfig, UpdateStatus } from '#model/service.js'
 import { TaskState, type TaskStateName } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { service, serviceSpec, task } from '#test/support/cluster/objects.js'
+import { failureMessage } from '#model/monitoring/failure-message.js'
 
 /**
  * Steps a rollout by hand. Each line of a script is an event: `+2s` lets time pass, `b1 running` moves a task to a
@@ -98,9 +99,11 @@ class SteppedRollout {
       case 'await-decision':
         return action.kind
       case 'begin':
+        return `begin "${action.message}"`
       case 'pause':
+        return `pause "${failureMessage(action.failure)}"`
       case 'rollback':
-        return `${action.kind} "${action.message}"`
+        return `rollback "${failureMessage({ kind: 'rolled-back', cause: action.cause })}"`
     }
   }
 }

@@ -1,0 +1,155 @@
+import { withoutSecrets } from './problem-text.js'
+
+/*
+ * A failure is data, stored beside the text of the same record. `failure-message.ts` makes that text from it, and
+ * `failure-text.ts` the sentences for users. Read it with the functions of `stored-failure.ts`: a node of 0.4.0 drops it.
+ */
+
+/** Each kind names the fields that it uses. */
+export const failureKinds = [
+  // Why a task has ended.
+  /** `exitCode`, and as `detail` what the engine knows. 0 is a failure if the program was meant to go on. */
+  'exited',
+  /** `exitCode` */
+  'out-of-memory',
+  /** `output` is what the health check has printed. */
+  'unhealthy',
+  'host-shut-down',
+  /** Its node has stopped it, because of `--stop-on-disconnect`. */
+  'cut-off',
+  /** It has ended without an error of its own, as with its node. */
+  'stopped',
+  /** Any other error. `detail` is its text. If that quotes something private, `output` is the whole text. */
+  'error',
+
+  // Why a task does not start yet.
+  /** No node suits it. `detail` has the reasons. */
+  'unschedulable',
+  /** `nodeName` has its volume or directory `name`, but is as `detail` says. `cause` keeps the data from moving. */
+  'data-node',
+  /** As `data-node`, but `detail` has a subject of its own, as `its disk has failed`. */
+  'data-obstacle',
+  /** The subnet `name` is full. */
+  'no-address',
+  /** `detail` names the conditions of `depends_on` that are not met. */
+  'dependencies',
+  'pre-start-running',
+  /** `cause` */
+  'pre-start-failed',
+  /** `detail` says for what, beginning with "waits". */
+  'waiting',
+  /** Any other error that may pass. `detail` is its text. */
+  'obstacle',
+
+  // Why a version of a service does not work. `cause` is the failure of a task, if one shows it.
+  /** `detail` is the result of the traffic check, which never has its output. */
+  'no-traffic',
+  'no-primary',
+  /** A global service has no node. */
+  'no-node',
+  'unscheduled',
+  'blocked',
+  'not-restarted',
+  /** `count` */
+  'restarting',
+  /** It has waited too long for `cause`. */
+  'held',
+  /** `detail` has the figures. */
+  'canary',
+  /** `detail` says how far the wake has come. */
+  'wake-failed',
+  /** `name` is the task that has failed a run of a scheduled job, such as `task 2`. */
+  'run-failed',
+
+  // It waits for the service or member `name`, and `cause` is the failure of that one.
+  'dependency-missing',
+  'dependency-rolled-back',
+  'dependency-paused',
+  'dependency-failed',
+  'member-failed',
+  /** The update of `name`, another service of its cluster, has failed. */
+  'cluster-failed',
+
+  // What the leader has done about `cause`.
+  /** With `refusal`, it was to be rolled back. */
+  'update-paused',
+  'rollback-paused',
+  /** `warning` says what the rollback takes away. */
+  'rolled-back',
+] as const
+
+export type FailureKind = (typeof failureKinds)[number]
+
+export interface Failure {
+  kind: FailureKind
+  /** Absent in the task's own status, as is `nodeId`. */
+  taskId?: string
+  nodeId?: string
+  exitCode?: number
+  /** In a revision, the service that has failed, without the stack's name. */
+  service?: string
+  name?: string
+  nodeName?: string
+  count?: number
+  detail?: string
+  /** It may hold secrets, so neither viewers nor alerts get it. */
+  output?: string
+  remedy?: string
+  /** Further ways out, which lose data. They are not to be followed in a hurry, so only the task's error has them. */
+  alternatives?: string
+  /** Why the update cannot be rolled back. Empty if that is not known. */
+  refusal?: string
+  warning?: string
+  /** A task without a node may wait for its turn to start, or for the room of the task that it replaces. */
+  awaits?: 'turn' | 'predecessor'
+  cause?: Failure
+}
+
+/** Records that outlive a task keep this much of its texts. */
+const keptLengthMax = 500
+
+/** The failure and its causes, the outermost first. */
+export function chainOf(failure: Failure | undefined): Failure[] {
+  return failure ? [failure, ...chainOf(failure.cause)] : []
+}
+
+export function hasKind(failure: Failure | undefined, ...kinds: FailureKind[]): boolean {
+  return chainOf(failure).some(({ kind }) => kinds.includes(kind))
+}
+
+/** The task that shows the failure, which may belong to a dependency or a `pre_start`. */
+export const taskIdOf = (failure: Failure | undefined): string | undefined =>
+  chainOf(failure).find(({ taskId }) => taskId)?.taskId
+
+export const outputOf = (failure: Failure | undefined): string | undefined =>
+  chainOf(failure).find(({ output }) => output)?.output
+
+export const isUnschedulable = (failure: Failure | undefined): boolean =>
+  hasKind(failure, 'unschedulable', 'data-node', 'data-obstacle')
+
+/** Whether it is a verdict that only says what becomes of the tasks, and leaves the reason to its cause. */
+export const isAboutTasks = ({ kind }: Failure): boolean =>
+  kind === 'unscheduled' || kind === 'blocked' || kind === 'not-restarted' || kind === 'restarting'
+
+/** The failure as viewers, events and alerts get it. */
+export function withoutOutput({ output: _, ...failure }: Failure): Failure {
+  const { detail, cause } = failure
+  return {
+    ...failure,
+    ...(detail && { detail: withoutSecrets(detail) }),
+    ...(cause && { cause: withoutOutput(cause) }),
+  }
+}
+
+/** The failure of a task, as the cause in a record of its service. */
+export function shortened({ awaits: _, alternatives: _ways, ...failure }: Failure): Failure {
+  const cut = (text: string): string => (text.length > keptLengthMax ? `${text.slice(0, keptLengthMax - 1)}…` : text)
+  const { detail, output, cause } = failure
+  return {
+    ...failure,
+    // A quoted command that is cut would hide whatever follows it in a message.
+    ...(detail && { detail: detail.length > keptLengthMax ? cut(withoutSecrets(detail)) : detail }),
+    ...(output && { output: cut(output) }),
+    ...(cause && { cause: shortened(cause) }),
+  }
+}
