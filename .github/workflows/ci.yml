@@ -23,25 +23,7 @@ jobs:
           # The tests of upgrades build earlier releases from the history.
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-node@v5
-        with:
-          node-version: 20
-      - uses: actions/setup-go@v6
-        with:
-          go-version: stable
-          cache: false
-      - uses: mamba-org/setup-micromamba@v2
-        with:
-          init-shell: none
-      - name: Prepare the runner
-        run: |
-          # The set-up verifies the HAProxy packages of Debian with it.
-          sudo apt-get update -qq
-          sudo apt-get install -y -qq debian-archive-keyring
-          # Ubuntu restricts the user namespaces that the tests of rootless mode need.
-          sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-          # The tests run as root, and some start programs of the clone as other users.
-          sudo cp -R "$GITHUB_WORKSPACE" /opt/skep-ci
+      - uses: ./.github/actions/prepare-runner
       - name: Run .ci/run
         working-directory: /opt/skep-ci
         run: sudo env "PATH=$PATH" CI=true .ci/run
