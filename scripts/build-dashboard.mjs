@@ -5,15 +5,23 @@ import { join } from 'node:path'
 import { findComponents, listBundledFiles } from './licences/components.mjs'
 import { collectLicences } from './licences/notices.mjs'
 
-/** A plugin of esbuild for dist/skep: the WebSocket library is loaded from the dashboard's directory. */
+/**
+ * A plugin of esbuild for dist/skep: the WebSocket library is loaded from the dashboard's directory.
+ * @type {import('esbuild').Plugin}
+ */
 export const webSocketsApart = {
   name: 'websockets-apart',
   setup: ({ onResolve }) => onResolve({ filter: /^ws$/ }, () => ({ path: './dashboard/ws.js', external: true })),
 }
 
-/** Returns the files that went into the bundles. */
+/**
+ * Returns the files that went into the bundles.
+ * @param {string} root
+ * @param {string} out
+ */
 export async function buildDashboard(root, out) {
   const page = join(root, 'src/dashboard/page')
+  /** @satisfies {import('esbuild').BuildOptions} */
   const common = { absWorkingDir: root, bundle: true, minify: true, metafile: true, legalComments: 'none' }
   const results = await Promise.all([
     build({

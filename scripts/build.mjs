@@ -1,13 +1,14 @@
 // Bundles the two programs into dist/skep and dist/skepd.js, which dist/skepd launches. Packages with native code cannot
 // be bundled, so they are copied to dist/node_modules. dist/ still works after it was moved. Each bundle has a
 // <name>.LICENSES.txt beside it, and inputs.json lists the files that went into each, for the packages.
-//   node scripts/build.mjs [skep] [skepd] [FOLDER]     both programs into dist/ by default
+//   node scripts/build.mjs [skep] [skepd] [--interpreter=PATH] [FOLDER]     both programs into dist/ by default
 import { build } from 'esbuild'
 import { spawnSync } from 'node:child_process'
 import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join, relative, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { parseArgs } from 'node:util'
 import { buildDashboard, webSocketsApart } from './build-dashboard.mjs'
 import { firstLine, lateModules, writeCached, writeCachedDaemon } from './fast-start.mjs'
 import { findComponents, listBundledFiles } from './licences/components.mjs'
@@ -16,7 +17,10 @@ import { copyNativePackages, native } from './native-packages.mjs'
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
 const programs = ['skep', 'skepd']
-const args = process.argv.slice(2)
+const { values, positionals: args } = parseArgs({
+  options: { interpreter: { type: 'string' } },
+  allowPositionals: true,
+})
 const wanted = args.filter((arg) => programs.includes(arg))
 const out = resolve(args.find((arg) => !programs.includes(arg)) ?? join(root, 'dist'))
 const version = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version
@@ -39,21 +43,29 @@ writeFileSync(
 const needed = wanted.length === 0 || wanted.includes('skepd') ? native : []
 if (needed.length > 0) copyNativePackages(root, staging)
 
-/** The files in each bundle, by its name. */
+/**
+ * The files in each bundle, by its name.
+ * @type {Record<string, string[]>}
+ */
 const inputs = {}
-/** Runs esbuild for the bundle with this name, or for a part of it. */
+/**
+ * Runs esbuild for the bundle with this name, or for a part of it.
+ * @param {string} name
+ * @param {string} entry
+ * @param {import('esbuild').BuildOptions} options
+ */
 async function bundle(name, entry, options) {
   const result = await build({
     absWorkingDir: root,
     entryPoints: [entry],
     bundle: true,
-    metafile: true,
     platform: 'node',
     target: 'node20',
     minifySyntax: true,
     legalComments: 'none',
     logLevel: 'warning',
     ...options,
+    metafile: true,
   })
   inputs[name] = [...(inputs[name] ?? []), ...listBundledFiles(result)]
   return result
@@ -95,6 +107,8 @@ const bundles = ['client', ...entries.map(({ name }) => name)]
 /**
  * Bundles a program that the daemon runs in threads or processes, as a text within the daemon's own file. `home` is an
  * expression for the daemon's path, from which packages are resolved.
+ * @param {string} entry
+ * @param {string} home
  */
 async function textOf(entry, home) {
   const { outputFiles } = await bundle('skepd', entry, {
@@ -106,7 +120,7 @@ async function textOf(entry, home) {
     banner: { js: '(function(require){' },
     footer: { js: `})(require('node:module').createRequire(${home}))` },
   })
-  return JSON.stringify(outputFiles[0].text)
+  return JSON.stringify(outputFiles?.[0]?.text)
 }
 const [fileThread, scanThread, fileProcess] = await Promise.all([
   textOf('agent/engine/file-threads/program.ts', "require('node:worker_threads').workerData.program"),
@@ -128,7 +142,7 @@ await Promise.all(
       keepNames: false,
       // Modules that look for files beside themselves use import.meta. In a CommonJS bundle, that is the bundle.
       banner: {
-        js: `${firstLine(nodeFlags)}\nconst __bundleUrl=require('node:url').pathToFileURL(__filename).href;`,
+        js: `${firstLine(nodeFlags, values.interpreter)}\nconst __bundleUrl=require('node:url').pathToFileURL(__filename).href;`,
       },
       define: {
         'import.meta.url': '__bundleUrl',
@@ -149,7 +163,7 @@ await Promise.all(
   }),
 )
 for (const name of bundles)
-  writeFileSync(join(staging, `${name}.LICENSES.txt`), collectLicences(findComponents(root, inputs[name])))
+  writeFileSync(join(staging, `${name}.LICENSES.txt`), collectLicences(findComponents(root, inputs[name] ?? [])))
 // A build of one program leaves the other in place.
 const kept = existsSync(join(out, 'inputs.json')) ? JSON.parse(readFileSync(join(out, 'inputs.json'), 'utf8')) : {}
 writeFileSync(join(staging, 'inputs.json'), JSON.stringify({ ...kept, ...inputs }))

@@ -4,6 +4,8 @@ import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import ts from 'typescript'
 
+/** @typedef {{ statement: ts.Statement, file: ts.SourceFile, source: ts.SourceFile }} Declaration */
+
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
 /** Types from other files are written out where they are used. */
 const named =
@@ -20,9 +22,13 @@ const program = ts.createProgram([entry], {
   types: ['node'],
 })
 const checker = program.getTypeChecker()
+/** @param {ts.SourceFile} source */
 const isNamed = (source) => named.test(relative(root, source.fileName))
 
-/** The declarations by name, as in the sources' `.d.ts`, with those of the same name (a value and its type) together. */
+/**
+ * The declarations by name, as in the sources' `.d.ts`, with those of the same name (a value and its type) together.
+ * @type {Map<string, Declaration[]>}
+ */
 const declarations = new Map()
 /** The modules of Node.js by the names imported from them. */
 const modules = new Map()
@@ -32,33 +38,48 @@ for (const source of program.getSourceFiles().filter(isNamed)) {
     for (const statement of file.statements) collect(statement, file, source)
   })
 }
+/**
+ * @param {ts.Statement} statement
+ * @param {ts.SourceFile} file
+ * @param {ts.SourceFile} source
+ */
 function collect(statement, file, source) {
   if (ts.isImportDeclaration(statement)) {
-    const from = statement.moduleSpecifier.text
-    if (!from.startsWith('node:')) return
-    for (const { name } of statement.importClause?.namedBindings?.elements ?? []) modules.set(name.text, from)
+    const from = statement.moduleSpecifier.getText(file).slice(1, -1)
+    const bindings = statement.importClause?.namedBindings
+    if (!from.startsWith('node:') || !bindings || !ts.isNamedImports(bindings)) return
+    for (const { name } of bindings.elements) modules.set(name.text, from)
     return
   }
-  const name = (statement.declarationList?.declarations[0] ?? statement).name?.text
+  const declared = ts.isVariableStatement(statement) ? statement.declarationList.declarations[0] : statement
+  const name = /** @type {ts.NamedDeclaration | undefined} */ (declared)?.name?.getText(file)
   if (name === undefined) return
   const known = declarations.get(name) ?? []
   declarations.set(name, [...known, { statement, file, source }])
 }
 
-/** Names of types that are computed from the model's tables. */
+/**
+ * Names of types that are computed from the model's tables.
+ * @type {Map<ts.Type, string>}
+ */
 const computed = new Map()
-for (const [name, [{ statement, source }]] of declarations) {
-  if (!ts.isTypeAliasDeclaration(statement) || !/\bJsonOf</.test(statement.getText())) continue
-  const declared = source.statements.find((one) => ts.isTypeAliasDeclaration(one) && one.name.text === name)
-  computed.set(checker.getTypeAtLocation(declared.name), name)
+for (const [name, [first]] of declarations) {
+  if (!first || !ts.isTypeAliasDeclaration(first.statement) || !/\bJsonOf</.test(first.statement.getText())) continue
+  const declared = first.source.statements.filter(ts.isTypeAliasDeclaration).find((one) => one.name.text === name)
+  if (declared) computed.set(checker.getTypeAtLocation(declared.name), name)
 }
 
-/** A type as text. `name` is the one that is being declared. */
+/**
+ * A type as text. `name` is the one that is being declared.
+ * @param {ts.Type} type
+ * @param {string} [name]
+ * @returns {string}
+ */
 function written(type, name) {
   const known = computed.get(type)
   if (known !== undefined && known !== name) return known
   const symbol = type.aliasSymbol ?? type.symbol
-  const home = symbol?.declarations?.[0].getSourceFile()
+  const home = symbol?.declarations?.[0]?.getSourceFile()
   if (known === undefined && home && isNamed(home) && declarations.has(symbol.name)) return symbol.name
   if (type.isUnion() && !(type.flags & ts.TypeFlags.Boolean)) {
     const parts = type.types.filter(({ flags }) => !(flags & ts.TypeFlags.Undefined)).map((part) => written(part))
@@ -66,7 +87,7 @@ function written(type, name) {
     return text.filter((part) => !text.includes('boolean') || !/^(true|false)$/.test(part)).join(' | ')
   }
   if (checker.isArrayType(type)) {
-    const [element] = checker.getTypeArguments(type)
+    const [element = checker.getAnyType()] = checker.getTypeArguments(/** @type {ts.TypeReference} */ (type))
     return element.isUnion() ? `(${written(element)})[]` : `${written(element)}[]`
   }
   if (!(type.flags & (ts.TypeFlags.Object | ts.TypeFlags.Intersection))) return checker.typeToString(type)
@@ -79,6 +100,10 @@ function written(type, name) {
   return `{\n${fields.join('\n').replace(/^/gm, '    ')}\n}`
 }
 
+/**
+ * @param {string} name
+ * @param {Declaration} declaration
+ */
 function textOf(name, { statement, file }) {
   const type = [...computed].find(([, one]) => one === name)?.[0]
   const text = type ? `export type ${name} = ${written(type, name)}` : statement.getFullText(file).trim()
@@ -87,7 +112,10 @@ function textOf(name, { statement, file }) {
 
 const texts = new Map()
 const imports = new Map()
-/** Adds a declaration, and those that it mentions. */
+/**
+ * Adds a declaration, and those that it mentions.
+ * @param {string} name
+ */
 function include(name) {
   if (texts.has(name)) return
   const found = declarations.get(name)
@@ -103,9 +131,13 @@ function include(name) {
   const code = text.replace(/\/\*.*?\*\/|'[^']*'|"[^"]*"/gs, '')
   for (const word of new Set(code.match(/\b[A-Z]\w*/g))) include(word)
 }
-const exported = checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(entry)))
+const entryFile = program.getSourceFile(entry)
+const library = entryFile && checker.getSymbolAtLocation(entryFile)
+if (!library) throw new Error(`${entry} is not a module`)
+const exported = checker.getExportsOfModule(library)
 for (const { name } of exported) include(name)
 
+/** @param {string} name */
 const isValue = (name) => /^declare (class|function|const)/m.test(texts.get(name))
 const names = exported.map(({ name }) => name)
 writeFileSync(

@@ -6,7 +6,10 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 
-/** A plugin of esbuild: each of these modules is loaded when something of it is first used. Most commands do without most. */
+/**
+ * A plugin of esbuild: each of these modules is loaded when something of it is first used. Most commands do without most.
+ * @type {import('esbuild').Plugin}
+ */
 export const lateModules = {
   name: 'late-modules',
   setup({ onResolve, onLoad }) {
@@ -15,7 +18,7 @@ export const lateModules = {
       ({ path, namespace }) => (namespace === 'late' ? { path, external: true } : { path, namespace: 'late' }),
     )
     onLoad({ filter: /./, namespace: 'late' }, ({ path }) => {
-      const names = Object.keys(process.getBuiltinModule(path)).map((name) => JSON.stringify(name))
+      const names = Object.keys(process.getBuiltinModule(path) ?? {}).map((name) => JSON.stringify(name))
       return {
         contents: `module.exports={${names.map((name) => `get ${name}(){return require("${path}")[${name}]}`).join(',')}}`,
       }
@@ -26,13 +29,15 @@ export const lateModules = {
 /**
  * The first line of a program. Arguments after `--` belong to the program. Otherwise Node.js 20 interprets `--env-file`
  * wherever it is, fails if that file is missing, and applies its NODE_OPTIONS. Packages have a Node.js of their own.
+ * @param {readonly string[]} flags
  */
-export const firstLine = (flags = []) =>
-  `#!/usr/bin/env -S ${process.env.SKEP_INTERPRETER ?? 'node'} ${[...flags, '--'].join(' ')}`
+export const firstLine = (flags = [], interpreter = 'node') =>
+  `#!/usr/bin/env -S ${interpreter} ${[...flags, '--'].join(' ')}`
 
 /**
  * Converts a program to ASCII. With one character beyond Latin-1, V8 stores the whole text with two bytes per
  * character. esbuild leaves such characters only in regular expressions.
+ * @param {string} text
  */
 export const asciiOnly = (text) =>
   text.replace(/[^\0-\x7f]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
@@ -49,11 +54,14 @@ const headerBytes = hashCharacters + 8
 /** Keeps the line numbers of the file in errors. */
 const linesOfLauncher = 25
 
+/** @param {string} body */
 const asFunction = (body) => `(function(exports,require,module,__filename,__dirname){${asciiOnly(body)}\n})`
+/** @param {string} source */
 const hashOf = (source) => createHash('sha256').update(source).digest('hex').slice(0, hashCharacters)
 /**
  * The start of a file with compiled code. It has the version of Node.js, because V8 may accept the code of another and
  * crash (nodejs/node#62781). Launchers get the text of this function.
+ * @param {string} hash
  */
 const labelOf = (hash) => (hash.slice(0, 20) + process.version).padEnd(hash.length).slice(0, hash.length)
 
@@ -61,6 +69,7 @@ const labelOf = (hash) => (hash.slice(0, 20) + process.version).padEnd(hash.leng
  * The part of a launcher that reads `cachedData`. It stays undefined if the file is missing or incomplete, belongs to a
  * program with another hash or to another Node.js, or could have been written by others than the program's owner. V8
  * itself refuses the code of other flags. In all these cases, the program is compiled as usual.
+ * @param {string} hashExpression
  */
 const readingOfCode = (hashExpression) => `let cachedData
 try {
@@ -75,6 +84,11 @@ try {
   closeSync(file)
 } catch {}`
 
+/**
+ * @param {string} path
+ * @param {string} hash
+ * @param {Buffer} data
+ */
 function writeCode(path, hash, data) {
   let sum = 0
   for (let at = 0; at + 4 <= data.length; at += summedBytes) sum = (sum + data.readInt32LE(at)) | 0
@@ -91,6 +105,9 @@ function writeCode(path, hash, data) {
  * compiled code beside it. The program's text is in comments, because Node.js would compile it a second time otherwise.
  *
  * `versionLine` answers `--version`, without the program.
+ * @param {string} path
+ * @param {string} text
+ * @param {string} versionLine
  */
 export function writeCached(path, text, versionLine) {
   const [first, ...lines] = text.split('\n')
@@ -121,6 +138,8 @@ ${mark}`
  * Writes the daemon as a launcher, `<path>.js` with the program, and `<path>.cache` with V8's compiled code. In one file,
  * the program would be in memory twice. It ends with its hash, so that a launcher can run the program of any build, even
  * while an upgrade replaces the files one by one.
+ * @param {string} path
+ * @param {string} text
  */
 export function writeCachedDaemon(path, text) {
   const firstLength = text.indexOf('\n')
@@ -146,6 +165,8 @@ new Script(source, { filename, cachedData }).runInThisContext()(exports, require
  * V8's compiled code after the daemon has loaded its modules. Compiling other functions at their first call takes a
  * twentieth of a first deployment, and storing them all would take 10 MB of memory. V8 accepts the code only with the
  * same `flags`.
+ * @param {string} path
+ * @param {readonly string[]} flags
  */
 function compileDaemon(path, flags) {
   const script = `
@@ -159,13 +180,16 @@ function compileDaemon(path, flags) {
     maxBuffer: 2 ** 28,
   })
   // Other systems cannot load the daemon's native packages.
-  if (status !== 0 && process.platform === 'linux') throw new Error(`${basename(path)} cannot load: ${stderr}`)
-  return output[3]
+  if (status !== 0 && process.platform === 'linux')
+    throw new Error(`${basename(path)} cannot load: ${stderr.toString()}`)
+  return output[3] ?? Buffer.alloc(0)
 }
 
 /**
  * V8's compiled code after `ps`, `build` and `stack deploy` without a daemon. Every command loads all of it, so each
  * further one makes the others slower.
+ * @param {string} source
+ * @param {{ filename: string, lineOffset: number }} place
  */
 function compileCommands(source, place) {
   const script = `
@@ -182,13 +206,13 @@ function compileCommands(source, place) {
   const { output } = spawnSync(process.execPath, ['-e', script], {
     input: source,
     cwd: folder,
-    // Without the configuration of the user, whose credential helpers a build would run.
-    env: { ...process.env, DOCKER_CONFIG: folder, SKEP_CONFIG: folder },
+    // Without the user's variables and configuration, which name other daemons and credential helpers.
+    env: { PATH: process.env.PATH, DOCKER_CONFIG: folder, SKEP_CONFIG: folder },
     stdio: ['pipe', 'ignore', 'ignore', 'pipe'],
     maxBuffer: 2 ** 28,
   })
   rmSync(folder, { recursive: true })
   const [, , , data] = output
-  if (data.length === 0) throw new Error(`${place.filename} did not run`)
+  if (!data?.length) throw new Error(`${place.filename} did not run`)
   return data
 }

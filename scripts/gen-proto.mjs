@@ -11,7 +11,9 @@ import { dirname, join } from 'node:path'
 import { specsProto } from './proto-text.ts'
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
+/** @param {string} name */
 const bin = (name) => join(root, 'node_modules/protobufjs-cli/bin', name)
+/** @type {(name: string, args: string[]) => unknown} */
 const run = (name, args) => execFileSync(process.execPath, [bin(name), ...args], { stdio: 'inherit', cwd: root })
 
 // Only encode and decode are needed: src/wire/encoding/codec.ts converts messages to model objects itself, in one pass.
@@ -30,17 +32,28 @@ const flags = [
 const importLine = 'import $protobuf from "protobufjs/minimal.js";\n'
 const rootLine = 'const $root = $protobuf.roots["default"] || ($protobuf.roots["default"] = {});\n'
 
+/**
+ * @param {string} text
+ * @param {string} line
+ * @param {string} replacement
+ */
 function replaceLine(text, line, replacement) {
   if (!text.includes(line)) throw new Error(`pbjs no longer writes ${line.trim()} Adapt scripts/gen-proto.mjs`)
   return text.replace(line, () => replacement)
 }
 
+/**
+ * @param {string} folder
+ * @param {string} out
+ * @param {string} name
+ */
 function generate(folder, out, name) {
   mkdirSync(out, { recursive: true })
   const protos = readdirSync(folder)
     .filter((file) => file.endsWith('.proto'))
     .sort()
     .map((file) => join(folder, file))
+  /** @type {(file: string, ...more: string[]) => string[]} */
   const target = (file, ...more) => [...flags, ...more, '-p', folder, '-o', file, ...protos]
   // The declarations are generated from the comments, which the program itself does not need.
   const commented = join(out, `.commented-${process.pid}.js`)
@@ -62,7 +75,10 @@ function generate(folder, out, name) {
   writeFileSync(js, lean)
 }
 
-/** Writes all files below the directory `out`, at the paths that they have in the repository. */
+/**
+ * Writes all files below the directory `out`, at the paths that they have in the repository.
+ * @param {string} out
+ */
 function generateAll(out) {
   mkdirSync(join(out, 'proto'), { recursive: true })
   writeFileSync(join(out, 'proto/specs.proto'), specsProto())
@@ -76,9 +92,12 @@ function findStaleFiles() {
   const fresh = mkdtempSync(join(tmpdir(), 'skep-gen-'))
   try {
     generateAll(fresh)
+    /** @param {string} path */
     const isCurrent = (path) =>
       existsSync(join(root, path)) && readFileSync(join(root, path)).equals(readFileSync(join(fresh, path)))
-    return readdirSync(fresh, { recursive: true }).filter((path) => /\.(proto|js|ts)$/.test(path) && !isCurrent(path))
+    return readdirSync(fresh, { recursive: true, encoding: 'utf8' }).filter(
+      (path) => /\.(proto|js|ts)$/.test(path) && !isCurrent(path),
+    )
   } finally {
     rmSync(fresh, { recursive: true, force: true })
   }

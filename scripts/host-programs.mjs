@@ -3,5 +3,5 @@
 //   node scripts/host-programs.mjs debian     the packages of a distribution: debian, fedora, suse, arch or alpine
 import { shellChecks, shellVersionChecks, usualPackages } from './package/programs.mjs'
 
-const [form] = process.argv.slice(2)
+const [form = 'debian'] = process.argv.slice(2)
 console.log(form === 'checks' ? shellChecks() + shellVersionChecks() : usualPackages(form).join(' '))

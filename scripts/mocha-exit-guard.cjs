@@ -3,6 +3,13 @@
 const { createHook } = require('node:async_hooks')
 const { writeSync } = require('node:fs')
 
+/** @import { ChildProcess } from 'node:child_process' */
+/** @import { Socket } from 'node:net' */
+/**
+ * A socket, server or child process, as the undocumented `process._getActiveHandles` lists them.
+ * @typedef {Partial<Socket> & Partial<Pick<ChildProcess, 'pid' | 'spawnargs'>> & { _handle?: { fd: number } }} Handle
+ */
+
 /** How long a process may take to end after its last test. */
 const endMsDefault = 60_000
 /** How long the process is watched, to report what it still does. */
@@ -14,7 +21,9 @@ function endInTime({ endMs = endMsDefault } = {}) {
   // This timer itself must not keep the process running.
   setTimeout(() => {
     const kept = counted(process.getActiveResourcesInfo())
-    const handles = process._getActiveHandles().map(describe).filter(Boolean)
+    /** @type {() => Handle[]} */
+    const listHandles = Reflect.get(process, '_getActiveHandles')
+    const handles = listHandles().map(describe).filter(Boolean)
     const begun = watchBeginnings()
     setTimeout(() => {
       begun.hook.disable()
@@ -39,6 +48,7 @@ function end() {
 
 /** Records where timers, requests and the like start from now on, because a loop starts new ones all the time. */
 function watchBeginnings() {
+  /** @type {Map<string, number>} */
   const stacks = new Map()
   const limit = 30
   const hook = createHook({
@@ -61,6 +71,7 @@ function watchBeginnings() {
   return { hook, stacks }
 }
 
+/** @param {Handle} handle */
 function describe(handle) {
   const kind = handle.constructor?.name ?? 'handle'
   if (handle === process.stdin || handle === process.stdout || handle === process.stderr) return ''
@@ -68,9 +79,11 @@ function describe(handle) {
   if (kind.endsWith('Server')) return `${kind}: ${JSON.stringify(handle.address?.() ?? '')}`
   if (handle.remoteAddress)
     return `${kind}: ${handle.localAddress}:${handle.localPort} to ${handle.remoteAddress}:${handle.remotePort}`
-  return `${kind}${handle._handle?.fd >= 0 ? `: descriptor ${handle._handle.fd}, ${linkOf(handle._handle.fd)}` : ''}`
+  const fd = handle._handle?.fd ?? -1
+  return `${kind}${fd >= 0 ? `: descriptor ${fd}, ${linkOf(fd)}` : ''}`
 }
 
+/** @param {number} fd */
 function linkOf(fd) {
   try {
     return require('node:fs').readlinkSync(`/proc/self/fd/${fd}`)
@@ -79,7 +92,10 @@ function linkOf(fd) {
   }
 }
 
-/** `2 FSEventWrap, 1 Timeout`; the streams of the process itself are left out. */
+/**
+ * `2 FSEventWrap, 1 Timeout`; the streams of the process itself are left out.
+ * @param {readonly string[]} names
+ */
 function counted(names) {
   const counts = new Map()
   for (const name of names)

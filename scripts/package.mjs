@@ -15,6 +15,8 @@ const work = join(root, '.cache/package')
 
 process.umask(0o022)
 const isDebOnly = process.argv.includes('--deb')
+/** `SKEP_DEB_COMPRESSION=none` saves tests the time that gzip takes. */
+const isCompressed = process.env.SKEP_DEB_COMPRESSION !== 'none'
 const wanted = process.argv.slice(2).filter((word) => word !== '--deb')
 for (const arch of wanted) {
   if (architectures.includes(arch) || arch === 'client') continue
@@ -23,14 +25,15 @@ for (const arch of wanted) {
 }
 
 mkdirSync(out, { recursive: true })
+/** @param {{ path: string }} made */
 const announce = ({ path }) => console.log(`${path} (${(statSync(path).size / 1e6).toFixed(1)} MB)`)
 try {
   if (!isDebOnly) announce(await packClient(root, work, out))
   for (const arch of architectures.filter((one) => wanted.length === 0 || wanted.includes(one))) {
     console.log(`packing for ${arch}: about a minute`)
-    for (const one of await packLinux(work, out, arch, { isDebOnly })) announce(one)
+    for (const one of await packLinux(work, out, arch, { isDebOnly, isCompressed })) announce(one)
   }
 } catch (thrown) {
-  console.error(thrown.message)
+  console.error(thrown instanceof Error ? thrown.message : thrown)
   process.exit(1)
 }

@@ -14,10 +14,13 @@ const { npm_config_global: global, npm_config_global_prefix: prefix, npm_execpat
 // npm sets the last one for installs within its clones.
 if (global === 'true' && prefix && npm && process.env._PACOTE_NO_PREPARE_) {
   putBack(join(prefix, 'lib/node_modules'))
-  installPackages()
+  installPackages(npm)
 }
 
-/** Replaces npm's link by the folder that it has set aside under a hidden name. */
+/**
+ * Replaces npm's link by the folder that it has set aside under a hidden name.
+ * @param {string} modules
+ */
 function putBack(modules) {
   const { name, bin } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
   const folder = join(modules, name)
@@ -32,7 +35,8 @@ function putBack(modules) {
   }
 }
 
-function installPackages() {
+/** @param {string} npm The path of npm's program. */
+function installPackages(npm) {
   if (existsSync(join(root, 'node_modules'))) return
   const options = [
     '--global=false',

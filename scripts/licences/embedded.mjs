@@ -1,7 +1,12 @@
 // Code of others that has no npm package of its own, so that the bundler cannot name it. `texts` are files in texts/,
 // copied from each project. The text of the Apache licence is in every list of notices already, as skep's own.
 
-/** Most crates offer a choice of licences. skep takes them under Apache's. */
+/** @typedef {Omit<import('./components.mjs').Component, 'notices'> & { texts: string[] }} Embedded */
+
+/**
+ * Most crates offer a choice of licences. skep takes them under Apache's.
+ * @type {(name: string, version?: string, license?: string, texts?: string[]) => Embedded}
+ */
 const crate = (name, version, license = 'Apache-2.0', texts = []) => ({
   name,
   version,
@@ -9,11 +14,15 @@ const crate = (name, version, license = 'Apache-2.0', texts = []) => ({
   texts,
   purl: `pkg:cargo/${name}${version === undefined ? '' : `@${version}`}`,
 })
+/** @type {(name: string, url: string, license: string, texts?: string[]) => Embedded} */
 const project = (name, url, license, texts = []) => ({ name, url, license, texts })
 
 const moby = project('Moby', 'https://github.com/moby/moby', 'Apache-2.0', ['moby.txt'])
 
-/** What a source file of skep is generated or adapted from. */
+/**
+ * What a source file of skep is generated or adapted from.
+ * @type {Record<string, Embedded[]>}
+ */
 export const inSources = {
   'src/buildkit/gen/buildkit.js': [
     project('BuildKit', 'https://github.com/moby/buildkit', 'Apache-2.0'),
@@ -28,10 +37,16 @@ export const inSources = {
   'agent/engine/runtime/bundle/seccomp-data.ts': [moby],
 }
 
-/** The texts for npm packages that name their licence, but do not include it. */
+/**
+ * The texts for npm packages that name their licence, but do not include it.
+ * @type {Record<string, string>}
+ */
 export const missingLicences = { 'weak-lru-cache': 'weak-lru-cache.txt' }
 
-/** What the JavaScript of an npm package is ported or copied from. Without `texts`, the notice is a comment there. */
+/**
+ * What the JavaScript of an npm package is ported or copied from. Without `texts`, the notice is a comment there.
+ * @type {Record<string, Embedded[]>}
+ */
 export const inPackages = {
   '@xterm/xterm': [project('Visual Studio Code', 'https://github.com/microsoft/vscode', 'MIT')],
   nodemailer: [project('Punycode.js', 'https://github.com/mathiasbynens/punycode.js', 'MIT')],
@@ -41,6 +56,7 @@ export const inPackages = {
 /**
  * What is compiled into the native module of an npm package. The key has the version, so that an update fails the build
  * until somebody has looked at the new binding.gyp or Cargo.toml. Without `texts`, the package has the licence file.
+ * @type {Record<string, Embedded[]>}
  */
 export const inNativeModules = {
   'koffi@3.3.4': [project('node-api-headers', 'https://github.com/nodejs/node-api-headers', 'MIT')],

@@ -1,7 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** The text of a LICENSES.txt: skep's own licence, then a section for each component. */
+/**
+ * The text of a LICENSES.txt: skep's own licence, then a section for each component.
+ * @param {readonly import('./components.mjs').Component[]} components
+ */
 export function collectLicences(components) {
   const own = readFileSync(join(import.meta.dirname, '../../LICENSE'), 'utf8').trimEnd()
   const sections = components.map(({ name, version, license, url, partOf, notices }) => {

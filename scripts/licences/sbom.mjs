@@ -1,6 +1,10 @@
 // `npm sbom` lists what the lock file has. This lists what a package has, also Node.js and the C libraries.
 
-/** The components of a package as a CycloneDX 1.6 document (cyclonedx.org/docs/1.6/json). */
+/**
+ * The components of a package as a CycloneDX 1.6 document (cyclonedx.org/docs/1.6/json).
+ * @param {{ name: string, version: string, license: string, sha256: string }} subject
+ * @param {readonly import('./components.mjs').Component[]} components
+ */
 export function formatSbom({ name, version, license, sha256 }, components) {
   const document = {
     bomFormat: 'CycloneDX',

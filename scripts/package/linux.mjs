@@ -18,52 +18,65 @@ import { describeNode, findBundledComponents, mergeComponents } from '../licence
 import { collectLicences } from '../licences/notices.mjs'
 import { copyNativePackages, findNativeComponents, listPackagesWithoutBinary, native } from '../native-packages.mjs'
 import { writeDeb, writeTarGz } from './archives.mjs'
+import { requireBinaryChecksums, requireChecksums } from './checksums.mjs'
+import { cleanEnvironment } from './environment.mjs'
 import { checkLinkedVersions } from './linked-versions.mjs'
 import { debianRelations, preinstScript, shellChecks, shellVersionChecks } from './programs.mjs'
 import { isNeededAtRuntime } from './runtime-files.mjs'
+import { listSourceFiles } from './source-files.mjs'
 
 const root = join(import.meta.dirname, '../..')
 const { version, description } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 const downloads = join(root, '.cache/package')
-const cpus = { amd64: 'x64', arm64: 'arm64' }
 const home = '/usr/lib/skep'
-/** `SKEP_DEB_COMPRESSION=none` saves tests the time that gzip takes. */
-const isCompressed = process.env.SKEP_DEB_COMPRESSION !== 'none'
 /** The control group above the containers of a daemon with the default exec root. */
 const cgroup = `skep-${createHash('sha256').update('/run/skep').digest('hex').slice(0, 8)}`
 
-function run(program, args, options = {}) {
+/**
+ * @param {string} program
+ * @param {readonly string[]} args
+ */
+function run(program, args, cwd = root) {
   const { status, error, stdout } = spawnSync(program, args, {
-    cwd: root,
+    cwd,
+    env: cleanEnvironment(),
     stdio: ['ignore', 'pipe', 'inherit'],
     encoding: 'utf8',
     maxBuffer: 2 ** 26,
-    ...options,
   })
   if (error) throw new Error(`cannot run ${program}: ${error.message}`)
   if (status !== 0) throw new Error(`${program} ${args.join(' ')} ended with exit code ${status}`)
   return stdout
 }
 
-const isOwnPlatform = (arch) => process.platform === 'linux' && cpus[arch] === process.arch
+/**
+ * The name that Node.js and npm have for an architecture of Debian.
+ * @param {string} arch
+ */
+const cpuOf = (arch) => (arch === 'amd64' ? 'x64' : arch)
+/** @param {string} arch */
+const isOwnPlatform = (arch) => process.platform === 'linux' && cpuOf(arch) === process.arch
 
 /**
  * Downloads what the packages of an architecture contain. Returns the path of Node.js, and the project that has the native
- * modules in the versions of package-lock.json. Throws if the registry lacks one.
+ * modules in the versions of package-lock.json. Throws if the registry lacks one, or the lock file its checksum.
+ * @param {string} work
+ * @param {string} arch
  */
 export function download(work, arch) {
-  const program = downloadNode(downloads, packageNodeVersion, cpus[arch])
+  requireBinaryChecksums(cpuOf(arch))
+  const program = downloadNode(downloads, packageNodeVersion, cpuOf(arch))
   const project = isOwnPlatform(arch) ? root : join(work, `npm-${arch}`)
   if (project !== root) {
     mkdirSync(project, { recursive: true })
     for (const name of ['package.json', 'package-lock.json', '.npmrc']) cpSync(join(root, name), join(project, name))
-    const platform = [`--cpu=${cpus[arch]}`, '--os=linux', '--libc=glibc']
+    const platform = [`--cpu=${cpuOf(arch)}`, '--os=linux', '--libc=glibc']
     const words = ['ci', '--omit=dev', '--ignore-scripts', '--prefer-offline', '--loglevel=error', ...platform]
     // npm 9.2, which Debian and Ubuntu have, ignores the platform.
     const isOld = Number.parseInt(run('npm', ['--version']), 10) < 10
-    run('npm', isOld ? ['exec', '--yes', '--', 'npm@10.9.3', ...words] : words, { cwd: project })
+    run('npm', isOld ? ['exec', '--yes', '--', 'npm@10.9.3', ...words] : words, project)
   }
-  const lacking = listPackagesWithoutBinary(project, cpus[arch])
+  const lacking = listPackagesWithoutBinary(project, cpuOf(arch))
   if (lacking.length > 0)
     throw new Error(
       `npm did not get the ${arch} binary of ${lacking.join(' and ')}, without which skepd cannot start. Use a registry that has it.`,
@@ -71,11 +84,16 @@ export function download(work, arch) {
   return { program, project }
 }
 
-/** Writes the files of the package, as they are on the host. Returns their directory and components. */
+/**
+ * Writes the files of the package, as they are on the host. Returns their directory and components.
+ * @param {string} work
+ * @param {string} arch
+ */
 function tree(work, arch) {
   const runsHere = isOwnPlatform(arch)
   const folder = join(work, `tree-${arch}`)
   rmSync(folder, { recursive: true, force: true })
+  /** @param {string} path */
   const at = (path) => {
     const whole = join(folder, path)
     mkdirSync(dirname(whole), { recursive: true })
@@ -84,9 +102,7 @@ function tree(work, arch) {
   const { program, project } = download(work, arch)
   // The compiled code beside the program is for the Node.js that wrote it.
   const builder = runsHere ? program : process.execPath
-  run(builder, [join(root, 'scripts/build.mjs'), at(`${home}/.`)], {
-    env: { ...process.env, SKEP_INTERPRETER: `${home}/node` },
-  })
+  run(builder, [join(root, 'scripts/build.mjs'), `--interpreter=${home}/node`, at(`${home}/.`)])
   if (!runsHere) {
     for (const name of ['skep.cache', 'skepd.cache']) rmSync(at(`${home}/${name}`), { force: true })
     rmSync(at(`${home}/node_modules`), { recursive: true })
@@ -98,20 +114,18 @@ function tree(work, arch) {
     // Packages for other C libraries are pruned whole.
     ...findNativeComponents(at(`${home}/.`)).filter(({ name }) => isNeededAtRuntime(`${name}/package.json`)),
   ])
+  requireChecksums(components)
   rmSync(at(`${home}/inputs.json`))
   // Programs get it from the npm package.
   for (const name of ['client.mjs', 'client.LICENSES.txt']) rmSync(at(`${home}/${name}`))
   prune(at(`${home}/node_modules`))
-  if (runsHere) run(program, ['-e', native.map((name) => `require('${name}')`).join()], { cwd: at(`${home}/.`) })
+  if (runsHere) run(program, ['-e', native.map((name) => `require('${name}')`).join()], at(`${home}/.`))
   cpSync(program, at(`${home}/node`))
   symlinkSync(`..${home.slice(4)}/skep`, at('/usr/bin/skep'))
   mkdirSync(at('/usr/sbin/.'), { recursive: true })
   symlinkSync(`..${home.slice(4)}/skepd`, at('/usr/sbin/skepd'))
-  for (const [folder, manager] of [
-    ['examples/systemd', 'system'],
-    ['examples/systemd-user', 'user'],
-  ]) {
-    for (const name of readdirSync(join(root, folder))) {
+  for (const [manager, folder] of Object.entries({ system: 'examples/systemd', user: 'examples/systemd-user' })) {
+    for (const name of listSourceFiles(join(root, folder))) {
       const unit = readFileSync(join(root, folder, name), 'utf8')
         .replace('/usr/local/bin/skepd', '/usr/sbin/skepd')
         .replace('file:///opt/skep/README.md', 'man:skepd(8)')
@@ -135,15 +149,18 @@ function tree(work, arch) {
     run('gzip', ['-9nf', target])
   }
   // The remedies of `doctor` name pages of the manual.
-  for (const name of ['README.md', 'docs'])
-    cpSync(join(root, name), at(`/usr/share/doc/skep/${name}`), { recursive: true })
+  for (const name of ['README.md', ...listSourceFiles(join(root, 'docs')).map((path) => `docs/${path}`)])
+    cpSync(join(root, name), at(`/usr/share/doc/skep/${name}`))
   writeFileSync(at('/usr/share/doc/skep/copyright'), collectLicences(components))
   return { folder, components }
 }
 
-/** Removes what only developers need. */
+/**
+ * Removes what only developers need.
+ * @param {string} modules
+ */
 function prune(modules) {
-  for (const path of readdirSync(modules, { recursive: true })) {
+  for (const path of readdirSync(modules, { recursive: true, encoding: 'utf8' })) {
     const whole = join(modules, path)
     if (!lstatSync(whole).isDirectory() && !isNeededAtRuntime(path)) rmSync(whole)
   }
@@ -151,9 +168,16 @@ function prune(modules) {
 }
 
 const service = readFileSync(join(root, 'scripts/package/service.sh'), 'utf8')
+/** @param {string} body */
 const script = (body) => `#!/bin/sh\nset -e\nCGROUP=${cgroup}\n${service}\n${body}\n`
 
-async function deb(out, arch, folder) {
+/**
+ * @param {string} out
+ * @param {string} arch
+ * @param {string} folder
+ * @param {boolean} isCompressed
+ */
+async function deb(out, arch, folder, isCompressed) {
   const fields = {
     Package: 'skep',
     Version: version,
@@ -180,7 +204,13 @@ async function deb(out, arch, folder) {
   return path
 }
 
-/** The same files with a script that installs and removes them, for other distributions. */
+/**
+ * The same files with a script that installs and removes them, for other distributions.
+ * @param {string} work
+ * @param {string} out
+ * @param {string} arch
+ * @param {string} folder
+ */
 async function archive(work, out, arch, folder) {
   const name = `skep-${version}-linux-${arch}`
   const staging = join(work, name)
@@ -195,11 +225,19 @@ async function archive(work, out, arch, folder) {
   return path
 }
 
-/** Builds in the directory `work`, writes the packages into `out`, and returns their paths and components. */
-export async function packLinux(work, out, arch, { isDebOnly = false } = {}) {
+/**
+ * Builds in the directory `work`, writes the packages into `out`, and returns their paths and components.
+ * @param {string} work
+ * @param {string} out
+ * @param {string} arch
+ */
+export async function packLinux(work, out, arch, { isDebOnly = false, isCompressed = true } = {}) {
   if (process.platform === 'win32') throw new Error('Windows cannot make packages for Linux: run this in WSL')
   const { folder, components } = tree(work, arch)
   checkLinkedVersions(folder)
-  const paths = [await deb(out, arch, folder), ...(isDebOnly ? [] : [await archive(work, out, arch, folder)])]
+  const paths = [
+    await deb(out, arch, folder, isCompressed),
+    ...(isDebOnly ? [] : [await archive(work, out, arch, folder)]),
+  ]
   return paths.map((path) => ({ path, components }))
 }

@@ -1,19 +1,32 @@
 // The list of what skep needs from a host, in the forms that the packages and set-up use. It needs no npm package.
 import { readFileSync } from 'node:fs'
 
-/** host-programs.ts and host-versions.ts in src/model/hosts describe the fields. */
+/**
+ * @type {{
+ *   architectures: string[],
+ *   systems: { name: string, releases: string[] }[],
+ *   programs: Record<string, import('#model/hosts/host-programs.js').HostProgram>,
+ *   versions: Record<import('#model/hosts/host-versions.js').VersionName, import('#model/hosts/host-versions.js').HostVersion>,
+ * }}
+ */
 const list = JSON.parse(readFileSync(new URL('../../src/model/hosts/host-programs.json', import.meta.url), 'utf8'))
 export const { architectures } = list
 const programs = Object.values(list.programs)
 const versions = Object.entries(list.versions).map(([name, entry]) => ({ name, ...entry }))
 /** The shared libraries that the packaged binaries are linked with. */
 export const libraries = versions.filter(({ symbols }) => symbols)
+/** @param {string[]} needs */
 const withNeed = (...needs) => programs.filter(({ need }) => needs.includes(need))
 const usual = withNeed('required', 'feature')
+/** @param {string} word */
 const quote = (word) => `'${word.replaceAll("'", `'\\''`)}'`
+/** @param {string} name */
 const readScript = (name) => readFileSync(new URL(name, import.meta.url), 'utf8')
 
-/** A package with its lowest usable version, so that apt still upgrades a host that works. preinst checks new hosts. */
+/**
+ * A package with its lowest usable version, so that apt still upgrades a host that works. preinst checks new hosts.
+ * @param {string} name
+ */
 function relation(name) {
   const entry = versions.find(({ packages }) => packages.includes(name))
   return entry ? `${name} (>= ${entry.usableMin ?? entry.min})` : name
@@ -25,10 +38,13 @@ function relation(name) {
  */
 const runtimeRelations = [`${relation('crun')} | conmon (<< ${list.versions.conmon.min})`, `${relation('crun')} | runc`]
 
-/** Entries for a field of Debian's control file, such as `haproxy (>= 2.6)` and `catatonit | tini`. */
+/**
+ * Entries for a field of Debian's control file, such as `haproxy (>= 2.6)` and `catatonit | tini`.
+ * @param {string[]} needs
+ */
 export function debianRelations(...needs) {
   const linked = needs.includes('required')
-    ? [...libraries.map(({ packages }) => relation(packages[0])), 'libgcc-s1']
+    ? [...libraries.map(({ packages: [debian = ''] }) => relation(debian)), 'libgcc-s1']
     : []
   const others = withNeed(...needs).flatMap((program) =>
     program === list.programs.runtime ? runtimeRelations : program.packages.debian.map(relation).join(' | '),
@@ -36,9 +52,16 @@ export function debianRelations(...needs) {
   return [...linked, ...others]
 }
 
-/** The packages that every host of a distribution should have. */
+/**
+ * The packages that every host of a distribution should have.
+ * @param {string} distribution
+ */
 export function usualPackages(distribution) {
-  return [...new Set(usual.map(({ packages }) => (packages[distribution] ?? packages.debian)[0]))]
+  return [
+    ...new Set(
+      usual.map(({ packages }) => (new Map(Object.entries(packages)).get(distribution) ?? packages.debian)[0]),
+    ),
+  ]
 }
 
 /**
@@ -48,10 +71,10 @@ export function usualPackages(distribution) {
 export function shellChecks() {
   const lines = usual.flatMap(({ need, purpose, files, setting, packages }) =>
     files.map((choices) => {
-      const [debian] = packages.debian
+      const [debian = ''] = packages.debian
       const names = choices.map((file) => file.replace(/.*\//, ''))
       const level = need === 'required' && !setting ? 'required' : 'optional'
-      const words = [debian, names.includes(debian) ? debian : names[0], purpose, level]
+      const words = [debian, names.includes(debian) ? debian : (names[0] ?? ''), purpose, level]
       return `  has_file ${choices.map(quote).join(' ')} || "$1" ${words.map(quote).join(' ')}`
     }),
   )
@@ -62,7 +85,7 @@ export function shellChecks() {
 export function shellVersionChecks() {
   const lines = versions
     .filter(({ command }) => command)
-    .map(({ name, packages: [debian], command, min, usableMin = min }) => {
+    .map(({ name, packages: [debian = ''], command = '', min, usableMin = min }) => {
       const program = programs.find(({ packages }) => packages.debian.includes(debian))
       const need = program === list.programs.runtime ? 'runtime' : (program?.need ?? 'required')
       return `  "$1" ${[name, debian, command, min, usableMin, need].map(quote).join(' ')}`

@@ -40,9 +40,9 @@ describe('npm run release', function () {
     ...prefix: string[]
   ): Promise<{ code: unknown; stderr: string; suites: string }> {
     writeFileSync(at('suites'), '')
-    writeFileSync(at('test.sh'), `echo "$* $SKEP_REQUIRE_PROGRAMS" >>../suites\n${during}\n`)
+    writeFileSync(at('test.sh'), `echo "$* $SKEP_REQUIRE_PROGRAMS$SKEP_DIST" >>../suites\n${during}\n`)
     const PATH = [process.env['PATH'], at('bin')].join(delimiter)
-    const env = { ...process.env, PATH, CI: 'true', SKEP_DEB_COMPRESSION: 'none', SKEP_REQUIRE_PROGRAMS: '' }
+    const env = { ...process.env, PATH, CI: 'true', SKEP_REQUIRE_PROGRAMS: '', SKEP_DIST: at('another-build') }
     const { code, stderr } = await exec('env', [...prefix, process.execPath, 'scripts/release.mjs', arch], {
       cwd: at('clone'),
       env,
@@ -95,6 +95,7 @@ describe('npm run release', function () {
   it('stops if a test fails', () => assertRefused(release('false'), /"npm test -- all host" failed/, 'all host 1\n'))
 
   describe('after the tests have passed', () => {
+    const stray = 'not-in-the-commit'
     const linux = { bundles: ['skep', 'skepd', 'dashboard'], hasNode: true }
     const packages = {
       [`skep_${currentRelease}_${arch}.deb`]: { ...linux, notices: 'usr/share/doc/skep/copyright' },
@@ -112,7 +113,25 @@ describe('npm run release', function () {
     }
 
     before(async () => {
-      const { code, stderr } = await release()
+      writeFileSync(at('clone/.git/info/exclude'), 'private.txt\n')
+      mkdirSync(at('clone/dist/dashboard'), { recursive: true })
+      for (const path of ['docs/private.txt', 'examples/systemd/skepd.log', 'dist/dashboard/old.js'])
+        writeFileSync(at('clone', path), stray)
+      // git shows no change of such a file.
+      await git('update-index', '--assume-unchanged', 'README.md')
+      writeFileSync(at('clone/README.md'), stray)
+      writeFileSync(
+        at('preload.cjs'),
+        `require('node:fs').appendFileSync('${at('preloaded')}', process.argv[1] + '\\n')`,
+      )
+      const variables = [
+        `NODE_OPTIONS=--require=${at('preload.cjs')}`,
+        'NODE_ENV=production',
+        'ESBUILD_BINARY_PATH=/bin/false',
+        `SKEP_INTERPRETER=${stray}`,
+        'SKEP_DEB_COMPRESSION=none',
+      ]
+      const { code, stderr } = await release('true', ...variables)
       assert.equal(code, 0, stderr)
       for (const name of Object.keys(packages)) {
         mkdirSync(at(name))
@@ -131,6 +150,14 @@ describe('npm run release', function () {
         env: { ...process.env, LC_ALL: 'C' },
       })
       assert.equal(checked, names.map((name) => `${name}: OK\n`).join(''))
+    })
+
+    it('has nothing of ignored files and exported variables', async () => {
+      const found = await exec('grep', ['-rlF', stray, ...Object.keys(packages)], { cwd: directory })
+      assert.deepEqual([found.code, found.stdout], [1, ''])
+      assert.equal(read('preloaded'), `${at('clone/scripts/release.mjs')}\n`)
+      const deb = readFileSync(at(out, `skep_${currentRelease}_${arch}.deb`))
+      assert.ok(deb.subarray(0, 64 * 1024).includes('data.tar.gz'), 'the package is compressed')
     })
 
     it('names its commit in the programs', async () => {

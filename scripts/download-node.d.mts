@@ -1,2 +1,0 @@
-export function downloadNode(cache: string, version: string, arch: string): string
-export const packageNodeVersion: string
