@@ -1,13 +1,12 @@
 import { anySignal } from '#base/abort.js'
 import { messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
-import type { Task } from '#model/task.js'
+import { markOf, type Task } from '#model/task.js'
 import type { ManagerContact } from './manager-contact.js'
 import { type Controller, type Observed, TaskError, TemporaryError } from './executor/controller.js'
 import { ForwardingController } from './executor/forwarding-controller.js'
 
-/** In the task's status, from which a restarted daemon learns that it has to go on with the stop. */
-const stopping = 'stopping, because the node has no manager'
+const stopping = { mark: 'cut-off', message: 'stopping, because the node has no manager' } as const
 
 /** Stops a task, and fails it, when its node has been cut off from the managers for `afterMs`. */
 export class DisconnectStop extends ForwardingController {
@@ -20,7 +19,7 @@ export class DisconnectStop extends ForwardingController {
     private readonly deps: { contact: ManagerContact; log: Logger },
   ) {
     super(inner)
-    this.isStopping = task.status.message === stopping
+    this.isStopping = markOf(task.status) === 'cut-off'
   }
 
   override start(signal: AbortSignal, changed: () => void): Promise<void> {
@@ -37,7 +36,7 @@ export class DisconnectStop extends ForwardingController {
   }
 
   override async observe(): Promise<Partial<Observed>> {
-    return { ...(await this.inner.observe()), ...(this.isStopping && { message: stopping }) }
+    return { ...(await this.inner.observe()), ...(this.isStopping && stopping) }
   }
 
   private async guard(signal: AbortSignal, changed: () => void, step: (signal: AbortSignal) => Promise<void>) {

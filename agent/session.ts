@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events'
 import { anySignal, onAbort, unlessAborted } from '#base/abort.js'
 import { must } from '#base/assert.js'
 import { delay, TimeLimit, type Clock } from '#base/clock.js'
-import { kindOf, messageOf, StatusError } from '#base/errors.js'
+import { errorCodeOf, kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { jittered, type Rng } from '#base/rng.js'
 import { Sequencer } from '#base/sequencer.js'
@@ -445,7 +445,7 @@ export class Session {
         throw new StatusError('unsupported', `this node cannot answer questions of kind ${kind}`)
       answer.body = await this.deps.onQuestion(kind, body)
     } catch (thrown) {
-      Object.assign(answer, { errorKind: kindOf(thrown), error: messageOf(thrown) })
+      Object.assign(answer, { errorKind: kindOf(thrown), errorCode: errorCodeOf(thrown), error: messageOf(thrown) })
     }
     try {
       await this.dispatcher().answerQuestion(answer, { timeoutMs: reportTimeoutMs })

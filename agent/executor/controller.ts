@@ -50,7 +50,10 @@ export function failureOfThrown(thrown: unknown, kind: 'error' | 'obstacle'): Fa
 }
 
 /** The observed state of a task's container. */
-export type Observed = Pick<TaskStatus, 'container' | 'ports' | 'restarts' | 'traffic' | 'message' | 'err' | 'failure'>
+export type Observed = Pick<
+  TaskStatus,
+  'container' | 'ports' | 'restarts' | 'traffic' | 'message' | 'err' | 'failure' | 'mark'
+>
 
 /**
  * Carries out one task. Each method is one step. Repeating it, even after a restart of the daemon, continues where it

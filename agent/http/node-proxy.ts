@@ -9,8 +9,10 @@ import { Sequencer } from '#base/sequencer.js'
 import type { ClusterTables } from '#agent/network/tables/cluster-tables.js'
 import { Repairs, type Part } from '#engine/network/repairs.js'
 import type { HttpLogPage, HttpLogQuery } from '#model/http/http-log.js'
+import type { ProxyFault } from '#model/node.js'
 import { AccessLog } from './access-log.js'
 import { ProxyConfigurator } from './proxy-configurator.js'
+import { ProxyError } from './proxy-error.js'
 import { findClosedPort, type ProxyPorts } from './proxy-ports.js'
 import { ProxyProcess, type ProxyProcessDeps } from './proxy-process.js'
 import type { ProxyState } from './proxy-state.js'
@@ -46,6 +48,8 @@ const restoreAgainAfterMs = 60_000
 export class NodeProxy {
   /** Why the proxy does not serve the routes, or not all of them, with the remedy. */
   problem: string | undefined
+  /** Set if the problem begins with a `ProxyError`. */
+  fault: ProxyFault | undefined
   private readonly process: ProxyProcess
   private readonly wakeSocket: WakeSocket
   private readonly work = new Sequencer()
@@ -160,10 +164,10 @@ export class NodeProxy {
     if (this.nodeId === undefined) return
     try {
       await this.reconcile(this.nodeId)
-      this.failure = undefined
+      this.failure = this.fault = undefined
       this.report(this.configurator?.problems.join('; ') || undefined)
     } catch (thrown) {
-      this.fail(messageOf(thrown))
+      this.fail(messageOf(thrown), thrown instanceof ProxyError ? thrown.fault : undefined)
     }
     this.scheduleCheck()
   }
@@ -282,7 +286,8 @@ export class NodeProxy {
     if (this.ports) this.ensureMeter().readLog()
   }
 
-  private fail(problem: string): void {
+  private fail(problem: string, fault?: ProxyFault): void {
+    this.fault = fault
     const nowMs = this.deps.clock.monotonicMs()
     if (nowMs - this.lastFailureMs > stableAfterMs) this.backoff.reset()
     this.lastFailureMs = nowMs

@@ -1,6 +1,7 @@
 import { closeSync } from 'node:fs'
-import { conflict, errnoOf } from '#base/errors.js'
+import { errnoOf } from '#base/errors.js'
 import { openSocket } from '#engine/kernel/socket.js'
+import { ProxyError } from './proxy-error.js'
 
 /** The TCP ports on which the proxy listens, at all addresses of the host. */
 export interface ProxyPorts {
@@ -18,9 +19,11 @@ export function requireFreePorts(wanted: ProxyPorts, own: ProxyPorts | undefined
     [wanted.httpsPort, '--https-port'],
   ] as const) {
     if (port === own?.httpPort || port === own?.httpsPort || !(isTaken(port, 4) || isTaken(port, 6))) continue
-    throw conflict(
-      `port ${port} is in use: stop the program or container that has it (\`ss -tlnp sport = :${port}\`, \`skep ps\`), or choose another port with \`skep swarm update ${flag}\``,
-    )
+    throw new ProxyError('conflict', {
+      cause: `port ${port} is in use`,
+      remedy: `stop the program or container that has it (\`ss -tlnp sport = :${port}\`, \`skep ps\`), or choose another port with \`skep swarm update ${flag}\``,
+      takenPort: port,
+    })
   }
 }
 

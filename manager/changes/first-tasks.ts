@@ -7,12 +7,11 @@ import { deepEqual } from '#model/schema/equality.js'
 import { nodeName, type Node } from '#model/node.js'
 import { isJobMode, type Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
+import { markOf } from '#model/task.js'
 import { directoryRecordsOf } from '../data/rules/directory-homes.js'
 import { boundVolumes } from '../data/rules/volume-homes.js'
 import { newTask, type TaskFactory } from '../orchestrator/task-factory.js'
 import type { WriteTx } from '../store/store.js'
-
-const completedElsewhere = 'completed in another swarm'
 
 /** Gives a new service the tasks that it had in another swarm. Its orchestrator goes on from them. */
 export function createFirstTasks(tx: WriteTx, factory: TaskFactory, service: Service, tasks: FirstTask[]): void {
@@ -28,7 +27,12 @@ export function createFirstTasks(tx: WriteTx, factory: TaskFactory, service: Ser
     if (service.runs || at >= (slots ?? Infinity)) continue
     const task = { ...newTask(factory, tx.list('cluster')[0], service, { slot }), nodeId: node.id }
     if (isComplete) {
-      task.status = { ...task.status, state: TaskState.complete, message: completedElsewhere }
+      task.status = {
+        ...task.status,
+        state: TaskState.complete,
+        mark: 'imported',
+        message: 'completed in another swarm',
+      }
       if (!isJobMode(service.spec.mode)) task.desiredState = TaskState.shutdown
     }
     tx.create('task', task)
@@ -47,7 +51,7 @@ export function keepImportedRuns(
 ): void {
   const imported = jobs.filter(({ id }) => {
     const tasks = tx.tasksByService(id)
-    return tasks.length > 0 && tasks.every(({ status }) => status.message === completedElsewhere)
+    return tasks.length > 0 && tasks.every(({ status }) => markOf(status) === 'imported')
   })
   const isSame = ({ kind, name, id, action }: AppliedChange): boolean =>
     action === 'unchanged' || (kind === 'service' && deepEqual(bases[`service ${name}`], tx.get('service', id)?.spec))

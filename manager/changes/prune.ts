@@ -1,6 +1,6 @@
-import { invalid, messageOf } from '#base/errors.js'
+import { messageOf } from '#base/errors.js'
 import type { AppliedChange, ChangeRequest } from '#model/stacks/change-plan.js'
-import { describeKeptSecret } from '#model/data/volume-backup.js'
+import { keptSecretError } from '#model/data/volume-backup.js'
 import { isEarlierVersion } from '#model/services/file-version.js'
 import { httpRoutesOf, secretsOf } from '#model/http/http-route.js'
 import type { ServiceSpec } from '#model/service.js'
@@ -69,7 +69,7 @@ export function* pruneUnused(tx: WriteTx, request: ChangeRequest): Steps<Applied
 function pruneFile(tx: WriteTx, table: 'secret' | 'config', file: Tables['secret' | 'config']): void {
   checkRemovable(tx, table, file)
   const backup = table === 'secret' && findBackupOpenedBy(tx, file.spec.name)
-  if (backup) throw invalid(describeKeptSecret(file.spec.name, backup.volume))
+  if (backup) throw keptSecretError(file.spec.name, backup.volume)
   if (table === 'secret') checkKeyUnprotected(tx, file.spec)
   retireFile(tx, table, file)
 }

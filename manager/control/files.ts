@@ -3,7 +3,7 @@ import { conflict, invalid } from '#base/errors.js'
 import { TimeSlice } from '#base/time-slice.js'
 import { unknownActor, type Actor } from '#model/access/actor.js'
 import type { NewContent } from '#model/control.js'
-import { describeKeptSecret } from '#model/data/volume-backup.js'
+import { keptSecretError } from '#model/data/volume-backup.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { currentNameOf, isEarlierVersion } from '#model/services/file-version.js'
 import {
@@ -227,7 +227,7 @@ function removeFile(tx: WriteTx, table: FileTable, ref: string, actor: Actor): v
   // `docker stack rm` removes a stack's secrets by id and shows no warnings. One may be the only key to its backups.
   const isWithStack = table === 'secret' && ref === file.id && stackLabel in file.spec.labels
   const backup = isWithStack && findBackupOpenedBy(tx, file.spec.name)
-  if (backup) throw invalid(describeKeptSecret(file.spec.name, backup.volume))
+  if (backup) throw keptSecretError(file.spec.name, backup.volume)
   if (table === 'secret') checkKeyUnprotected(tx, file.spec)
   tx.remove(table, file.id)
 }

@@ -1,4 +1,4 @@
-import { StatusError } from '#base/errors.js'
+import { StatusError, withMessage } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
 import type { Control } from '#model/control.js'
 import { coversStack, type Rights } from '#model/access/user.js'
@@ -53,7 +53,7 @@ export function withHiddenNames(control: Control, store: Store): Control {
     const result = await work.catch((thrown: unknown) => {
       // A refusal names what the deployer has asked for, and other kinds decide whether a call is repeated.
       if (!(thrown instanceof StatusError) || !['invalid', 'conflict'].includes(thrown.kind)) throw thrown
-      throw new StatusError(thrown.kind, hide(thrown.message))
+      throw withMessage(thrown, hide(thrown.message))
     })
     return clean ? clean(result, hide) : result
   }

@@ -1,4 +1,4 @@
-import { conflict } from '#base/errors.js'
+import { conflict, StatusError } from '#base/errors.js'
 import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { generalStopCommand, type RestoredVolumes } from '#model/data/volume-backup.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
@@ -108,8 +108,10 @@ function checkStopped(tx: ReadTx, sourceId: string, names: readonly string[]): v
       task.status.state <= TaskState.preparing &&
       localVolumesOf(task).some(({ name }) => hasVanished(tx, sourceId, name))
     if (volume && task.status.state <= TaskState.running && !waitsForData)
-      throw conflict(
+      throw new StatusError(
+        'conflict',
         `volume ${volume.name} is in use by task ${taskName(task)} on ${nodeName(source)}: stop it with "${findStopCommand(tx, volume.name) ?? generalStopCommand}", and restore again`,
+        { errorCode: 'volume-in-use' },
       )
   }
 }

@@ -14,6 +14,8 @@ export interface DataPathReport {
   answering: number
 }
 
+type DataPathMessage = Required<Pick<Node['status'], 'message' | 'dataPathFault'>>
+
 /** The most nodes that one node may report. */
 const silentMax = 100
 const problemLengthMax = 500
@@ -59,7 +61,7 @@ export class DataPaths {
   }
 
   /** A message for each node whose data path has a fault. */
-  messages(nodes: readonly Node[]): Map<string, string> {
+  messages(nodes: readonly Node[]): Map<string, DataPathMessage> {
     const nameOf = new Map(nodes.map((node) => [node.id as string, nodeName(node)]))
     const accusers = new Map<string, string[]>()
     const lost = new Set<string>()
@@ -70,22 +72,20 @@ export class DataPaths {
       if (answering === 0 && named.length > 1) lost.add(reporter)
       else for (const id of named) accusers.set(id, [...(accusers.get(id) ?? []), reporter])
     }
-    const messages = new Map<string, string>()
+    const messages = new Map<string, DataPathMessage>()
     for (const { id, description, status } of nodes) {
       const problem = this.reports.get(id)?.problem ?? ''
       const address = description?.dataPathAddress || status.address
       const by = accusers.get(id) ?? []
-      if (problem !== '') messages.set(id, problem)
-      else if (lost.has(id))
-        messages.set(
-          id,
-          `no other node answers this one on the data path (its address is ${address}): ${dataPathRemedy}`,
-        )
-      else if (by.length > 0)
-        messages.set(
-          id,
-          `data path address ${address} is not reachable from ${listSome(by.map((one) => nameOf.get(one) ?? one).sort())}: ${dataPathRemedy}`,
-        )
+      if (problem !== '')
+        messages.set(id, { message: problem, dataPathFault: `its data path address ${address} is none of its own` })
+      else if (lost.has(id)) {
+        const dataPathFault = `no other node answers this one on the data path (its address is ${address})`
+        messages.set(id, { message: `${dataPathFault}: ${dataPathRemedy}`, dataPathFault })
+      } else if (by.length > 0) {
+        const fault = `data path address ${address} is not reachable from ${listSome(by.map((one) => nameOf.get(one) ?? one).sort())}`
+        messages.set(id, { message: `${fault}: ${dataPathRemedy}`, dataPathFault: `its ${fault}` })
+      }
     }
     return messages
   }

@@ -39,7 +39,7 @@ import { DataPaths } from './data-paths.js'
 import { ImageTracker } from './image-tracker.js'
 import { NetworkDispatch } from './network-dispatch.js'
 import { NodeLiveness } from './node-liveness.js'
-import { NodeQuestions, explainFailure } from './node-questions.js'
+import { explainFailure, NodeQuestions, noSessionError } from './node-questions.js'
 import { NodeUpdates, type KeepSurvivingTask } from './node-updates.js'
 import type { ProbeNode } from './restarting-nodes.js'
 import { cleanupNeeds, serviceNeeds } from './service-needs.js'
@@ -185,7 +185,7 @@ export class Dispatcher {
   /** Sends a question to a node through its session. Throws `unavailable` if it has none, and the node's own error. */
   async ask(nodeId: string, kind: string, body: Uint8Array, signal?: AbortSignal): Promise<Uint8Array> {
     const stream = this.sessions.streamOf(nodeId, 'session')
-    if (!stream) throw unavailable(`node ${nodeId} cannot be asked: it has no session with the managers`)
+    if (!stream) throw noSessionError(`node ${nodeId} cannot be asked: it has no session with the managers`)
     try {
       return await this.questions.ask(nodeId, kind, body, () => stream.notify(), signal)
     } catch (thrown) {
@@ -316,8 +316,8 @@ export class Dispatcher {
       .flatMap((id) => view.get('node', id) ?? [])
       .filter(({ status }) => status.state === 'ready')
     const messages = this.dataPaths.messages(nodes)
-    const changed = nodes.filter(({ id, status }) => status.message !== (messages.get(id) ?? ''))
-    await Promise.all(changed.map(({ id }) => this.updates.message(id, messages.get(id) ?? '')))
+    const changed = nodes.filter(({ id, status }) => status.message !== (messages.get(id)?.message ?? ''))
+    await Promise.all(changed.map(({ id }) => this.updates.message(id, messages.get(id) ?? { message: '' })))
   }
 
   /** The calling node, identified by its certificate. */

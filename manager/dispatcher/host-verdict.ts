@@ -1,5 +1,4 @@
 import { listSome } from '#base/list-some.js'
-import { hostUnreachable } from '#model/hosts/unreachable-host.js'
 
 /**
  * With 20 % loss in each direction, a probe fails with a chance of 0.36. These 15 and the 10 of one witness all fail with
@@ -27,6 +26,6 @@ export function judgeHost({ unanswered, witnesses, answering, nodes }: HostEvide
   // final, or the last hosts to come back would be found unreachable.
   if (answering * 2 <= nodes) return { kind: 'leaveToHeartbeats' }
   const names = listSome([...witnesses].sort())
-  const message = `${hostUnreachable}: it missed a heartbeat, and answers no probes of the leader or of ${names}`
+  const message = `its host is unreachable: it missed a heartbeat, and answers no probes of the leader or of ${names}`
   return { kind: 'unreachable', message }
 }

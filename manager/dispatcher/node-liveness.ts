@@ -83,7 +83,7 @@ export class NodeLiveness {
     this.silentHosts = new SilentHosts({
       ...deps,
       periodMs: () => this.periodMs,
-      onUnreachable: (id, message) => this.deps.ignoreLoss(this.deps.updates.unknown(id, message)),
+      onUnreachable: (id, message) => this.deps.ignoreLoss(this.deps.updates.markUnreachable(id, message)),
     })
   }
 
@@ -147,7 +147,11 @@ export class NodeLiveness {
     if (!isDown) this.forget(nodeId)
     this.heartbeats.expect(nodeId, refusedRetryMaxMs)
     this.deps.onGone(nodeId)
-    await updates.markRefused(nodeId, description, { state: isDown ? 'down' : 'disconnected', message: reason })
+    await updates.markRefused(nodeId, description, {
+      state: isDown ? 'down' : 'disconnected',
+      message: reason,
+      cause: 'outdated',
+    })
     return refusal
   }
 

@@ -1,7 +1,8 @@
 import { onAbort } from '#base/abort.js'
 import type { Clock } from '#base/clock.js'
-import { ErrorKind, StatusError, unavailable, kindOf } from '#base/errors.js'
+import { ErrorKind, StatusError, kindOf } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
+import { receivedErrorCode } from '#model/monitoring/stored-text.js'
 import { nodeName, type Node } from '#model/node.js'
 import { answerWaitMaxMs, lateAnswerError } from '#model/questions/question.js'
 import { runsAtLeast } from '#model/release.js'
@@ -80,12 +81,13 @@ export class NodeQuestions {
   }
 
   /** Handles an answer. An answer that nobody waits for, or from another node, is dropped. */
-  answer(nodeId: string, { id, body, errorKind, error }: Omit<AnswerQuestionRequest, 'sessionId'>): void {
+  answer(nodeId: string, { id, body, errorKind, errorCode, error }: Omit<AnswerQuestionRequest, 'sessionId'>): void {
     const open = this.open.get(id)
     if (open?.nodeId !== nodeId) return
-    if (errorKind !== '')
-      open.reject(new StatusError(errorKind in ErrorKind ? (errorKind as ErrorKind) : 'internal', error))
-    else if (body.length > bodyBytesMax)
+    if (errorKind !== '') {
+      const kind = errorKind in ErrorKind ? (errorKind as ErrorKind) : 'internal'
+      open.reject(new StatusError(kind, error, { errorCode: receivedErrorCode(errorCode, error) }))
+    } else if (body.length > bodyBytesMax)
       open.reject(new StatusError('exhausted', `the answer of node ${nodeId} is over ${bodyBytesMax} bytes`))
     else open.resolve(body)
   }
@@ -94,13 +96,17 @@ export class NodeQuestions {
   forget(nodeId: string): void {
     this.unsent.delete(nodeId)
     for (const open of [...this.open.values()])
-      if (open.nodeId === nodeId) open.reject(unavailable(`the session of node ${nodeId} ended before it answered`))
+      if (open.nodeId === nodeId) open.reject(noSessionError(`the session of node ${nodeId} ended before it answered`))
   }
 
   clear(): void {
     for (const { nodeId } of [...this.open.values()]) this.forget(nodeId)
     this.unsent.clear()
   }
+}
+
+export function noSessionError(message: string): StatusError {
+  return new StatusError('unavailable', message, { errorCode: 'no-session' })
 }
 
 /** The error to report for a question that failed. If the node is too old for it, it says what to upgrade. */

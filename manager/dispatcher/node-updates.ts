@@ -6,7 +6,7 @@ import { copiedVolumesMax, restoredVolumesMax, type CopiedVolume } from '#model/
 import { withOutages } from '#model/hosts/outages.js'
 import { deepEqual, reportsEqual } from '#model/schema/equality.js'
 import { encryptionKeysMax } from '#model/networks/network-table.js'
-import { hostSubnetsMax, restartGraceMs, type Node, type NodeDescription, type NodeRole } from '#model/node.js'
+import { hostSubnetsMax, restartEffect, type Node, type NodeDescription, type NodeRole } from '#model/node.js'
 import { parseSubnet } from '#model/networks/subnet.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
@@ -18,8 +18,10 @@ import type { Store, WriteTx } from '../store/store.js'
 import { doubtMembersAfterBoot, finishReboot } from './reboots.js'
 import { statusToRecord } from './status-batcher.js'
 
+type StatusChange = Partial<Node['status']> & { message: string }
+
 interface NodeUpdate {
-  status: Partial<Node['status']>
+  status: StatusChange
   description?: NodeDescription
   /** The role in the certificate that the node uses. */
   observedRole?: NodeRole
@@ -74,13 +76,18 @@ export class NodeUpdates {
   }
 
   /** Sets the message of a ready node. Other nodes keep theirs. */
-  message(nodeId: string, message: string): Promise<void> {
-    return this.writer.add(nodeId, { status: { message }, onlyReady: true })
+  message(nodeId: string, status: Pick<StatusChange, 'message' | 'dataPathFault'>): Promise<void> {
+    return this.writer.add(nodeId, { status, onlyReady: true })
   }
 
-  /** The node has not reported since this manager became the leader, or its host is unreachable. */
+  /** The node has not reported since this manager became the leader. */
   unknown(nodeId: string, message: string): Promise<void> {
     return this.writer.add(nodeId, { status: { state: 'unknown', message } })
+  }
+
+  /** The node is not down yet, but its host is almost certainly gone. */
+  markUnreachable(nodeId: string, message: string): Promise<void> {
+    return this.writer.add(nodeId, { status: { state: 'unknown', message, cause: 'unreachable' } })
   }
 
   /** The node's host was unreachable, and its session has gone on. */
@@ -90,7 +97,7 @@ export class NodeUpdates {
 
   /** The node's daemon has said goodbye. */
   markRestarting(nodeId: string): Promise<void> {
-    const message = `skepd is stopped or restarts: the node keeps its tasks for up to ${restartGraceMs / 60_000} minutes, and gets no new ones`
+    const message = `skepd is stopped or restarts: ${restartEffect}`
     return this.writer.add(nodeId, { status: { state: 'disconnected', message } })
   }
 
@@ -120,6 +127,12 @@ export class NodeUpdates {
   }
 }
 
+/** The fields that belong to a message go with it. */
+function changeStatus<Status extends StatusChange>(old: Status, change: StatusChange): Status {
+  const { cause: _cause, dataPathFault: _fault, ...kept } = old
+  return { ...kept, ...change } as Status
+}
+
 function merge(waiting: NodeUpdate, update: NodeUpdate): NodeUpdate {
   const { onlyReady: _, ...rest } = { ...waiting, ...update }
   const onlyReady = waiting.onlyReady === true && update.onlyReady === true
@@ -127,7 +140,7 @@ function merge(waiting: NodeUpdate, update: NodeUpdate): NodeUpdate {
   const status =
     update.onlyReady && waiting.status.state !== undefined && waiting.status.state !== 'ready'
       ? waiting.status
-      : { ...waiting.status, ...update.status }
+      : changeStatus(waiting.status, update.status)
   return { ...rest, status, ...(onlyReady && { onlyReady }) }
 }
 
@@ -141,7 +154,7 @@ function decide(
   if (!node || (onlyReady && node.status.state !== 'ready')) return
   const changed: Node = {
     ...node,
-    status: { ...node.status, ...status },
+    status: changeStatus(node.status, status),
     ...(description && { description: withOwnKeys(tx, nodeId, sanitizeDescription(description)) }),
     ...(observedRole && { observedRole }),
   }
@@ -160,7 +173,9 @@ function sanitizeDescription({
   encryptionProblem,
   spaceProblem,
   diskProblem,
+  diskFault,
   proxyProblem,
+  proxyFault,
   csi,
   copied,
   restored,
@@ -187,6 +202,19 @@ function sanitizeDescription({
     ...(encryptionProblem !== undefined && { encryptionProblem: encryptionProblem.slice(0, problemLengthMax) }),
     ...(spaceProblem !== undefined && { spaceProblem: spaceProblem.slice(0, problemLengthMax) }),
     ...(diskProblem !== undefined && { diskProblem: diskProblem.slice(0, problemLengthMax) }),
+    ...(diskFault && {
+      diskFault: {
+        kind: diskFault.kind === 'disk-hangs' ? 'disk-hangs' : 'disk-failed',
+        detail: diskFault.detail.slice(0, problemLengthMax),
+      },
+    }),
+    ...(proxyFault && {
+      proxyFault: {
+        ...proxyFault,
+        cause: proxyFault.cause.slice(0, problemLengthMax),
+        remedy: proxyFault.remedy.slice(0, problemLengthMax),
+      },
+    }),
     ...(proxyProblem !== undefined && { proxyProblem: proxyProblem.slice(0, problemLengthMax) }),
   }
 }

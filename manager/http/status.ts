@@ -36,6 +36,10 @@ export function listRoutes(tx: ReadTx): ServiceRoute[] {
     .flatMap((service) => httpRoutesOf(service.spec.labels).map((route) => ({ service, route })))
 }
 
+export function explainSameRoute(ownerName: string): { cause: string; remedy: string } {
+  return { cause: `service ${ownerName} has the same route`, remedy: 'remove one of them' }
+}
+
 /** The state of all routes without their tasks, sorted by name and path. */
 export function routeStatuses(tx: ReadTx, nowMs: number): Omit<HttpRouteStatus, 'HealthyTasks' | 'DesiredTasks'>[] {
   const settings = httpSettingsIn(tx)
@@ -44,9 +48,8 @@ export function routeStatuses(tx: ReadTx, nowMs: number): Omit<HttpRouteStatus, 
   const statuses = listRoutes(tx).map(({ service, route }) => {
     const owner = owners.get(routeAddress(route))
     if (!owner) owners.set(routeAddress(route), service)
-    const error = owner
-      ? `service ${owner.spec.name} has the same route: remove one of them`
-      : (usersFault(tx, route) ?? challengeFault(tx, route))
+    const same = owner && explainSameRoute(owner.spec.name)
+    const error = same ? `${same.cause}: ${same.remedy}` : (usersFault(tx, route) ?? challengeFault(tx, route))
     return {
       Name: route.name,
       Path: route.path,

@@ -2,7 +2,7 @@ import { unlessAborted } from '#base/abort.js'
 import { TimeLimit, withTimeout, type Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import { nextTurn } from '#base/time-slice.js'
-import type { LoopFigures } from '../store/store-loop.js'
+import type { LoopFigures, Stuck } from '../store/store-loop.js'
 
 /** Far more than the largest swarm needs, because a start that is given up begins again from nothing. */
 const startMaxMs = 60_000
@@ -18,7 +18,7 @@ export interface LeaderLoop extends AsyncDisposable {
   /** Starts. Returns at once, or resolves when it can serve. */
   start(): void | Promise<void>
   figures?(): LoopFigures
-  whyStuck?(): string | undefined
+  whyStuck?(): Stuck | undefined
 }
 
 /** The metrics of one loop. Each term runs a new instance under the same name. */

@@ -356,7 +356,7 @@ export class Scheduler implements LoopHandler {
     const { volumes = [] } = decision
     if (!volumes.every(({ id }) => isUsable(tx.get('volume', id)))) return false
     if (risksDoubleAddress(tx, task, node.id)) {
-      const status = { ...task.status, timestampMs, appliedAtMs: timestampMs, message: waitsForOwnAddress, err: '' }
+      const status = { ...task.status, timestampMs, appliedAtMs: timestampMs, ...waitsForOwnAddress, err: '' }
       if (!asksForOwnAddress(task)) tx.update('task', { ...task, status })
       return false
     }

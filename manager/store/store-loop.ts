@@ -11,6 +11,11 @@ import { finishSteps, stepForAWhile, type Steps } from './steps.js'
 import type { ReadTx, Store, StoreEvent } from './store.js'
 import { withUpdate } from './with-update.js'
 
+/** The runs of a loop keep failing with this error. Without one, a run hangs. */
+export interface Stuck {
+  error?: string
+}
+
 /** The dependencies of every loop of a leader. */
 export interface LoopDeps {
   store: Store
@@ -115,11 +120,11 @@ export class StoreLoop<Deps extends LoopDeps = LoopDeps> implements AsyncDisposa
   }
 
   /** Undefined unless a run hangs, or all runs have failed for some time. */
-  whyStuck(): string | undefined {
+  whyStuck(): Stuck | undefined {
     const nowMs = this.deps.clock.monotonicMs()
-    if (this.failing && nowMs - this.failing.sinceMs >= stuckAfterMs) return `keeps failing: ${this.failing.error}`
+    if (this.failing && nowMs - this.failing.sinceMs >= stuckAfterMs) return { error: this.failing.error }
     const idleMs = nowMs - Math.max(this.runningSinceMs ?? nowMs, this.wroteAtMs)
-    return idleMs >= stuckAfterMs ? 'hangs' : undefined
+    return idleMs >= stuckAfterMs ? {} : undefined
   }
 
   /** Ends the timers, jobs and writes at once. Then it waits for an unfinished run to end. */

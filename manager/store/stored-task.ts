@@ -18,7 +18,10 @@ type CopiedTask = Lists<
   | 'confinement'
   | 'stopsForRestore'
 >
-type CopiedStatus = Lists<TaskStatus, 'container' | 'appliedAtMs' | 'restarts' | 'traffic' | 'primaryClaim' | 'failure'>
+type CopiedStatus = Lists<
+  TaskStatus,
+  'container' | 'appliedAtMs' | 'restarts' | 'traffic' | 'primaryClaim' | 'failure' | 'mark'
+>
 
 /** Most lists of tasks are empty, and each would be an object for the garbage collector to visit. */
 const noItems = Object.freeze([]) as never[]
@@ -56,7 +59,7 @@ function storedStatus(status: TaskStatus): CopiedStatus {
   const { state, timestampMs, message, err, appliedBy, appliedAtMs, container } = status
   const ports = listOf(status.ports)
   // Whoever clears the error clears its data too.
-  if (status.restarts !== undefined || status.traffic) {
+  if (status.restarts !== undefined || status.traffic || status.mark) {
     const { failure, ...others } = status
     return { ...others, ports, ...(failure && err !== '' && { failure }) }
   }

@@ -1,5 +1,5 @@
 import type { OutgoingHttpHeaders } from 'node:http'
-import { messageOf } from '#base/errors.js'
+import { errorCodeOf, messageOf } from '#base/errors.js'
 import { Queue } from '#base/queue.js'
 import { httpStatusOf } from './error-status.js'
 import type { Exchange } from './exchange.js'
@@ -40,7 +40,10 @@ export async function withProgress(
     if (exchange.open) exchange.startStream('application/json', headers)
     exchange.audited?.fail(failure)
     const message = messageOf(failure)
-    await write({ error: message, errorDetail: { message, code: httpStatusOf(failure) } })
+    await write({
+      error: message,
+      errorDetail: { message, code: httpStatusOf(failure), errorCode: errorCodeOf(failure) },
+    })
   }
   if (exchange.open) exchange.startStream('application/json', headers)
   exchange.end()

@@ -10,10 +10,10 @@ import { Socket, type AddressInfo } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { TLSSocket } from 'node:tls'
 import type { Clock } from '#base/clock.js'
-import { StatusError, errnoOf, kindOf, messageOf, notFound } from '#base/errors.js'
+import { errnoOf, errorCodeOf, kindOf, messageOf, notFound, StatusError } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { ApiUser } from '#model/access/api-user.js'
-import { headErrorHeader } from '#model/engine-api/extensions.js'
+import { errorCodeHeader, headErrorHeader } from '#model/engine-api/extensions.js'
 import { AuditedRequest, auditRefusedGrpc, type AuditDeps } from './audit/audited-request.js'
 import { isUserConnection, setConnectionUser, usersOfManagers, type ConnectionUser } from './connection-user.js'
 import { Exchange, textHeaders, type Transport } from './exchange.js'
@@ -410,9 +410,11 @@ export class ApiServer {
       ? ['text/plain; charset=utf-8', `${messageOf(thrown)}\r\n`]
       : ['application/json', `${JSON.stringify({ message: messageOf(thrown) })}\n`]
     const isEmpty = status === 304
+    const errorCode = errorCodeOf(thrown)
     const headers = {
       ...(!isEmpty && { 'Content-Type': type, 'Content-Length': Buffer.byteLength(text) }),
       ...(response.req.method === 'HEAD' && { [headErrorHeader]: encodeHeadError(thrown) }),
+      ...(errorCode && { [errorCodeHeader]: errorCode }),
     }
     if (review && !review.refused) {
       try {

@@ -33,15 +33,55 @@ export const ErrorKind = {
 } as const
 export type ErrorKind = (typeof ErrorKind)[keyof typeof ErrorKind]
 
+/**
+ * Errors that a caller tells from others of their kind. A code travels beside the message over HTTP, gRPC and the
+ * questions to nodes, so the message can be reworded. A code is never renamed, because other releases send and read it.
+ */
+export const errorCodes = [
+  /** The daemon does not know the route. */
+  'no-route',
+  /** An authorization plugin has refused the request. */
+  'denied-by-plugin',
+  'not-a-manager',
+  /** The kind `outOfSequence`, for which the Engine API has no status. */
+  'out-of-sequence',
+  'no-such-image',
+  /** Docker's route cannot change the content of a secret or config. */
+  'only-labels-change',
+  /** The managers have refused a request for several changes as a whole. */
+  'changes-refused',
+  /** The secret stays, because it opens backups. */
+  'secret-kept',
+  /** The node has no session with the managers, or lost it before it answered. */
+  'no-session',
+  /** The node has not answered a question in time. */
+  'late-answer',
+  /** The node has no record of the volume's move. */
+  'unknown-move',
+  /** A copy of a volume would have frozen its containers for too long. */
+  'pause-limit',
+  /** A running container is in the way of a restore. */
+  'volume-in-use',
+  'repository-gone',
+  'repository-password',
+  'repository-damaged',
+  /** The OCI runtime is missing, or cannot be run. */
+  'broken-runtime',
+] as const
+export type ErrorCode = (typeof errorCodes)[number]
+
 /** An error with a kind from the catalogue. Its message names the object and the remedy. */
 export class StatusError extends Error {
   override readonly name = 'StatusError'
+  /** It is not named `code`, which is the errno of Node.js. */
+  declare readonly errorCode?: ErrorCode
   constructor(
     readonly kind: ErrorKind,
     message: string,
-    options?: { cause?: unknown },
+    options?: { cause?: unknown; errorCode?: ErrorCode | undefined },
   ) {
     super(message, options)
+    if (options?.errorCode) this.errorCode = options.errorCode
   }
 }
 
@@ -53,6 +93,21 @@ export function messageOf(thrown: unknown): string {
 /** The kind of anything that was thrown. `internal` for everything but a `StatusError`. */
 export function kindOf(thrown: unknown): ErrorKind {
   return thrown instanceof StatusError ? thrown.kind : 'internal'
+}
+
+/** The code of anything that was thrown, if it has one. */
+export function errorCodeOf(thrown: unknown): ErrorCode | undefined {
+  return thrown instanceof StatusError ? thrown.errorCode : undefined
+}
+
+/** The code that a peer has sent. Undefined if it has sent none, or one of a later release. */
+export function parseErrorCode(sent: unknown): ErrorCode | undefined {
+  return errorCodes.find((code) => code === sent)
+}
+
+/** The error with another message, and the same kind and code. */
+export function withMessage(thrown: unknown, message: string): StatusError {
+  return new StatusError(kindOf(thrown), message, { errorCode: errorCodeOf(thrown) })
 }
 
 /** The `code` of a Node.js system error (`ENOENT`, `EEXIST`, ...), or undefined. */

@@ -53,6 +53,13 @@ export class UsageError extends Error {
   override readonly name = 'UsageError'
 }
 
+export class UnknownFlagError extends UsageError {
+  /** `flagName` has no dashes. */
+  constructor(readonly flagName: string) {
+    super(`unknown flag: --${flagName}`)
+  }
+}
+
 /** Functions that declare flags: first the text for the help, then options. */
 export const flag = {
   bool: <const O extends Omit<Extract<Flag, { kind: 'bool' }>, 'kind' | 'help'>>(help: string, options?: O) =>
@@ -126,7 +133,7 @@ export function parseFlags<T extends FlagTable>(
           help = true
           continue
         }
-        throw new UsageError(`unknown flag: --${name}`)
+        throw new UnknownFlagError(name)
       }
       const shown = spec.short === undefined ? `--${name}` : `-${spec.short}, --${name}`
       if (at >= 0) set(name, spec, word.slice(at + 1), shown)

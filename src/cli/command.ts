@@ -1,6 +1,13 @@
 import type { Context } from './context.js'
 import { flagHelp, helpWidth, wrapText } from '#base/flag-help.js'
-import { parseFlags, UsageError, type FlagTable, type FlagValues, type Interspersed } from '#base/flags.js'
+import {
+  parseFlags,
+  UnknownFlagError,
+  UsageError,
+  type FlagTable,
+  type FlagValues,
+  type Interspersed,
+} from '#base/flags.js'
 import { unsupportedFlag } from './unsupported.js'
 import { suggestion } from './suggest.js'
 
@@ -125,12 +132,13 @@ function refuseFlags(context: Context, path: string, spec: Pick<Verb, 'usage' | 
 }
 
 /** Why docker's flag is not supported, or a similar flag for an unknown one. */
-export function flagSuggestion({ message }: UsageError, flags: FlagTable, command = ''): string {
-  const unknown = /^unknown flag: --(.+)$/.exec(message)?.[1]
-  const reason = unknown === undefined ? undefined : unsupportedFlag(unknown, command)
+export function flagSuggestion(error: UsageError, flags: FlagTable, command = ''): string {
+  if (!(error instanceof UnknownFlagError)) return ''
+  const unknown = error.flagName
+  const reason = unsupportedFlag(unknown, command)
   if (reason !== undefined) return `\n--${unknown} is not supported: ${reason}\n`
   const shown = Object.entries(flags).flatMap(([name, { hidden }]) => (hidden ? [] : [name]))
-  return unknown === undefined ? '' : suggestion(unknown, shown, '--')
+  return suggestion(unknown, shown, '--')
 }
 
 /** Declares a noun. */

@@ -1,4 +1,4 @@
-import { messageOf } from '#base/errors.js'
+import { errorCodeOf } from '#base/errors.js'
 
 const attemptsMax = 5
 
@@ -9,8 +9,7 @@ export async function retryUpdate(readAndUpdate: () => Promise<unknown>): Promis
       await readAndUpdate()
       return
     } catch (thrown) {
-      // The Engine API has no status code for this error.
-      if (attempt === attemptsMax || !messageOf(thrown).includes('out of sequence')) throw thrown
+      if (attempt === attemptsMax || errorCodeOf(thrown) !== 'out-of-sequence') throw thrown
     }
   }
 }

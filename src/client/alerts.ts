@@ -1,4 +1,4 @@
-import { invalid, messageOf, StatusError } from '#base/errors.js'
+import { errorCodeOf, invalid, StatusError } from '#base/errors.js'
 import type { AlertChannelSpecJson, AlertSilenceSpecJson, AlertsJson } from '#model/monitoring/alert-json.js'
 import type { Client } from './client.js'
 
@@ -36,7 +36,7 @@ export class AlertsClient {
     try {
       return await this.client.json(method, `/skep/v1/alerts${path}`, body && { body })
     } catch (thrown) {
-      if (messageOf(thrown) !== 'page not found') throw thrown
+      if (errorCodeOf(thrown) !== 'no-route') throw thrown
       const message = 'this daemon sends no alerts: upgrade the managers to skep 0.3.0 or later'
       throw new StatusError('unsupported', message, { cause: thrown })
     }

@@ -1,4 +1,4 @@
-import { messageOf, StatusError } from '#base/errors.js'
+import { errorCodeOf, StatusError } from '#base/errors.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/engine-api/secret.js'
 import { stackFileHeader } from '#model/stacks/stack.js'
 import type { Client } from './client.js'
@@ -57,7 +57,7 @@ export class FileObjectsClient<Item, Spec extends { Name?: string }> {
       return (await this.client.json<{ ID: string }>('POST', path, { query: { version }, body, ...headersOf(options) }))
         .ID
     } catch (thrown) {
-      if (!messageOf(thrown).includes('page not found')) throw thrown
+      if (errorCodeOf(thrown) !== 'no-route') throw thrown
       const what = this.path.slice(1, -1)
       throw new StatusError(
         'unsupported',

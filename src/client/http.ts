@@ -12,7 +12,9 @@ import type { ConnectionOptions } from 'node:tls'
 import { addressAttemptMs } from '#base/address-attempt.js'
 import { StatusError, errnoOf, messageOf, type ErrorKind } from '#base/errors.js'
 import { readAtMost } from '#base/streams.js'
-import { headErrorHeader } from '#model/engine-api/extensions.js'
+import { errorCodeHeader, headErrorHeader } from '#model/engine-api/extensions.js'
+import { receivedErrorCode } from '#model/monitoring/stored-text.js'
+import { dockerErrorCode } from './docker-errors.js'
 import { hostText, type Host, type SshHost } from './host.js'
 import { ReusedSessions } from './reused-sessions.js'
 
@@ -311,5 +313,6 @@ async function errorOf(response: IncomingMessage): Promise<StatusError> {
   } catch {
     // It is not the daemon's JSON, but perhaps a proxy's, so the text itself is the best message.
   }
-  return new DaemonError(kindByStatus[status] ?? 'internal', message === '' ? `the daemon answered ${status}` : message)
+  const errorCode = receivedErrorCode(response.headers[errorCodeHeader], message) ?? dockerErrorCode(message)
+  return new DaemonError(kindByStatus[status] ?? 'internal', message || `the daemon answered ${status}`, { errorCode })
 }

@@ -1,4 +1,4 @@
-import { invalid, messageOf, StatusError } from '#base/errors.js'
+import { errorCodeOf, invalid, StatusError } from '#base/errors.js'
 import { issuersPath, type IssuersJson, type IssuerSpecJson, type RuleSpecJson } from '#model/access/issuer-json.js'
 import { issuersSince } from '#model/access/issuer.js'
 import type { Client } from './client.js'
@@ -31,7 +31,7 @@ export class IssuersClient {
     try {
       return await this.client.json(method, path, body && { body })
     } catch (thrown) {
-      if (messageOf(thrown) !== 'page not found') throw thrown
+      if (errorCodeOf(thrown) !== 'no-route') throw thrown
       throw new StatusError('unsupported', `issuers need skep ${issuersSince} or later: upgrade the managers`)
     }
   }

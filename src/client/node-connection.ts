@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream'
-import { invalid, kindOf, messageOf } from '#base/errors.js'
+import { errorCodeOf, invalid, kindOf, messageOf } from '#base/errors.js'
 import { DaemonError, type HttpClient } from './http.js'
 
 /** A connection to the Engine API of a node, through a manager. */
@@ -12,7 +12,7 @@ export async function connectNode(manager: HttpClient, node: string): Promise<Du
   } catch (thrown) {
     if (kindOf(thrown) !== 'notFound') throw thrown
     // Not `notFound`, which callers would take for the answer of the node about their object.
-    const isOld = messageOf(thrown) === 'page not found'
+    const isOld = errorCodeOf(thrown) === 'no-route'
     const message = isOld ? 'this daemon cannot reach other nodes: that needs skep 0.2.0 or later' : messageOf(thrown)
     throw new DaemonError('unavailable', message, { cause: thrown })
   }

@@ -6,6 +6,7 @@ import { withLatestTag, splitReference } from '#model/images/image-reference.js'
 import { isSameImageName } from '#model/images/pinned-image.js'
 import { isPinnedForm, keptDigestWarning } from '#model/images/pinned-digest.js'
 import { approvedBuildsSince } from '#model/images/planned-build.js'
+import { isOldNewBuild } from '#model/monitoring/stored-text.js'
 import { isAtLeast } from '#model/release.js'
 import { registryAuthOf } from './config/credentials/store.js'
 import type { EngineApi } from './engine.js'
@@ -157,7 +158,7 @@ export async function prepareRestart(api: EngineApi, service: SwarmService): Pro
   const update: ServiceUpdate = { service, spec, keepImage: true }
   if (!hasPinnedImage(service) || (await keepsUnapprovedBuilds(api))) return update
   const { Changes: changes } = await api.plans.make(changesOf(update))
-  if (!changes.some(({ Differences: found }) => found.some((text) => text.startsWith('new build')))) return update
+  if (!changes.some(({ Differences: found }) => found.some(isOldNewBuild))) return update
   throw new StatusError(
     'unsupported',
     `this daemon would roll out a newer build with the restart of ${spec.Name ?? ''}. Upgrade the managers, or accept that build with "skep service update --force ${spec.Name ?? ''}"`,

@@ -1,4 +1,4 @@
-import { invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
+import { errorCodeOf, invalid, StatusError } from '#base/errors.js'
 import type { MergedLogJson } from '#model/engine-api/merged-logs.js'
 import type { OneOffCreateRequest, OneOffCreateResponse } from '#model/engine-api/one-off.js'
 import type { ServiceRun, SwarmService } from '#model/engine-api/extensions.js'
@@ -62,7 +62,7 @@ export class ServicesClient {
     try {
       return await this.client.json('POST', `/skep/v1${at(ref)}/one-off`, { body })
     } catch (thrown) {
-      if (kindOf(thrown) !== 'notFound' || !messageOf(thrown).includes('page not found')) throw thrown
+      if (errorCodeOf(thrown) !== 'no-route') throw thrown
       throw new StatusError(
         'unsupported',
         `this daemon cannot run ${oneOffFeature}: upgrade the managers to skep ${oneOffsSince} or later, or use "skep service exec"`,
@@ -114,7 +114,7 @@ export class ServicesClient {
         await this.client.send('GET', '/skep/v1/logs', { query: { ...query }, ...(signal && { signal }) }),
       )
     } catch (thrown) {
-      if (kindOf(thrown) !== 'notFound' || !messageOf(thrown).includes('page not found')) throw thrown
+      if (errorCodeOf(thrown) !== 'no-route') throw thrown
       throw new StatusError(
         'unsupported',
         'this daemon cannot merge or search logs: it is skep 0.1.0, or another engine. Upgrade it, or read one service at a time without --grep',

@@ -1,4 +1,4 @@
-import { invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
+import { errorCodeOf, invalid, kindOf, StatusError } from '#base/errors.js'
 import type { GrantChangeJson, RefusalsJson, StackGrantJson } from '#model/access/grant.js'
 import type { RemovedVolumesJson, RevisionDetailsJson, StackJson } from '#model/stacks/stack-history.js'
 import { protectionSince } from '#model/access/protection.js'
@@ -49,7 +49,7 @@ export class StacksClient {
       return (await this.client.json<{ Kept?: KeptObjectJson[] }>('GET', path)).Kept
     } catch (thrown) {
       // An authorization plugin may know only Docker's routes.
-      if (kindOf(thrown) === 'notFound' || messageOf(thrown).includes('denied by plugin')) return undefined
+      if (kindOf(thrown) === 'notFound' || errorCodeOf(thrown) === 'denied-by-plugin') return undefined
       throw thrown
     }
   }
@@ -118,7 +118,7 @@ export class StacksClient {
     try {
       return await this.client.json('GET', `/skep/v1/stacks/${encodeURIComponent(name)}${rest}`)
     } catch (thrown) {
-      if (kindOf(thrown) !== 'notFound' || !messageOf(thrown).includes('page not found')) throw thrown
+      if (errorCodeOf(thrown) !== 'no-route') throw thrown
       throw new StatusError(
         'unsupported',
         'this daemon keeps no history of stacks: upgrade the managers to skep 0.3.0 or later. Until then, go back by deploying the earlier Compose file',
@@ -131,7 +131,7 @@ export class StacksClient {
 /** `lack` continues the sentence "this daemon". */
 function explainMissing(lack: string, since = '0.3.0'): (cause: unknown) => never {
   return (cause) => {
-    if (messageOf(cause) !== 'page not found') throw cause
+    if (errorCodeOf(cause) !== 'no-route') throw cause
     throw new StatusError('unsupported', `this daemon ${lack}: upgrade the managers to skep ${since} or later`, {
       cause,
     })

@@ -1,5 +1,5 @@
 import type { Readable } from 'node:stream'
-import { messageOf, StatusError } from '#base/errors.js'
+import { errorCodeOf, StatusError } from '#base/errors.js'
 import {
   passphraseHeader,
   type SwarmBackupSummary,
@@ -34,6 +34,6 @@ function headersWith(passphrase: string): Record<string, string> {
 }
 
 function explain(thrown: unknown): never {
-  if (messageOf(thrown) !== 'page not found') throw thrown
+  if (errorCodeOf(thrown) !== 'no-route') throw thrown
   throw new StatusError('unsupported', 'this daemon knows no backups of the swarm: use one with skep 0.2.0 or later')
 }

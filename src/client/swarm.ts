@@ -1,4 +1,4 @@
-import { messageOf, StatusError } from '#base/errors.js'
+import { errorCodeOf, StatusError } from '#base/errors.js'
 import type { NodeMembersJson } from '#model/hosts/node-members.js'
 import type { LeftDataJson } from '#model/data/node-data-json.js'
 import type { Swarm, SwarmInitRequest, SwarmJoinRequest, SwarmSpec, Node, NodeSpec } from '#model/engine-api/swarm.js'
@@ -25,7 +25,7 @@ export class SwarmClient {
     try {
       return await this.client.json<UsageJson>('GET', `/skep/v1/stats/${scope}`, { query, signal })
     } catch (thrown) {
-      if (messageOf(thrown) !== 'page not found') throw thrown
+      if (errorCodeOf(thrown) !== 'no-route') throw thrown
       throw new StatusError('unsupported', 'this daemon has no figures of the swarm: ask a manager with skep 0.2.0')
     }
   }
@@ -35,7 +35,7 @@ export class SwarmClient {
     try {
       return jsonLines(await this.client.send('GET', '/skep/v1/watch', { signal }))
     } catch (thrown) {
-      if (messageOf(thrown) !== 'page not found') throw thrown
+      if (errorCodeOf(thrown) !== 'no-route') throw thrown
       throw new StatusError(
         'unsupported',
         'this daemon cannot report changes of the swarm: ask a manager with skep 0.2.0',

@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream'
-import { invalid, messageOf, StatusError, unavailable } from '#base/errors.js'
+import { errorCodeOf, invalid, StatusError, unavailable } from '#base/errors.js'
 import { usersSince } from '#model/access/user.js'
 import {
   connectionUserPath,
@@ -89,7 +89,7 @@ export class UsersClient {
   }
 }
 
-const isUnknownRoute = (thrown: unknown): boolean => messageOf(thrown) === 'page not found'
+const isUnknownRoute = (thrown: unknown): boolean => errorCodeOf(thrown) === 'no-route'
 
 function tooOld(): StatusError {
   return new StatusError('unsupported', `this daemon has no users: upgrade the managers to skep ${usersSince} or later`)

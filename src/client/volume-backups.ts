@@ -1,4 +1,4 @@
-import { internal, messageOf, StatusError, unavailable } from '#base/errors.js'
+import { errorCodeOf, internal, StatusError, unavailable } from '#base/errors.js'
 import {
   backupPath,
   credentialsHeader,
@@ -37,7 +37,7 @@ export class VolumeBackupsClient {
     try {
       return await this.follow(volume, 'restore-as', options, onProgress)
     } catch (thrown) {
-      if (messageOf(thrown) !== 'page not found') throw thrown
+      if (errorCodeOf(thrown) !== 'no-route') throw thrown
       throw new StatusError(
         'unsupported',
         'this daemon cannot restore under another name: upgrade it to skep 0.3.0 or later',

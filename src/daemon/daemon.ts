@@ -129,7 +129,8 @@ export async function startDaemon(
     const addresses = await openServedAddresses(scope, config, clock, log)
     if (rootless) linkDockerSocket(config.host, process.env)
     const tools = await checkHost(hostCheckOptions(config))
-    for (const warning of [...tools.warnings, ...remoteApiWarnings(config)]) log.warn(warning)
+    for (const warning of [...tools.warnings.map((text) => `WARNING: ${text}`), ...remoteApiWarnings(config)])
+      log.warn(warning)
     log.info('skepd starts', {
       version,
       host: hostname(),

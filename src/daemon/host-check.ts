@@ -4,16 +4,17 @@ import { basename } from 'node:path'
 import { must } from '#base/assert.js'
 import { messageOf, StatusError } from '#base/errors.js'
 import { hostPrograms, installAdvice } from '#model/hosts/host-programs.js'
-import { describeOldVersion, isUsableVersion } from '#model/hosts/host-versions.js'
+import { describeOldVersion, findOldVersion, isUsableVersion, type OldVersion } from '#model/hosts/host-versions.js'
 import { exec } from '#sys/exec.js'
 import { isInChroot } from '#engine/kernel/chroot.js'
 import { isInUserNamespace } from '#engine/kernel/own-users.js'
 import { hasFileTypes } from '#engine/kernel/file-types.js'
 import { AppArmor } from '#engine/runtime/apparmor.js'
-import { prepareCgroups, type CgroupMode } from '#engine/runtime/cgroup/mode.js'
+import { CgroupMountError, prepareCgroups, type CgroupMode } from '#engine/runtime/cgroup/mode.js'
 import type { RuntimeChoice } from '#engine/runtime/oci-runtime.js'
 import { findProgram, knownRuntimes, versionOf } from '#engine/runtime/programs.js'
 import type { DaemonConfig } from './config.js'
+import { describeLack, notInstalled, type HostLack } from './host-lack.js'
 import { encryptionCheck } from '#node/encryption-check.js'
 import { findMissingFiles } from './missing-files.js'
 import { findOutdatedComponents } from './outdated-components.js'
@@ -69,41 +70,52 @@ export async function checkHost(options: HostCheckOptions): Promise<HostTools> {
   if (tools) return tools
   throw new StatusError(
     'internal',
-    `this host lacks what skepd needs:\n${missing.map((problem) => `  - ${problem}`).join('\n')}`,
+    `this host lacks what skepd needs:\n${missing.map((lack) => `  - ${describeLack(lack)}`).join('\n')}`,
   )
 }
 
 /**
- * Checks everything at once, so that one start reports all missing parts. `missing` has one sentence for each, and how
- * to install it. Without any, there are `tools`.
+ * Checks everything at once, so that one start reports all missing parts. Without any,
+ * there are `tools`.
  */
-export async function findTools(options: HostCheckOptions): Promise<{ missing: string[]; tools?: HostTools }> {
-  const missing: string[] = []
-  const recordProblem = (problem: string): undefined => {
-    missing.push(problem)
+export async function findTools(options: HostCheckOptions): Promise<{ missing: HostLack[]; tools?: HostTools }> {
+  const missing: HostLack[] = []
+  const recordProblem = (lack: HostLack): undefined => {
+    missing.push(lack)
     return undefined
   }
   if (process.getuid?.() !== 0) missing.push(...(await findMeans(options.environment)).missing)
   else if (isChrooted()) {
-    recordProblem(
-      'chroot: "exec" and health checks would run outside of their containers, on the host itself; start skepd outside of the chroot, or change the root with pivot_root, as "systemd-nspawn" does',
-    )
+    recordProblem({
+      part: 'chroot',
+      fault: '"exec" and health checks would run outside of their containers, on the host itself',
+      remedy: 'start skepd outside of the chroot, or change the root with pivot_root, as "systemd-nspawn" does',
+    })
   }
 
   let cgroupMode: CgroupMode | undefined
   try {
     cgroupMode = prepareCgroups()
   } catch (thrown) {
-    recordProblem(`cgroups: ${messageOf(thrown)}`)
+    const told = thrown instanceof CgroupMountError && { fault: thrown.fault, remedy: thrown.remedy }
+    recordProblem({ part: 'cgroups', fault: messageOf(thrown), ...told })
   }
   if (!(await kernelHas('overlay')))
-    recordProblem('overlayfs: the kernel does not have it; load it with "modprobe overlay"')
+    recordProblem({
+      part: 'overlayfs',
+      fault: 'the kernel does not have it',
+      remedy: 'load it with "modprobe overlay"',
+    })
   const { libnftables } = hostPrograms
   if ((await findMissingFiles(libnftables, options.environment)).length > 0)
-    recordProblem(`nftables: its library libnftables.so.1 is not installed; ${installAdvice(libnftables)}`)
+    recordProblem({
+      part: 'nftables',
+      fault: 'its library libnftables.so.1 is not installed',
+      remedy: installAdvice(libnftables),
+    })
   const { runtimes, absent } = await findRuntimes(options, recordProblem)
   const conmon = await findProgram('conmon', options.environment)
-  if (conmon === undefined) recordProblem(`conmon: it is not installed; ${installAdvice(hostPrograms.conmon)}`)
+  if (conmon === undefined) recordProblem(notInstalled('conmon', installAdvice(hostPrograms.conmon)))
   const conmonVersion = (conmon && (await versionOf(conmon))) ?? ''
   const old: string[] = []
   for (const [name, version] of [
@@ -111,10 +123,10 @@ export async function findTools(options: HostCheckOptions): Promise<{ missing: s
     ['conmon', conmonVersion],
     ['nftables', (await readProgramVersion('nftables', options.environment)) ?? ''],
   ] as const) {
-    const fault = describeOldVersion(name, version)
+    const fault = findOldVersion(name, version)
     if (fault === undefined) continue
-    if (isUsableVersion(name, version)) old.push(fault)
-    else recordProblem(`${name}: ${fault}`)
+    if (isUsableVersion(name, version)) old.push(describeOldVersion(fault))
+    else recordProblem({ part: name, ...fault })
   }
   if (missing.length > 0 || !cgroupMode || conmon === undefined) return { missing }
   const appArmor = isInUserNamespace() ? AppArmor.none : await AppArmor.open()
@@ -132,7 +144,7 @@ export async function findTools(options: HostCheckOptions): Promise<{ missing: s
       runtime: must(runtimes[0], 'one was found'),
       dataRoot: { path: options.dataRoot, hasFileTypes: hasFileTypes(options.dataRoot) },
     }),
-  ].map((text) => `WARNING: ${text}`)
+  ]
   return { missing, tools: { cgroupMode, runtimes, conmon, conmonVersion, appArmor, warnings } }
 }
 
@@ -152,30 +164,30 @@ function isChrooted(): boolean {
 /** `absent` has a sentence for each added runtime that is left out. As with dockerd, it keeps only its containers from starting. */
 async function findRuntimes(
   { defaultRuntime, addedRuntimes, environment }: HostCheckOptions,
-  recordProblem: (problem: string) => undefined,
+  recordProblem: (lack: HostLack) => undefined,
 ): Promise<{ runtimes: HostTools['runtimes']; absent: string[] }> {
   const candidates = [
     ...addedRuntimes.map((text) => {
       const at = text.indexOf('=')
       const program = runtimeProgram(text.slice(at + 1))
-      if (at <= 0 || !program) recordProblem(`--add-runtime ${text}: name=path expected`)
+      if (at <= 0 || !program) recordProblem({ part: `--add-runtime ${text}`, fault: 'name=path expected' })
       return { name: text.slice(0, at), ...(program ?? { path: '', args: [] }) }
     }),
     ...knownRuntimes.map((name) => ({ name, path: name, args: [] })),
   ]
   const found: HostTools['runtimes'] = []
   const absent: string[] = []
-  const tooOld = new Map<string, string>()
+  const tooOld = new Map<string, OldVersion>()
   for (const { name, path, args } of candidates) {
     if (found.some((one) => one.name === name)) continue
     const program = path.includes('/') ? path : await findProgram(path, environment)
     const version = program === undefined ? undefined : await versionOf(program)
-    const fault = describeOldVersion(basename(path), version ?? '')
+    const fault = findOldVersion(basename(path), version ?? '')
     if (fault && !isUsableVersion(basename(path), version ?? '')) tooOld.set(name, fault)
     else if (program !== undefined && version !== undefined) found.push({ name, path: program, args, version })
     else if (name !== defaultRuntime && !knownRuntimes.includes(name))
       absent.push(`Containers cannot use the OCI runtime ${name}: ${path} cannot be run; install it and restart skepd`)
-    else if (path.includes('/')) recordProblem(`OCI runtime ${name}: ${path} cannot be run`)
+    else if (path.includes('/')) recordProblem({ part: `OCI runtime ${name}`, fault: `${path} cannot be run` })
   }
   // An added runtime is the default only if it is named so, or if neither crun nor runc is installed.
   const at = found.findIndex(({ name, path }) =>
@@ -183,14 +195,20 @@ async function findRuntimes(
   )
   if (at >= 0) found.unshift(...found.splice(at, 1))
   else if (tooOld.has(defaultRuntime) || (tooOld.size > 0 && found.length === 0))
-    for (const fault of tooOld.values()) recordProblem(`OCI runtime: ${fault}`)
+    for (const fault of tooOld.values()) recordProblem({ part: 'OCI runtime', ...fault })
   else if (defaultRuntime !== '')
-    recordProblem(
-      `OCI runtime: specified default runtime '${defaultRuntime}' does not exist; install it or give its path with --add-runtime`,
-    )
+    recordProblem({
+      part: 'OCI runtime',
+      fault: `specified default runtime '${defaultRuntime}' does not exist`,
+      remedy: 'install it or give its path with --add-runtime',
+    })
   else if (found.length === 0)
-    recordProblem(`OCI runtime: neither crun nor runc is installed; ${installAdvice(hostPrograms.runtime)}`)
-  return { runtimes: found, absent: [...absent, ...tooOld.values()] }
+    recordProblem({
+      part: 'OCI runtime',
+      fault: 'neither crun nor runc is installed',
+      remedy: installAdvice(hostPrograms.runtime),
+    })
+  return { runtimes: found, absent: [...absent, ...[...tooOld.values()].map(describeOldVersion)] }
 }
 
 /** Undefined for anything but a path or the configuration file's object. */

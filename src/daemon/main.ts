@@ -2,7 +2,7 @@ import { setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net'
 import { addressAttemptMs } from '#base/address-attempt.js'
 import { messageOf } from '#base/errors.js'
 import { flagHelp } from '#base/flag-help.js'
-import { parseFlags, UsageError } from '#base/flags.js'
+import { parseFlags, UnknownFlagError, UsageError } from '#base/flags.js'
 import { describeSystems } from '#model/hosts/host-versions.js'
 import { checkHostCommand } from '#model/monitoring/doctor-report.js'
 import { createLogger, type LogFormat } from '#sys/logger.js'
@@ -94,7 +94,7 @@ async function main(words: readonly string[]): Promise<number> {
       return 0
     }
   } catch (thrown) {
-    const [, flag = ''] = /^unknown flag: --(.+)$/.exec(messageOf(thrown)) ?? []
+    const flag = thrown instanceof UnknownFlagError ? thrown.flagName : ''
     const reason = unsupportedSetting(flag)
     const hint = reason === undefined ? '' : `--${flag} of dockerd is not supported: ${reason}\n`
     process.stderr.write(`${messageOf(thrown)}\n${hint}See 'skepd --help'.\n`)

@@ -3,7 +3,9 @@ import type { Clock } from '#base/clock.js'
 import { messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { fileStamp, knownRuntimes, searchedFolders, type InstalledPrograms } from '#engine/runtime/programs.js'
+import { deepEqual } from '#model/schema/equality.js'
 import type { findTools, HostTools } from './host-check.js'
+import { describeLack, type HostLack } from './host-lack.js'
 
 /** ldconfig rewrites it whenever a package brings or takes a library. */
 const libraryCache = '/etc/ld.so.cache'
@@ -23,11 +25,8 @@ interface ProgramWatchDeps {
  * needs the programs asks, and pays for a look at their files.
  */
 export class ProgramWatch {
-  /**
-   * The faults that would keep the daemon from starting now, as `findTools` words them. The last good programs stay in
-   * use.
-   */
-  missing: readonly string[] = []
+  /** The faults that would keep the daemon from starting now. The last good programs stay in use. */
+  missing: readonly HostLack[] = []
   private programs: InstalledPrograms
   private readonly paths: string[]
   private stamps: string
@@ -66,9 +65,9 @@ export class ProgramWatch {
     const hasChanged = stamps !== this.stamps || this.missing.length > 0
     const { missing, tools } = await this.deps
       .findTools()
-      .catch((thrown: unknown) => ({ missing: [`programs: ${messageOf(thrown)}`], tools: undefined }))
-    if (missing.join() !== this.missing.join() && missing.length > 0)
-      log.error('this host has lost something that skepd needs', { missing })
+      .catch((thrown: unknown) => ({ missing: [{ part: 'programs', fault: messageOf(thrown) }], tools: undefined }))
+    if (!deepEqual(missing, this.missing) && missing.length > 0)
+      log.error('this host has lost something that skepd needs', { missing: missing.map(describeLack) })
     this.stamps = stamps
     this.libraryStamp = libraryStamp
     this.missing = missing

@@ -2,6 +2,7 @@ import { invalid } from '#base/errors.js'
 import { isSameDriver, type CsiDriver } from './data/csi.js'
 import type { CopiedVolume, RestoredVolume } from './data/volume-standby.js'
 import type { NodeId } from './ids.js'
+import { parseDiskProblem, parseNodeMessage, parseProxyProblem } from './monitoring/stored-text.js'
 import type { NodeEncryption } from './networks/network-table.js'
 import type { Meta } from './object.js'
 import type { Resources } from './services/resources.js'
@@ -88,14 +89,18 @@ export interface NodeDescription {
   containerFieldMax?: number
   /** Its storage drivers for cluster volumes. Absent in releases that know no such volumes. */
   csi?: { drivers: CsiDriver[] }
-  /** Set while it has too little disk space for new tasks. It begins with `shortOfSpace`. */
+  /** Set while it has too little disk space for new tasks. */
   spaceProblem?: string
-  /** Set while the disk of its data directory refuses writes, or hangs. It begins with `diskFailed` or `diskHangs`. */
+  /** Set while the disk of its data directory refuses writes, or hangs. It is the text of `diskFault`. */
   diskProblem?: string
+  /** Read it with `diskFaultOf`. */
+  diskFault?: DiskFault
   /** The `bootId` under which skepd last saw its host shut down in good order. */
   shutDownBootId?: string
   /** Set while its HTTP proxy does not serve the routes, or not all of them: the cause and the remedy. */
   proxyProblem?: string
+  /** Set if that problem keeps the proxy from starting, and has a remedy. Read it with `proxyFaultOf`. */
+  proxyFault?: ProxyFault
   /** The TCP port for streams from other nodes, at the address in its status. Absent in release 0.1.0. */
   peerPort?: number
   /** Its volumes whose own labels ask for a standby copy. Absent if there are none. */
@@ -106,11 +111,47 @@ export interface NodeDescription {
   restored?: { volumes: RestoredVolume[] }
 }
 
-/** The start of the message of a node whose disk is full. */
-export const shortOfSpace = 'short of disk space'
-/** The starts of the messages of a node whose disk refuses writes, and of one whose disk does not answer. */
-export const diskFailed = 'disk failed'
-export const diskHangs = 'disk hangs'
+export interface DiskFault {
+  /** A disk that has failed refuses writes. One that hangs does not answer. */
+  kind: 'disk-failed' | 'disk-hangs'
+  detail: string
+}
+
+/** What a node's message is about, where that makes a difference. Only the Engine API shows a disk in that message. */
+export type NodeStatusCause = 'unreachable' | 'outdated' | 'short-of-space' | DiskFault['kind']
+
+/** The words with which messages and tables name the trouble of a disk. */
+export const diskLabels = {
+  'short-of-space': 'short of disk space',
+  'disk-failed': 'disk failed',
+  'disk-hangs': 'disk hangs',
+} as const
+
+export const describeDiskFault = ({ kind, detail }: DiskFault): string => `${diskLabels[kind]}: ${detail}`
+
+export function diskFaultOf(node: Pick<Node, 'description'> | undefined): DiskFault | undefined {
+  const { diskProblem, diskFault } = node?.description ?? {}
+  return diskProblem === undefined ? undefined : (diskFault ?? parseDiskProblem(diskProblem))
+}
+
+export interface ProxyFault {
+  cause: string
+  remedy: string
+  /** Set if another program has this port. */
+  takenPort?: number
+}
+
+export function proxyFaultOf(node: Pick<Node, 'description'> | undefined): ProxyFault | undefined {
+  const { proxyProblem, proxyFault } = node?.description ?? {}
+  return proxyProblem === undefined ? undefined : (proxyFault ?? parseProxyProblem(proxyProblem))
+}
+
+export function statusCauseOf({ cause, message }: Node['status']): NodeStatusCause | undefined {
+  return cause ?? (message === '' ? undefined : parseNodeMessage(message))
+}
+
+/** What it means for a node that its daemon has said goodbye. */
+export const restartEffect = `the node keeps its tasks for up to ${restartGraceMs / 60_000} minutes, and gets no new ones`
 
 /** Why the node's disk takes no new task or copy. Undefined if it does. */
 export function diskObstacleOf(node: Pick<Node, 'description'> | undefined): string | undefined {
@@ -119,7 +160,7 @@ export function diskObstacleOf(node: Pick<Node, 'description'> | undefined): str
 
 /** Whether the node's disk refuses writes. Its files may still be readable. */
 export function hasFailedDisk(node: Pick<Node, 'description'> | undefined): boolean {
-  return node?.description?.diskProblem?.startsWith(diskFailed) === true
+  return diskFaultOf(node)?.kind === 'disk-failed'
 }
 
 /** A node's name for users: its own name, or else its host name or id. */
@@ -153,7 +194,15 @@ export interface Node {
   /** The version at which the spec was last changed. Absent if it never was. */
   specChangedAfter?: number
   description?: NodeDescription
-  status: { state: NodeState; message: string; address: string }
+  status: {
+    state: NodeState
+    message: string
+    /** Read it with `statusCauseOf`. */
+    cause?: NodeStatusCause
+    /** For a node that is ready, the fault of its data path. The message adds a remedy. */
+    dataPathFault?: string
+    address: string
+  }
   /** Maintained by the leader. Present while the node is a member of the Raft group. */
   managerStatus?: ManagerStatus
   /** The role in the certificate that the node uses now. It follows `spec.role` with a delay. */

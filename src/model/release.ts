@@ -51,11 +51,6 @@ export function refusalMessage(release: string): string {
   return `${explainOutdated('the node', release)}: ${outdatedRemedy}`
 }
 
-/** Whether a node's status message is a `refusalMessage`, of this release or another. */
-export function isRefusalMessage(message = ''): boolean {
-  return /^the node runs skep \S+, but this swarm needs /.test(message)
-}
-
 function numbersOf(version: string): number[] {
   return (/^\d+\.\d+\.\d+/.exec(version)?.[0] ?? currentRelease).split('.').map(Number)
 }

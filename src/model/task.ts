@@ -8,6 +8,7 @@ import type { Network } from './network.js'
 import { TaskState } from './task-state.js'
 import type { VolumeAttachment } from './volume.js'
 import type { Failure } from './monitoring/failure.js'
+import { parseTaskMark } from './monitoring/stored-text.js'
 
 export interface Task {
   id: TaskId
@@ -47,6 +48,15 @@ export interface Task {
   confinement?: Confinement
 }
 
+/**
+ * - `needs-own-address`: the scheduler asks the allocator for addresses that the task does not share with its slot.
+ * - `imported`: it has completed in another swarm.
+ * - `cut-off`: its node stops it for want of a manager. A daemon that restarts goes on with the stop.
+ */
+export type TaskMark = 'needs-own-address' | 'imported' | 'cut-off'
+
+export const markOf = ({ mark, message }: TaskStatus): TaskMark | undefined => mark ?? parseTaskMark(message)
+
 /** The observed state. It belongs to the manager up to `assigned`, then to the agent. */
 export interface TaskStatus {
   state: TaskState
@@ -57,6 +67,8 @@ export interface TaskStatus {
   err: string
   /** The error as data. Write both with `errorFields`, and read it with `failureOfStatus`. */
   failure?: Failure
+  /** Read it with `markOf`. */
+  mark?: TaskMark
   container?: ContainerStatus
   /** Ports published in host mode, with the numbers that the node chose. */
   ports: PortConfig[]

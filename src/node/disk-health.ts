@@ -3,7 +3,8 @@ import { join } from 'node:path'
 import { withTimeout, type Clock } from '#base/clock.js'
 import { errnoOf, unavailable } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
-import { diskFailed, diskHangs } from '#model/node.js'
+import { describeDiskFault, type DiskFault } from '#model/node.js'
+import { deepEqual } from '#model/schema/equality.js'
 
 /** A wait is counted in steps, so that a daemon which was itself stopped for a while does not blame the disk. */
 const stepMs = 5_000
@@ -13,7 +14,7 @@ const deadAfterSteps = 24
 const answerWaitMs = 2_000
 
 /** Why the file system of the data directory refuses writes. It changes nothing there, and hangs if the disk does. */
-export async function probeDisk(dataRoot: string): Promise<string | undefined> {
+export async function probeDisk(dataRoot: string): Promise<DiskFault | undefined> {
   try {
     await using file = await open(join(dataRoot, 'engine-id'), 'r+')
     // A write of no bytes waits for a frozen file system, and the flush for the device.
@@ -22,15 +23,15 @@ export async function probeDisk(dataRoot: string): Promise<string | undefined> {
   } catch (thrown) {
     const errno = errnoOf(thrown)
     if (errno === 'EROFS' || errno === 'EIO')
-      return `${diskFailed}: the file system of ${dataRoot} is read-only or broken (${errno})`
+      return { kind: 'disk-failed', detail: `the file system of ${dataRoot} is read-only or broken (${errno})` }
   }
   return undefined
 }
 
 interface DiskHealthDeps {
   dataRoot: string
-  probe(dataRoot: string): Promise<string | undefined>
-  /** Called when `problem` or `isDead` changes. */
+  probe(dataRoot: string): Promise<DiskFault | undefined>
+  /** Called when `fault` or `isDead` changes. */
   onChange(): void
   clock: Clock
   log: Logger
@@ -38,14 +39,14 @@ interface DiskHealthDeps {
 
 /** Knows whether the disk of the data directory refuses writes or hangs. The node's regular check of itself drives it. */
 export class DiskHealth {
-  private found: string | undefined
+  private found: DiskFault | undefined
   private probing: Promise<void> | undefined
   private waitedSteps = 0
 
   constructor(private readonly deps: DiskHealthDeps) {}
 
-  /** See `NodeDescription.diskProblem`. */
-  get problem(): string | undefined {
+  /** See `NodeDescription.diskFault`. */
+  get fault(): DiskFault | undefined {
     return this.found
   }
 
@@ -54,8 +55,8 @@ export class DiskHealth {
     return this.waitedSteps >= deadAfterSteps
   }
 
-  /** Returns `problem` after a probe, or after a short wait for it. Callers share one, so a hang holds one thread. */
-  async check(): Promise<string | undefined> {
+  /** Returns `fault` after a probe, or after a short wait for it. Callers share one, so a hang holds one thread. */
+  async check(): Promise<DiskFault | undefined> {
     this.probing ??= this.probe().finally(() => (this.probing = undefined))
     const late = (): Error => unavailable('the disk is slow')
     await withTimeout(this.deps.clock, answerWaitMs, this.probing, late).catch(() => undefined)
@@ -68,20 +69,21 @@ export class DiskHealth {
       this.waitedSteps++
       if (this.waitedSteps === deadAfterSteps) return this.deps.onChange()
       timer = clock.setTimer(stepMs, countStep)
-      if (this.waitedSteps === hangsAfterSteps) this.set(`${diskHangs}: the file system of ${dataRoot} does not answer`)
+      if (this.waitedSteps === hangsAfterSteps)
+        this.set({ kind: 'disk-hangs', detail: `the file system of ${dataRoot} does not answer` })
     }
     let timer = clock.setTimer(stepMs, countStep)
-    const problem = await this.deps.probe(dataRoot)
+    const fault = await this.deps.probe(dataRoot)
     timer.cancel()
     this.waitedSteps = 0
-    this.set(problem)
+    this.set(fault)
   }
 
-  private set(problem: string | undefined): void {
-    if (problem === this.found) return
-    this.found = problem
-    if (problem === undefined) this.deps.log.info('the disk of this node works again')
-    else this.deps.log.error(`this node takes no new tasks: ${problem}`)
+  private set(fault: DiskFault | undefined): void {
+    if (deepEqual(fault, this.found)) return
+    this.found = fault
+    if (fault === undefined) this.deps.log.info('the disk of this node works again')
+    else this.deps.log.error(`this node takes no new tasks: ${describeDiskFault(fault)}`)
     this.deps.onChange()
   }
 }

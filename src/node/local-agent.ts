@@ -34,7 +34,7 @@ import { Sequencer } from '#base/sequencer.js'
 import { newestContainerField } from '#model/containers/container-spec.js'
 import type { CsiRequest, CsiAnswer } from '#model/data/csi.js'
 import type { Network } from '#model/network.js'
-import type { Node, NodeDescription } from '#model/node.js'
+import { describeDiskFault, type Node, type NodeDescription } from '#model/node.js'
 import { answerWaitMaxMs, Answers } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { TaskState } from '#model/task-state.js'
@@ -405,8 +405,9 @@ export class LocalAgent implements AgentSide, Disposable {
       csi: { drivers: storage },
       ...this.copiedVolumes.describe(),
       ...(this.space.problem !== undefined && { spaceProblem: this.space.problem }),
-      ...(this.disk.problem !== undefined && { diskProblem: this.disk.problem }),
+      ...(this.disk.fault && { diskProblem: describeDiskFault(this.disk.fault), diskFault: this.disk.fault }),
       ...(this.proxy.problem !== undefined && { proxyProblem: this.proxy.problem }),
+      ...(this.proxy.fault && { proxyFault: this.proxy.fault }),
     }
   }
 

@@ -13,6 +13,7 @@ import { nodeName, NodeState } from '#model/node.js'
 import { isOneOff } from '#model/jobs/one-off.js'
 import { taskName, type Task } from '#model/task.js'
 import { isTerminal, TaskState, taskStateName } from '#model/task-state.js'
+import { TunnelError } from '#wire/tunnel/tunnel-client.js'
 
 // These functions read this manager's own copy of the store, so they also answer without a leader.
 
@@ -72,7 +73,7 @@ export async function connectNode(manager: Manager, ref: string, user: ApiUser):
     if (isAway && !manager.raft.leader())
       throw unavailable(`cannot reach node ${name}: ${managerNeeded.noLeader().message}`, thrown)
     const reason = messageOf(thrown)
-    const text = reason.startsWith(`node ${name} `) ? reason : `cannot reach node ${name}: ${reason}`
+    const text = thrown instanceof TunnelError ? reason : `cannot reach node ${name}: ${reason}`
     throw isAway ? unavailable(`${text}. ${remedy}`, thrown) : new StatusError(kind, text, { cause: thrown })
   }
 }

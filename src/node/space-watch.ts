@@ -1,7 +1,7 @@
 import type { StatsFs } from 'node:fs'
 import { alignedDelayMs, type Clock, type Timer } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
-import { shortOfSpace } from '#model/node.js'
+import { diskLabels } from '#model/node.js'
 
 /** A file system is short of space below this share, but a large one only below the amounts. */
 const shareMin = 0.05
@@ -15,10 +15,10 @@ const checkPeriodMs = 2_000
 export function shortageOf(path: string, stats: StatsFs, factor = 1): string | undefined {
   const { bsize, blocks, bavail, files, ffree } = stats
   const bytes = factor * Math.min(bytesMin, shareMin * blocks * bsize)
-  if (bavail * bsize < bytes) return `${shortOfSpace}: the file system of ${path} is full, or nearly so`
+  if (bavail * bsize < bytes) return `${diskLabels['short-of-space']}: the file system of ${path} is full, or nearly so`
   // A file system without a limit of files reports 0.
   if (ffree < factor * Math.min(filesMin, shareMin * files))
-    return `${shortOfSpace}: the file system of ${path} has run out of inodes, or nearly so`
+    return `${diskLabels['short-of-space']}: the file system of ${path} has run out of inodes, or nearly so`
   return undefined
 }
 

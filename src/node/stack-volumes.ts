@@ -4,7 +4,7 @@ import { protectedError } from '#model/access/protection.js'
 import { matchesStack } from '#model/access/user.js'
 import { keptAsideLabel } from '#model/data/kept-volume.js'
 import type { PruneLimits } from '#model/services/service-needs.js'
-import { stackLabel, volumeIsNeeded, type VolumeRemoval } from '#model/stacks/stack.js'
+import { stackLabel, type VolumeRemoval } from '#model/stacks/stack.js'
 import type { AgentHost } from './agent-host.js'
 
 /** The containers of a removed service are deleted a moment after its tasks have ended. */
@@ -41,7 +41,10 @@ export async function removeStackVolumes(
       try {
         const isNeeded = needs.volumes.includes(name)
         if (!isNeeded) await volumes.remove(name, false)
-        results.set(name, { name, error: isNeeded ? volumeIsNeeded : '' })
+        results.set(
+          name,
+          isNeeded ? { name, error: 'a service mounts it, or would after a rollback', isNeeded } : { name, error: '' },
+        )
       } catch (thrown) {
         if (kindOf(thrown) !== 'conflict' || clock.monotonicMs() >= deadlineMs)
           results.set(name, { name, error: kindOf(thrown) === 'notFound' ? '' : messageOf(thrown) })

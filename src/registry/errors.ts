@@ -42,6 +42,11 @@ export class ConnectionError extends Error {
   ) {
     super(message, { cause })
   }
+
+  /** Whether the server's certificate could not be verified. */
+  get isUntrusted(): boolean {
+    return isCertificateProblem(errnoOf(this.cause) ?? '')
+  }
 }
 
 /** The content differs from what the registry or manifest announced. Retrying would not help. */

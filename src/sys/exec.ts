@@ -79,6 +79,17 @@ export interface Filter {
 /** The program does not exist. */
 export class NoProgramError extends Error {}
 
+/** The program behind a connection has failed. `end` is its signal or exit code, and `said` its standard error. */
+export class ProgramEndError extends Error {
+  constructor(
+    readonly program: string,
+    readonly end: string,
+    readonly said: string,
+  ) {
+    super(`${program} ended with ${end}${said && `: ${said}`}`)
+  }
+}
+
 /** A program failed. The message is its standard error. */
 export class FilterError extends Error {}
 
@@ -169,11 +180,7 @@ export function programConnection(
   child.once('error', (cause) => fail(startFailure(program, cause)))
   child.once('close', (code, signal) => {
     if (code === 0 || connection.destroyed) connection.push(null)
-    else
-      fail(
-        new Error(`${program} ended with ${signal ?? `exit code ${String(code)}`}${said.trim() && `: ${said.trim()}`}`),
-        code,
-      )
+    else fail(new ProgramEndError(program, signal ?? `exit code ${String(code)}`, said.trim()), code)
   })
   return connection
 }

@@ -6,6 +6,7 @@ import { nullLogger } from '#base/log.js'
 import { unstartedCheckFindings } from '#daemon/doctor/pressure-findings.js'
 import { runtimeFindings } from '#daemon/doctor/runtime-findings.js'
 import { checkHost, type HostTools } from '#daemon/host-check.js'
+import type { HostLack } from '#daemon/host-lack.js'
 import { ProgramWatch } from '#daemon/program-watch.js'
 import { refreshPrograms } from '#engine/containers/life/installed-programs.js'
 import { findProgram, knownRuntimes, versionOf } from '#engine/runtime/programs.js'
@@ -28,13 +29,15 @@ describe('an engine whose runtime is removed with another package', function () 
   const listSpares = (): string[] => readdirSync(host.engine.context.paths.spareRuntimesDir)
 
   /** The check of a host that has only the runtimes in the test's directory. */
-  async function findTools(): Promise<{ missing: string[]; tools?: HostTools }> {
+  async function findTools(): Promise<{ missing: HostLack[]; tools?: HostTools }> {
     const runtimes: HostTools['runtimes'] = []
     for (const name of knownRuntimes) {
       const version = await versionOf(pathOf(name))
       if (version !== undefined) runtimes.push({ name, path: pathOf(name), version })
     }
-    return runtimes.length > 0 ? { missing: [], tools: { ...ofMachine, runtimes } } : { missing: ['no runtime'] }
+    return runtimes.length > 0
+      ? { missing: [], tools: { ...ofMachine, runtimes } }
+      : { missing: [{ part: 'OCI runtime', fault: 'none is installed' }] }
   }
 
   async function startDaemon(): Promise<void> {
@@ -107,7 +110,7 @@ describe('an engine whose runtime is removed with another package', function () 
     writeFileSync(pathOf('runc'), '#!/bin/sh\nexit 1\n')
     assert.equal(await exec('web'), 'within')
     await run('meanwhile')
-    assert.deepEqual(watch.missing, ['no runtime'])
+    assert.deepEqual(watch.missing, [{ part: 'OCI runtime', fault: 'none is installed' }])
     assert.equal(await exec('meanwhile'), 'within')
     await host.engine.kill('meanwhile', 'KILL')
   })

@@ -220,7 +220,8 @@ describe('execs on the real kernel', function () {
       engine.find(id).record.state.health
     try {
       await engine.start(id)
-      await eventually('three checks have not started', () => whyChecksDoNotStart(health()?.log ?? []) === 'EAGAIN')
+      await eventually('three checks have not started', () => whyChecksDoNotStart(health()) !== undefined)
+      assert.deepEqual(whyChecksDoNotStart(health()), { kind: 'shortage', detail: 'EAGAIN' })
       assert.deepEqual([health()?.status, health()?.failingStreak], ['starting', 0])
     } finally {
       runtime.exec = exec

@@ -139,7 +139,11 @@ describe('faults of backups with restic', function () {
     writeFileSync(pack, Buffer.from(content).fill(0, 200_000, 200_100))
     clockAheadMs = dayMs
     await host.start(clock)
-    for (let n = 0; n < 2; n++) await assert.rejects(host.backups.check(call), /the repository is damaged .*pack/i)
+    for (let n = 0; n < 2; n++)
+      await assert.rejects(host.backups.check(call), {
+        errorCode: 'repository-damaged',
+        message: /the repository is damaged .*pack/i,
+      })
     writeFileSync(pack, content)
     await host.backups.check(call)
     clockAheadMs = 0

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { join } from 'node:path'
 import { copyService } from '#agent/data/moves/move-records.js'
 import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
-import { unknownMove, type StepReport } from '#model/data/volume-move-steps.js'
+import type { StepReport } from '#model/data/volume-move-steps.js'
 import type { ServiceId } from '#model/ids.js'
 import { eventually } from '../support/eventually.js'
 import { ManualClock } from '../support/clocks/manual-clock.js'
@@ -105,7 +105,7 @@ describe('the steps of a move on its nodes', () => {
       source.store.isReadOnly = false
       if (isRestarted) {
         await source.start()
-        await assert.rejects(steps.setAside(), new RegExp(unknownMove))
+        await assert.rejects(steps.setAside(), { errorCode: 'unknown-move' })
         await source.finish({ ...move, step: 'supersede', ageMs: 0 })
       } else await steps.setAside()
       await assertMoved()

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
 import { delay } from '#base/clock.js'
-import { conflict, internal, invalid, notFound, unavailable } from '#base/errors.js'
+import { conflict, internal, invalid, notFound } from '#base/errors.js'
 import { groupBy } from '#base/group.js'
 import type { IdSource } from '#base/id.js'
 import type { Bucket } from '#base/key-value.js'
@@ -10,8 +10,8 @@ import type { Moment, VolumeMoments } from '#engine/volume/volume-moments.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
 import { grantCommand } from '#model/access/grant.js'
 import { asksForBackups } from '#model/data/backup-labels.js'
-import { unusableTextsOf } from '#model/data/backup-status.js'
 import { followSeries, haveOneOrigin, nextSeries } from '#model/data/backup-lineage.js'
+import { repositoryError } from '#model/data/repository-faults.js'
 import {
   backedUpWithLabel,
   backupSeriesLabel,
@@ -304,8 +304,10 @@ export class HostBackups implements VolumeBackups {
     let createdMs: number | undefined
     if (isMissing) {
       if (wasUsed && !isForced)
-        throw unavailable(
-          `${unusableTextsOf(repository.name).gone}, though this host has backed up to it: mount its disk, or create a new one with "skep volume backup --init"`,
+        throw repositoryError(
+          'repository-gone',
+          repository.name,
+          ', though this host has backed up to it: mount its disk, or create a new one with "skep volume backup --init"',
         )
       const mayRace = request.isScheduled === true && repository.isOnServer
       if (mayRace) await delay(clock, Number.parseInt(ids.hexId().slice(0, 8), 16) % creationSpreadMs, request.signal)

@@ -1,7 +1,6 @@
 import type { Clock } from '#base/clock.js'
-import { internal } from '#base/errors.js'
 import type { Bucket } from '#base/key-value.js'
-import { unusableTextsOf } from '#model/data/backup-status.js'
+import { repositoryError } from '#model/data/repository-faults.js'
 import type { ResticRepository } from './repository.js'
 
 /** How far this host has come in reading a repository back, by the repository's name. */
@@ -40,7 +39,7 @@ export async function checkRepository({ checks, clock }: CheckDeps, repository: 
   if (!record.isSound || end.code !== 0) await checks.put(repository.name, { ...record, isSound: end.code === 0 })
   if (end.code === 0) return
   if (/repository contains errors|LoadIndex returned errors/.test(end.messages))
-    throw internal(`${unusableTextsOf(repository.name).damaged}: ${end.messages}`)
+    throw repositoryError('repository-damaged', repository.name, `: ${end.messages}`)
   throw repository.explain('check the repository', end)
 }
 

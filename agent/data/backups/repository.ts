@@ -11,7 +11,7 @@ import {
   type Credentials,
   type Repository,
 } from '#model/data/backup-repository.js'
-import { unusableTextsOf } from '#model/data/backup-status.js'
+import { repositoryError } from '#model/data/repository-faults.js'
 import type { BackupCall } from '#model/data/volume-backup.js'
 import { DeadLocks, lockWatchMs, undeletablePattern } from './dead-locks.js'
 import type { LockOwners } from './lock-owners.js'
@@ -86,7 +86,7 @@ export class ResticRepository {
     if (absentPattern.test(end.messages)) return false
     const { RESTIC_PASSWORD: ofPassword = 'correct RESTIC_PASSWORD in the credentials', ...ofKeys } = this.strayText
     if (/wrong password or no key found/.test(end.messages))
-      throw invalid(`${unusableTextsOf(this.name).wrongPassword}: ${ofPassword}`)
+      throw repositoryError('repository-password', this.name, `: ${ofPassword}`)
     if (damagedKeyPattern.test(end.messages)) throw this.explain('open the repository', end)
     const suspects = this.access.repository.kind === 'sftp' ? 'SSH_KNOWN_HOSTS and SSH_PRIVATE_KEY' : 'the credentials'
     const [remedy = `Check its address, and ${suspects}`] = Object.values(ofKeys)

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { lstat, mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { delay, type Clock } from '#base/clock.js'
-import { conflict, internal, invalid } from '#base/errors.js'
+import { conflict, internal, invalid, StatusError } from '#base/errors.js'
 import type { Bucket } from '#base/key-value.js'
 import { syncFileSystem } from '#engine/kernel/files.js'
 import { makeDataFolder } from '#engine/volume/capture/subvolumes.js'
@@ -74,8 +74,10 @@ export class Restorer {
         ? running
         : volumes.holdersOf(name).filter((holder) => isLast || !isCapture(holder))
     if (users.length > 0)
-      throw conflict(
+      throw new StatusError(
+        'conflict',
         `volume ${name} is in use by container ${users.join(', ')}: stop it with "skep stop", or its service with "${generalStopCommand}", and restore again`,
+        { errorCode: 'volume-in-use' },
       )
   }
 

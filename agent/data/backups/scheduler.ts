@@ -1,20 +1,22 @@
 import { TimeLimit, type Clock, type Timer } from '#base/clock.js'
-import { messageOf, StatusError, unavailable } from '#base/errors.js'
+import { errorCodeOf, messageOf, StatusError, unavailable, type ErrorCode } from '#base/errors.js'
 import { groupBy } from '#base/group.js'
 import type { Bucket } from '#base/key-value.js'
 import type { Logger } from '#base/log.js'
 import { Sequencer } from '#base/sequencer.js'
 import { asksForBackups, type Labels } from '#model/data/backup-labels.js'
-import type { BackupOrder, BackupReports, LastBackup, ScheduleState } from '#model/data/backup-record.js'
+import {
+  repositoryFaults,
+  type BackupOrder,
+  type BackupReports,
+  type LastBackup,
+  type RepositoryFault,
+  type ScheduleState,
+} from '#model/data/backup-record.js'
 import { afterRun, applySettings, newerBackup, nextRunMs, overdueAtMs } from '#model/data/backup-schedule.js'
 import { parseBackupLabels, type BackupSettings } from '#model/data/backup-settings.js'
-import {
-  backupEventsOf,
-  backupStatusOf,
-  damagedRepositoryText,
-  unusableTextsOf,
-  type BackupStatus,
-} from '#model/data/backup-status.js'
+import { backupEventsOf, backupStatusOf, type BackupStatus } from '#model/data/backup-status.js'
+import { describeRepositoryFault, hasRepositoryFault } from '#model/data/repository-faults.js'
 import { creationField, type BackupCall, type BackupRequest, type VolumeBackup } from '#model/data/volume-backup.js'
 import { stampField } from '#model/data/volume-stamp.js'
 import { deepEqual } from '#model/schema/equality.js'
@@ -221,6 +223,7 @@ export class BackupScheduler implements AsyncDisposable {
     using limit = new TimeLimit(clock, runTimeoutMs, tooLong, this.stopped.signal)
     let last: LastBackup | undefined
     let error = ''
+    let errorCode: ErrorCode | undefined
     let errorPrefix = ''
     let pauseMs = 0
     let isChecked = false
@@ -251,16 +254,21 @@ export class BackupScheduler implements AsyncDisposable {
     } catch (thrown) {
       if (!this.stopped.signal.aborted) {
         error = `${errorPrefix}${messageOf(thrown)}`
+        errorCode = errorCodeOf(thrown)
         log.warn('a scheduled backup has failed', { volume, err: thrown })
       } else if (!last) return
       // A check that was interrupted has not shown that the damage is gone.
-      else if (started.schedule.error.includes(damagedRepositoryText)) error = started.schedule.error
+      else if (hasRepositoryFault(started.schedule, 'repository-damaged', repository)) {
+        error = started.schedule.error
+        errorCode = 'repository-damaged'
+      }
     }
     const run = {
       startedMs,
       endedMs: clock.nowMs(),
       isMade: last !== undefined,
-      error: withEarlierFinding(error, started.schedule, { isMade: last !== undefined, isChecked }),
+      isPauseLimit: errorCode === 'pause-limit',
+      ...withEarlierFaults(error, errorCode, started.schedule, { isMade: last !== undefined, isChecked }),
     }
     await this.changes.run(async () => {
       const entry = entries.get(volume)
@@ -276,14 +284,22 @@ export class BackupScheduler implements AsyncDisposable {
 }
 
 /** A run that fails for another reason has not shown that the repository is back, or whole again. */
-function withEarlierFinding(
+function withEarlierFaults(
   error: string,
-  { settings, error: earlier }: ScheduleState,
+  code: ErrorCode | undefined,
+  earlier: ScheduleState,
   { isMade, isChecked }: { isMade: boolean; isChecked: boolean },
-): string {
-  const { gone, wrongPassword, damaged } = unusableTextsOf(settings.repository)
-  const open = [...(isMade ? [] : [gone, wrongPassword]), ...(isChecked ? [] : [damaged])]
-  const kept = error === '' ? undefined : open.find((text) => earlier.includes(text) && !error.includes(text))
-  const note = kept === undefined ? '' : ` (earlier: ${kept})`
-  return `${error.slice(0, Math.max(0, errorLengthMax - note.length))}${note}`
+): Pick<ScheduleState, 'error' | 'unusable'> {
+  if (error === '') return { error }
+  const { repository } = earlier.settings
+  const isOpen = (fault: RepositoryFault): boolean => (fault === 'repository-damaged' ? !isChecked : !isMade)
+  const kept = repositoryFaults.filter(
+    (fault) => fault !== code && isOpen(fault) && hasRepositoryFault(earlier, fault, repository),
+  )
+  const faults = repositoryFaults.filter((fault) => fault === code || kept.includes(fault))
+  const note = kept.map((fault) => ` (earlier: ${describeRepositoryFault(fault, repository)})`).join('')
+  return {
+    error: `${error.slice(0, Math.max(0, errorLengthMax - note.length))}${note}`,
+    ...(faults.length > 0 && { unusable: { repository, faults } }),
+  }
 }

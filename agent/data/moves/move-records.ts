@@ -1,4 +1,4 @@
-import { conflict } from '#base/errors.js'
+import { StatusError } from '#base/errors.js'
 import type { Bucket } from '#base/key-value.js'
 import type { CaptureDeps } from '#engine/volume/capture/capturer.js'
 import type { TreeSize } from '#engine/volume/tree-size.js'
@@ -6,7 +6,7 @@ import type { VolumeMoments } from '#engine/volume/volume-moments.js'
 import type { RunningUser } from '#engine/volume/volume-record.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
 import type { ContentHistory } from '#model/data/volume-loss.js'
-import { unknownMove, type Departure } from '#model/data/volume-move-steps.js'
+import type { Departure } from '#model/data/volume-move-steps.js'
 import type { Peers } from '#wire/peer/peers.js'
 
 /**
@@ -43,8 +43,9 @@ export function isOver(record: MoveRecord | undefined): boolean {
 }
 
 export function outOfOrder(moveId: string, step: string, record: MoveRecord | undefined): Error {
-  const state = record ? `it is in the state "${record.state}"` : unknownMove
-  return conflict(`the step "${step}" does not fit move ${moveId}: ${state} on this node; move the volume again`)
+  const state = record ? `it is in the state "${record.state}"` : 'it is unknown'
+  const message = `the step "${step}" does not fit move ${moveId}: ${state} on this node; move the volume again`
+  return new StatusError('conflict', message, { errorCode: record ? undefined : 'unknown-move' })
 }
 
 /** The service of `Peers` that sends a volume. Its request is a `CopyRequest` and a `WantedCopy`. */

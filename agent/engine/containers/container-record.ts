@@ -70,7 +70,12 @@ export interface HealthRecord {
   status: 'starting' | 'healthy' | 'unhealthy'
   failingStreak: number
   log: HealthcheckResult[]
+  /** Set if the host could not start the latest checks. */
+  unstarted?: { count: number; fault: HostFault }
 }
+
+/** Why the host cannot start a check: its OCI runtime does not work, or it is short of what `detail` names. */
+export type HostFault = { kind: 'runtime' } | { kind: 'shortage'; detail: string }
 
 /** Another container, and its name for this one. */
 export interface LinkRecord {

@@ -45,6 +45,8 @@ export class Container {
   readonly pendingStarts = new Set<Promise<void>>()
   /** Set while it runs with health checks. */
   healthChecks: HealthChecks | undefined
+  /** The reason, if the error of its state is a `StartRefusal`. */
+  startRefusal: string | undefined
   /** Set while it waits for a restart by its policy. */
   restartTimer: Timer | undefined
   /** Set while its record could not be saved. */

@@ -31,6 +31,7 @@ interface VulnerabilityLimits {
     platform: string | undefined,
     signal: AbortSignal,
     labels?: Record<string, string>,
+    severeRemedy?: string,
   ): Promise<void>
 }
 
@@ -75,10 +76,9 @@ export class ImageGate {
     trust.requireProof(content.manifest.digest, name)
     if (!hasLimit) return
     await withScannableImage(store, content, signal, (id) =>
-      scans.requireWithinLimit(id, undefined, signal).catch((cause: unknown) => {
-        // Users do not know the id, and cannot scan an image that is gone again.
-        const reason = messageOf(cause).replace(/\. "skep image scan .*/, ': upgrade the plugin')
-        throw new StatusError(kindOf(cause), reason.replaceAll(id, familiarName(name)), { cause })
+      // Users do not know the id, and cannot scan an image that is gone again.
+      scans.requireWithinLimit(id, undefined, signal, undefined, 'Upgrade the plugin').catch((cause: unknown) => {
+        throw new StatusError(kindOf(cause), messageOf(cause).replaceAll(id, familiarName(name)), { cause })
       }),
     )
   }

@@ -1,5 +1,6 @@
 import { anySignal } from '#base/abort.js'
-import { kindOf, messageOf, StatusError, type ErrorKind } from '#base/errors.js'
+import { kindOf, messageOf, type ErrorKind, type StatusError } from '#base/errors.js'
+import { StartRefusal } from '#model/containers/start-refusal.js'
 import type { Digest } from '../image/descriptor.js'
 import type { ImageGate } from '../image/image-gate.js'
 import { parseReference, type Reference } from '#model/images/image-reference.js'
@@ -41,7 +42,7 @@ export async function admitPlugin(deps: PluginAdmissionDeps, record: PluginRecor
   const name = { ...parseReference(record.reference), ...(sourceTag !== undefined && { tag: sourceTag }) }
   const admit = (): Promise<void> => gate.admitPlugin(name, { ...content, owner: id }, signal)
   const refusal = (why: string, cause: unknown, kind: ErrorKind = 'forbidden'): StatusError =>
-    new StatusError(kind, `cannot start plugin ${record.name}: ${why}`, { cause })
+    new StartRefusal(kind, `plugin ${record.name}`, why, cause)
   const withName = (cause: unknown): never => {
     throw refusal(messageOf(cause), cause, kindOf(cause))
   }

@@ -1,6 +1,7 @@
 import type { Timer } from '#base/clock.js'
 import { messageOf, StatusError, unavailable } from '#base/errors.js'
 import { Sequencer } from '#base/sequencer.js'
+import { StartRefusal } from '#model/containers/start-refusal.js'
 import { usedCapabilities, type ManagedPlugin, type PluginInterface } from '../plugin-protocol/plugins.js'
 import { restartDelay } from '../runtime/restart-delay.js'
 import { RuntimeError } from '../runtime/runtime-error.js'
@@ -30,6 +31,8 @@ export interface PluginRuns {
 export class PluginControl {
   /** Why an enabled plugin could not be started, while that is retried. */
   startFailure: string | undefined
+  /** The reason, if that failure is a `StartRefusal`. */
+  startRefusal: string | undefined
   private readonly serial = new Sequencer()
   private running: Run | undefined
   private driver: ManagedPlugin | undefined
@@ -202,6 +205,7 @@ export class PluginControl {
     } catch (err) {
       this.running = undefined
       this.startFailure = messageOf(err)
+      this.startRefusal = err instanceof StartRefusal ? err.reason : undefined
       this.deps.log.error('cannot start a plugin', { plugin: this.record.name, err })
       this.restartLater(0)
     }

@@ -145,8 +145,8 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
 
   /** The enabled plugins that cannot be started. */
   startFailures(): { name: string; reason: string }[] {
-    return [...this.controls.values()].flatMap(({ record, startFailure: reason }) =>
-      reason === undefined ? [] : [{ name: record.name, reason }],
+    return [...this.controls.values()].flatMap(({ record, startFailure, startRefusal }) =>
+      startFailure === undefined ? [] : [{ name: record.name, reason: startRefusal ?? startFailure }],
     )
   }
 

@@ -1,13 +1,13 @@
 import { closeSync, constants, openSync, rmSync, writeFileSync, writeSync, mkdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { internal, messageOf, unavailable } from '#base/errors.js'
+import { internal, messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { exec } from '#sys/exec.js'
 import { spawnWithFds, type DescriptorUse, type SpawnedProcess } from '../kernel/spawn.js'
 import { bindMount, unmountAll } from '../kernel/mount.js'
 import type { OciHooks } from './bundle/spec.js'
 import { fileStamp, knownRuntimes } from './programs.js'
-import { brokenRuntimePrefix, failureLogArgs } from './runtime-error.js'
+import { brokenRuntimeError, failureLogArgs } from './runtime-error.js'
 
 /** An OCI runtime that containers can request. */
 export interface RuntimeChoice {
@@ -112,7 +112,7 @@ export class OciRuntime implements Disposable {
     try {
       return spawnWithFds(this.program, args, { descriptors, env: runtimeEnv, cwd: folder })
     } catch (thrown) {
-      throw unavailable(`${brokenRuntimePrefix} ${this.name}: ${messageOf(thrown)}`, thrown)
+      throw brokenRuntimeError(this.name, messageOf(thrown), thrown)
     }
   }
 

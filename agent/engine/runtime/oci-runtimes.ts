@@ -1,10 +1,10 @@
 import { basename, join } from 'node:path'
-import { invalid, unavailable } from '#base/errors.js'
+import { invalid } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { OciRuntime, type RuntimeChoice } from './oci-runtime.js'
 import { knownRuntimes } from './programs.js'
 import { removeFolder } from './remove-folder.js'
-import { brokenRuntimePrefix } from './runtime-error.js'
+import { brokenRuntimeError } from './runtime-error.js'
 import { SpareRuntimes } from './spare-runtimes.js'
 
 /** Docker's names of its default runtime, which Compose files and scripts use. */
@@ -79,7 +79,7 @@ export class OciRuntimes implements Disposable {
     const path = this.spares.find(name)
     if (path !== undefined) return new OciRuntime({ name, path }, this.paths.runtimeRoot)
     if (installed) return installed
-    throw unavailable(`${brokenRuntimePrefix} ${name}: it is not installed; install it again`)
+    throw brokenRuntimeError(name, 'it is not installed; install it again')
   }
 
   isInstalled(name: string): boolean {

@@ -5,6 +5,8 @@ import { StatusError } from '#base/errors.js'
 /** An error of the OCI runtime, with the exit code that clients expect for such a container. */
 export class RuntimeError extends Error {
   override readonly name = 'RuntimeError'
+  /** Whether the runtime has failed without a word, as one that is broken does. */
+  isSilent = false
   constructor(
     message: string,
     /** The shell's exit codes: 127 for a missing program, 126 for one that cannot be run, 128 otherwise. */
@@ -14,8 +16,13 @@ export class RuntimeError extends Error {
   }
 }
 
-/** Begins the message for a runtime whose own program is gone or cannot be started. */
-export const brokenRuntimePrefix = 'cannot run the OCI runtime'
+/** The error for a runtime whose own program is gone or cannot be started. */
+export function brokenRuntimeError(name: string, reason: string, cause?: unknown): StatusError {
+  return new StatusError('unavailable', `cannot run the OCI runtime ${name}: ${reason}`, {
+    cause,
+    errorCode: 'broken-runtime',
+  })
+}
 
 /** Docker's prefix of the message for each runtime command, and the default exit code. */
 const occasions = {
@@ -80,11 +87,10 @@ export function toStatusError(thrown: unknown): unknown {
  * so `said` is empty.
  */
 export function execFailure(folder: string, program?: string, said = ''): RuntimeError {
-  return runtimeError(
-    readFailure(join(folder, failureLog)) ?? (tailOfOutput(said) || 'the runtime does not say why'),
-    program,
-    'exec',
-  )
+  const words = readFailure(join(folder, failureLog)) ?? tailOfOutput(said)
+  const error = runtimeError(words || 'the runtime does not say why', program, 'exec')
+  error.isSilent = words === ''
+  return error
 }
 
 const wordsCharactersMax = 500

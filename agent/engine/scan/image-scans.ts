@@ -111,6 +111,7 @@ export class ImageScans {
     platform: string | undefined,
     signal: AbortSignal,
     labels?: Readonly<Record<string, string>>,
+    severeRemedy = `"skep image scan ${ref}" lists them`,
   ): Promise<void> {
     const limit = lowestLimit(this.deps.limit, labels?.[vulnerabilityLimitLabel])
     if (!limit) return
@@ -132,7 +133,7 @@ export class ImageScans {
         `image ${ref} was refused: ${cause}, and ${limit.setting} is ${limit.severity}. ${remedy}`,
       )
     const found = severe.map((severity) => `${counts[severity]} ${severity}`).join(', ')
-    if (severe.length > 0) throw refusal(`it has vulnerabilities (${found})`, `"skep image scan ${ref}" lists them`)
+    if (severe.length > 0) throw refusal(`it has vulnerabilities (${found})`, severeRemedy)
     const unchecked = this.uncheckedOf(image.id)
     if (unchecked.length > 0 && !this.deps.allowUnchecked)
       throw refusal(

@@ -2,7 +2,7 @@ import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { anySignal, unlessAborted } from '#base/abort.js'
 import { must } from '#base/assert.js'
-import { conflict } from '#base/errors.js'
+import { conflict, StatusError } from '#base/errors.js'
 import { goDuration } from '#base/human-duration.js'
 import type { IdSource } from '#base/id.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
@@ -258,8 +258,10 @@ export class VolumeMoments {
       const late = new AbortController()
       const giveUp = (): void =>
         late.abort(
-          conflict(
+          new StatusError(
+            'conflict',
             `the copy of volume ${names[0]} was given up after a pause of ${goDuration(pauseMaxMs * 1e6)}: allow more with the volume's label ${maxPauseLabel}, stop its containers, or keep the data root on xfs or btrfs`,
+            { errorCode: 'pause-limit' },
           ),
         )
       const timer = frozenCount > 0 ? clock.setTimer(pauseMaxMs, giveUp) : undefined

@@ -36,7 +36,9 @@ export function startDueRun(tx: WriteTx, id: string, schedule: JobSchedule, nowM
         : hasWaited
           ? 'only one run is queued'
           : 'the swarm had no leader, or the clock jumped'
-    record('run-missed', `missed the runs from ${formatTime(missedMs)} on: ${cause}`)
+    const missed = { summary: `missed the runs from ${formatTime(missedMs)} on`, cause }
+    tx.update('service', { ...getScheduled(tx, id), runs: { ...runs, cursor, missed } })
+    record('run-missed', `${missed.summary}: ${cause}`)
   }
   if (dueMs === undefined) return cursor.nextMs
   if (obstacle !== undefined) record('run-skipped', `skipped the run of ${formatTime(dueMs)}: ${obstacle}`)

@@ -26,7 +26,7 @@ export interface RunView {
   nowMs: number
 }
 
-export type RunOutcome = Pick<JobRun, 'state' | 'exitCode' | 'error' | 'failure'>
+export type RunOutcome = Pick<JobRun, 'state' | 'stopCause' | 'exitCode' | 'error' | 'failure'>
 
 export interface RunPlan {
   /** `tries` is the number that the slot has used. */

@@ -1,6 +1,6 @@
 import { must } from '#base/assert.js'
 import { conflict, invalid } from '#base/errors.js'
-import { replacedRunError, type JobRun, type JobRuns } from '#model/jobs/job-runs.js'
+import type { JobRun, JobRuns } from '#model/jobs/job-runs.js'
 import type { JobSchedule } from '#model/jobs/job-schedule.js'
 import type { Service } from '#model/service.js'
 import { withoutOutput } from '#model/monitoring/failure.js'
@@ -49,7 +49,7 @@ export function startRun(
   const number = (before.jobStatus?.jobIteration ?? 0) + 1
   if (overlap === 'replace')
     for (const old of activeRuns(before))
-      endRun(tx, id, old, { state: 'stopped', error: replacedRunError(number) }, nowMs)
+      endRun(tx, id, old, { state: 'stopped', stopCause: 'replaced', error: `run ${number} replaced it` }, nowMs)
   const run: JobRun = {
     number,
     ...(scheduledMs !== undefined && { scheduledMs }),

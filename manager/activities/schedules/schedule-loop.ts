@@ -1,6 +1,6 @@
 import { kindOf } from '#base/errors.js'
 import { goDuration } from '#base/human-duration.js'
-import { timedOutRunError, type JobRun } from '#model/jobs/job-runs.js'
+import type { JobRun } from '#model/jobs/job-runs.js'
 import { isScheduleLabel, type JobSchedule } from '#model/jobs/job-schedule.js'
 import type { Service } from '#model/service.js'
 import { isPlaced } from '#model/task.js'
@@ -144,11 +144,13 @@ class Schedules implements LoopHandler {
     retireTasks(tx, id, schedule, budget)
     for (const [run, ageMs] of ages) {
       const leftMs = schedule.timeoutMs - ageMs
-      const stop = (error: string): void => endRun(tx, id, run, { state: 'stopped', error }, clock.nowMs())
-      if (run.scheduledMs !== undefined && holdsSchedules(tx)) stop('the swarm was restored from a backup')
+      const stop = (stopCause: NonNullable<JobRun['stopCause']>, error: string): void =>
+        endRun(tx, id, run, { state: 'stopped', stopCause, error }, clock.nowMs())
+      if (run.scheduledMs !== undefined && holdsSchedules(tx))
+        stop('swarm-restored', 'the swarm was restored from a backup')
       else wakeAtMs = Math.min(wakeAtMs, advanceRun(tx, id, run, context))
       if (!activeRuns(getScheduled(tx, id)).some(({ number }) => number === run.number)) continue
-      if (leftMs <= 0) stop(`${timedOutRunError} of ${goDuration(schedule.timeoutMs * 1e6)}`)
+      if (leftMs <= 0) stop('time-limit', `it reached its time limit of ${goDuration(schedule.timeoutMs * 1e6)}`)
       else wakeAtMs = Math.min(wakeAtMs, clock.nowMs() + leftMs)
     }
     if (ages.size > 0 || tx.tasksByService(id).some(isPlaced)) this.busy.add(id)

@@ -11,6 +11,7 @@ import { openRolloutOf } from '#model/services/rollout-record.js'
 import { describeHold, resumeRemedy } from '#model/stacks/stack-hold.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { holdsSchedules, scheduleHoldRemedy } from '../../activities/rules/schedule-hold.js'
+import { Refusal } from '../../specs/access/refusal.js'
 import { holdOf } from '../../stacks/rules/hold.js'
 import { sourceOf } from '../../stacks/rules/source.js'
 import type { Jobs } from '../../store/loop-jobs.js'
@@ -46,7 +47,7 @@ class ImageFollower implements LoopHandler {
   private readonly tags: TagWatch
   private readonly jobs: Jobs<ImageUpdate>
   /** Why the last attempt has failed, by the keys of jobs. */
-  private readonly errors = new Map<string, string>()
+  private readonly errors = new Map<string, Wait>()
   private faults: Fault[] = []
   private isDue = false
 
@@ -64,7 +65,7 @@ class ImageFollower implements LoopHandler {
           isCurrent: () => this.isCurrent(update),
           signal,
         }),
-      onFailure: (update, thrown) => void this.errors.set(keyOf(update), messageOf(thrown)),
+      onFailure: (update, thrown) => void this.errors.set(keyOf(update), waitOfRefusal(thrown)),
       pauseMs: (failures) => Math.min(pauseMaxMs, pauseMinMs * 2 ** (failures - 1)),
       onEnd: onNews,
     })
@@ -195,7 +196,7 @@ class ImageFollower implements LoopHandler {
       return [{ code: 'image-available', subject, level: 'warning', message, remedy }]
     }
     const refusal = this.errors.get(keyOf({ stack: stackOf(service), image }))
-    const wait = this.findWait(tx, service, watched) ?? (refusal === undefined ? undefined : waitOfRefusal(refusal))
+    const wait = this.findWait(tx, service, watched) ?? refusal
     if (!wait) return []
     const { cause, ...rest } = wait
     const message = `The new image ${tag} (${shortId(digest)}) of ${name} is not deployed. ${asSentence(cause)}`
@@ -207,10 +208,9 @@ const stackOf = ({ spec }: Service): string => spec.labels[stackLabel] ?? ''
 
 const updateCommand = ({ spec }: Service, tag: string): string => `skep service update --image ${tag} ${spec.name}`
 
-/** The refusal for missing grants ends with the command that gives them. */
-function waitOfRefusal(refusal: string): Wait {
-  const [cause = '', ...more] = refusal.split('\n')
-  const remedy = more.filter((line) => /^(WARNING|An admin)/.test(line)).join(' ')
+function waitOfRefusal(thrown: unknown): Wait {
+  const [cause = ''] = messageOf(thrown).split('\n')
+  const remedy = thrown instanceof Refusal ? thrown.remedy.replaceAll('\n', ' ') : ''
   return { level: 'problem', cause, remedy: remedy || problemCodes['image-waiting'].remedy }
 }
 

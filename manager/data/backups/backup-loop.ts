@@ -1,7 +1,7 @@
 import { groupBy } from '#base/group.js'
 import { mountsWithBackups } from '#model/data/backup-labels.js'
 import type { BackupOrder, BackupRecord, LastBackup, ScheduleState } from '#model/data/backup-record.js'
-import { applySettings, overdueAtMs } from '#model/data/backup-schedule.js'
+import { applySettings, overdueAtMs, withProgress } from '#model/data/backup-schedule.js'
 import { hasEnded } from '#model/data/volume-move.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
@@ -217,7 +217,8 @@ function nextRecord(
   const { id, volume, nodeId, nodeName, settings } = plan
   const old = tx.get('volumeBackup', id)
   const isNews = old?.schedule && report && report.progress.endedMs > old.schedule.endedMs
-  const known: ScheduleState | undefined = old?.schedule && { ...old.schedule, ...(isNews && report.progress) }
+  const known: ScheduleState | undefined =
+    old?.schedule && (isNews ? withProgress(old.schedule, report.progress) : old.schedule)
   const state = withoutHeldTime(tx, applySettings(known, plan, nowMs))
   // A node must not choose the secret that a later restore sends to it, nor the repository.
   const made: LastBackup | undefined =

@@ -1,4 +1,4 @@
-import type { BackupReports, LastBackup, BackupReport } from '#model/data/backup-record.js'
+import { repositoryFaults, type BackupReport, type BackupReports, type LastBackup } from '#model/data/backup-record.js'
 import { stampField } from '#model/data/volume-stamp.js'
 
 /** The state of a volume's backups, as its node has reported it. */
@@ -23,6 +23,12 @@ export function readReports({ reports, idleMs }: BackupReports): { reports: Map<
       tookMs: limitNumber(state.tookMs, 24 * 3_600_000),
       tries: limitNumber(state.tries, 100),
       error: limitText(state.error, 1_000),
+      ...(state.unusable && {
+        unusable: {
+          repository: limitText(state.unusable.repository, 1_000),
+          faults: repositoryFaults.filter((fault) => state.unusable?.faults.includes(fault)),
+        },
+      }),
     }
     const made = last && {
       repository: last.repository,

@@ -1,9 +1,9 @@
 import { messageOf } from '#base/errors.js'
 import { groupBy } from '#base/group.js'
 import type { BackupRecord, LastBackup, ScheduleState } from '#model/data/backup-record.js'
-import { unusableTextsOf } from '#model/data/backup-status.js'
 import { isLoopbackHost, serverOf } from '#model/data/repository-server.js'
 import { losesEverything, type DataProtection } from '#model/data/protection.js'
+import { hasRepositoryFault } from '#model/data/repository-faults.js'
 import { goodCopyOf } from '#model/data/volume-standby.js'
 import { NodeState, nodeName } from '#model/node.js'
 import { ask, canAnswer } from '#model/questions/question.js'
@@ -128,7 +128,7 @@ class BackupJudge {
         text: `${text}, but secret ${secret} has another password now (--secret ${former.id} has the former one)`,
       }
     const isLockedOut =
-      schedule?.error.includes(unusableTextsOf(repository).wrongPassword) && schedule.endedMs >= timeMs
+      schedule && hasRepositoryFault(schedule, 'repository-password', repository) && schedule.endedMs >= timeMs
     if (isLockedOut && repository === schedule?.settings.repository && secret === schedule.settings.credentialsFrom)
       return { text: `${text}, which secret ${secret} does not open` }
     const key = `${nodeId} ${homeId} ${repository}`
@@ -146,10 +146,9 @@ class BackupJudge {
 
   /** Whether the run of any volume has missed the repository on its server since. A directory is looked at instead. */
   private isGone({ repository, timeMs }: LastBackup): boolean {
-    const { gone } = unusableTextsOf(repository)
     return (
       !repository.startsWith('/') &&
-      this.failures.some(({ error, endedMs }) => endedMs >= timeMs && error.includes(gone))
+      this.failures.some((state) => state.endedMs >= timeMs && hasRepositoryFault(state, 'repository-gone', repository))
     )
   }
 

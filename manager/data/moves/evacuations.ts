@@ -2,10 +2,10 @@ import { hasEnded } from '#model/data/volume-move.js'
 import { goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
 import { isNodeFlapping } from '#model/hosts/outages.js'
 import { hasFailedDisk, NodeState, type Node } from '#model/node.js'
-import { tasksUsingVolumes } from './groups.js'
 import { MovePlanner } from './plan.js'
 import { createMove, type MoveDeps } from './transitions.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
+import { tasksUsingVolumes } from '../rules/moving-tasks.js'
 
 /* Automatic failover from a node that is ready but half broken. Its data can often be read, so a move comes first. */
 

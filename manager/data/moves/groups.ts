@@ -1,11 +1,11 @@
-import { localVolumeMounts, localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
+import { localVolumeMounts, volumeUserOf } from '#model/data/local-volumes.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import type { VolumeMove } from '#model/data/volume-move.js'
 import type { Service } from '#model/service.js'
-import { isPlaced, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { isWanted } from '../../orchestrator/slots.js'
 import type { ReadTx } from '../../store/store.js'
+import { tasksUsingVolumes } from '../rules/moving-tasks.js'
 import { VolumeHomes } from '../rules/volume-homes.js'
 
 /** A slot of a service that stays with volumes on some node. It may have no task now. */
@@ -48,13 +48,6 @@ export function groupsOfSlots(tx: ReadTx, nodeId: string, slots: Slots): VolumeG
 export function groupWith(groups: readonly VolumeGroup[], volumes: string[]): VolumeGroup {
   const touched = groups.filter((group) => group.volumes.some((name) => volumes.includes(name)))
   return joinGroups([...touched, { volumes, slots: [] }])
-}
-
-/** The tasks on the node that use one of the volumes and have not ended. */
-export function tasksUsingVolumes(tx: ReadTx, nodeId: string, volumes: readonly string[]): Task[] {
-  return tx
-    .tasksByNode(nodeId)
-    .filter((task) => isPlaced(task) && localVolumesOf(task).some(({ name }) => volumes.includes(name)))
 }
 
 /** Whether a service has a volume with one of the names on the node. */

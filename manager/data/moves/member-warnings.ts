@@ -3,11 +3,12 @@ import type { PlannedMove } from '#model/data/volume-move.js'
 import type { NodeMembersJson } from '#model/hosts/node-members.js'
 import { nodeName, type Node } from '#model/node.js'
 import { foreseeDrain } from './drained-tasks.js'
-import { groupsOn, groupWith, tasksUsingVolumes } from './groups.js'
+import { groupsOn, groupWith } from './groups.js'
 import { MemberHosts, slotName, type ServiceSlot } from '../../orchestrator/rules/member-hosts.js'
 import { describeUndrainedMembers, listHostWaits, runningMembersOn } from '../../orchestrator/rules/node-members.js'
 import { budgetOf, describeBudget, findStopWait } from '../../orchestrator/rules/stop-budget.js'
 import type { ReadTx } from '../../store/store.js'
+import { tasksUsingVolumes } from '../rules/moving-tasks.js'
 
 /** Changes nothing. */
 export function describeNodeMembers(tx: ReadTx, nodeId: string): NodeMembersJson {

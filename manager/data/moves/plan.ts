@@ -1,17 +1,18 @@
-import { isBeforeSwitch, keepsMembersApart, type PlannedMove } from '#model/data/volume-move.js'
+import { isBeforeSwitch, type PlannedMove } from '#model/data/volume-move.js'
 import type { NodeId } from '#model/ids.js'
-import { Availability, diskHangs, hasFailedDisk, NodeState, nodeName, type Node } from '#model/node.js'
+import { Availability, diskFaultOf, hasFailedDisk, nodeName, NodeState, type Node } from '#model/node.js'
 import { isOpenProblem, problemId } from '#model/monitoring/problem.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { GroupPlacer, notActive } from './group-placer.js'
-import { groupsOn, groupWith, involves, tasksUsingVolumes, type VolumeGroup } from './groups.js'
+import { groupsOn, groupWith, involves, type VolumeGroup } from './groups.js'
 import { MemberHosts } from '../../orchestrator/rules/member-hosts.js'
 import { isWanted } from '../../orchestrator/slots.js'
 import { nodeCount, type Refusal } from '../../scheduler/filters/filter.js'
 import type { ReadTx } from '../../store/store.js'
 import { suggestCopies } from '../rules/promotion-hint.js'
 import { findDirectoryObstacle } from '../rules/directory-homes.js'
+import { tasksUsingVolumes } from '../rules/moving-tasks.js'
 import { VolumeHomes } from '../rules/volume-homes.js'
 
 /** What draining the node would move where. Leaves out volumes that are leaving it already. Changes nothing. */
@@ -31,7 +32,7 @@ type Exclusion = (node: Node) => Refusal | undefined
 
 const tried: Refusal = (nodes) => `${nodeCount(nodes)} tried before`
 const withoutRsync: Refusal = (nodes) => `rsync is not installed on ${nodeCount(nodes)}`
-const noTargetRemedy = 'Change the service or a node, then run "skep volume move"'
+const noTargetRemedy = 'Change the service or a node'
 
 /** Whether the node has reported that. A move also asks its nodes, which covers those that report nothing. */
 function lacksRsync(tx: ReadTx, id: string): boolean {
@@ -64,18 +65,18 @@ export class MovePlanner {
     return found ?? { volumes: [], slots: [{ service, slot, volumes: [] }] }
   }
 
-  /** The move to the node that the scheduler would choose. `ofSource` explains why that is not the source. */
-  chooseTarget(group: VolumeGroup, excludedIds: readonly string[], ofSource: Refusal): PlannedMove {
-    return this.chooseTargetAmong(group, this.excluding(excludedIds, ofSource))
+  /** The move to the node that the scheduler would choose for a standby copy. `ofSource` explains why that is not the source. */
+  chooseCopyTarget(group: VolumeGroup, excludedIds: readonly string[], ofSource: Refusal): PlannedMove {
+    return this.chooseTargetAmong(group, this.excluding(excludedIds, ofSource), 'copy')
   }
 
-  /** As `chooseTarget`, but a member of a cluster rather stays away than shares a host. */
+  /** The move to the node that the scheduler would choose, but a member of a cluster rather stays away than shares a host. */
   chooseDrainTarget(group: VolumeGroup, excludedIds: readonly string[] = []): PlannedMove {
-    return this.chooseTargetAmong(group, this.excluding(excludedIds, notActive), true)
+    return this.chooseTargetAmong(group, this.excluding(excludedIds, notActive), 'drain')
   }
 
   /** `exclude` has to refuse the source. */
-  chooseTargetAmong(group: VolumeGroup, exclude: Exclusion, isDrain = false): PlannedMove {
+  chooseTargetAmong(group: VolumeGroup, exclude: Exclusion, purpose?: 'drain' | 'copy'): PlannedMove {
     const hasVolumes = group.volumes.length > 0
     const problem = hasVolumes ? this.sourceProblem(group) : undefined
     if (problem !== undefined) return this.describe(group, undefined, problem)
@@ -83,9 +84,15 @@ export class MovePlanner {
       group,
       (node) => exclude(node) ?? (hasVolumes && lacksRsync(this.tx, node.id) ? withoutRsync : undefined),
     )
-    if (typeof target === 'string')
-      return this.describe(group, undefined, hasVolumes ? `${target}. ${noTargetRemedy}` : target)
-    if (isDrain && this.staysAway(group, target)) return this.describe(group, undefined, keepsMembersApart)
+    if (typeof target === 'string') {
+      const remedy = purpose === 'copy' ? noTargetRemedy : `${noTargetRemedy}, then run "skep volume move"`
+      return this.describe(group, undefined, hasVolumes ? `${target}. ${remedy}` : target)
+    }
+    if (purpose === 'drain' && this.staysAway(group, target))
+      return {
+        ...this.describe(group, undefined, 'every node that could take it has another member of its cluster'),
+        keepsMembersApart: true,
+      }
     this.placer.reserve(group, target.id)
     return this.describe(group, target, '')
   }
@@ -112,7 +119,7 @@ export class MovePlanner {
     const name = nodeName(source)
     if (source.status.state === NodeState.down)
       return `${name} is down. Bring it back${suggestCopies(tx, source.id, volumes[0] ?? '')}`
-    if (source.description?.diskProblem?.startsWith(diskHangs))
+    if (diskFaultOf(source)?.kind === 'disk-hangs')
       return `the disk of ${name} hangs. If that lasts, turn the host off${suggestCopies(tx, source.id, volumes[0] ?? '')}`
     const other = this.placer.otherMoves(volumes).find((move) => isBeforeSwitch(move) && involves(move, source.id))
     if (other)

@@ -1,9 +1,9 @@
 import { delay } from '#base/clock.js'
-import { kindOf, messageOf, StatusError } from '#base/errors.js'
+import { errorCodeOf, kindOf, messageOf, StatusError, withMessage } from '#base/errors.js'
 import { asideName, type KeptVolume } from '#model/data/kept-volume.js'
 import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
 import type { Takeover, VolumeMove } from '#model/data/volume-move.js'
-import { unknownMove, type Departure, type MoveStep, type StepReport } from '#model/data/volume-move-steps.js'
+import type { Departure, MoveStep, StepReport } from '#model/data/volume-move-steps.js'
 import type { StandbyStep } from '#model/data/volume-standby-steps.js'
 import { NodeState } from '#model/node.js'
 import { ask, type AskDeps, type Question } from '#model/questions/question.js'
@@ -84,7 +84,7 @@ export class MoveSteps {
     try {
       await this.runStep(sourceId, { step: 'setAside', departure: this.describeDeparture() })
     } catch (thrown) {
-      if (kindOf(thrown) !== 'conflict' || !messageOf(thrown).includes(unknownMove)) throw thrown
+      if (errorCodeOf(thrown) !== 'unknown-move') throw thrown
       await this.supersede({ momentMs: endedAtMs })
     }
   }
@@ -170,7 +170,7 @@ export class MoveSteps {
       return await ask(this.deps, nodeId, question, body, this.signal)
     } catch (thrown) {
       const name = nodeId === this.move.sourceId ? this.move.sourceName : this.move.targetName
-      throw new StatusError(kindOf(thrown), `${name}: ${messageOf(thrown)}`)
+      throw withMessage(thrown, `${name}: ${messageOf(thrown)}`)
     }
   }
 }

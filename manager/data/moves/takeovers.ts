@@ -2,8 +2,9 @@ import { volumeLocationId } from '#model/data/volume-location.js'
 import { awaitsSource, hasEnded, type VolumeMove } from '#model/data/volume-move.js'
 import type { NodeId } from '#model/ids.js'
 import { NodeState } from '#model/node.js'
-import { involves, tasksUsingVolumes } from './groups.js'
+import { involves } from './groups.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
+import { tasksUsingVolumes } from '../rules/moving-tasks.js'
 
 /* After a promotion or a restore, the source still has its outdated volumes under their names. See `Takeover`. */
 

@@ -1,22 +1,15 @@
 import type { Clock } from '#base/clock.js'
 import type { IdSource } from '#base/id.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
-import {
-  awaitsMembers,
-  hasEnded,
-  isBeforeSwitch,
-  keepsMembersApart,
-  type PlannedMove,
-  type VolumeMove,
-} from '#model/data/volume-move.js'
+import { awaitsMembers, hasEnded, isBeforeSwitch, type PlannedMove, type VolumeMove } from '#model/data/volume-move.js'
 import type { NodeId, ServiceId } from '#model/ids.js'
-import { Availability, hasFailedDisk, NodeState, type Node } from '#model/node.js'
-import { involves, groupsOn, groupWith, tasksUsingVolumes } from './groups.js'
+import { Availability, NodeState, type Node } from '#model/node.js'
+import { involves, groupsOn, groupWith } from './groups.js'
 import { outlastsOutage } from './interrupted-failovers.js'
 import { MovePlanner, planDrain } from './plan.js'
 import { awaitsWriters, followRejoinedSource } from './takeovers.js'
-import { findStopWait } from '../../orchestrator/rules/stop-budget.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
+import { findMoveWait, tasksUsingVolumes } from '../rules/moving-tasks.js'
 import { ownLocation } from '../rules/volume-homes.js'
 
 /* Every change of a move's phase. Each is one transaction, and decides by the store alone. */
@@ -35,12 +28,12 @@ const drainAttemptsMax = 3
 export function createMove(
   tx: WriteTx,
   { clock, ids }: MoveDeps,
-  { problem, ...planned }: PlannedMove,
+  { problem, keepsMembersApart, ...planned }: PlannedMove,
   cause: VolumeMove['cause'],
   triedNodeIds: NodeId[] = [],
 ): string {
   const id = ids.objectId()
-  const phase = problem === keepsMembersApart ? 'cancelled' : 'failed'
+  const phase = keepsMembersApart ? 'cancelled' : 'failed'
   tx.create('volumeMove', {
     ...planned,
     id,
@@ -143,11 +136,8 @@ function completeWait(tx: WriteTx, deps: MoveDeps, move: VolumeMove): void {
 }
 
 /** For whom the tasks have to wait before they stop. Empty if they may. */
-function findWait(tx: ReadTx, { cause, sourceId, volumes }: VolumeMove): string {
-  // A member that cannot write is away already, and only this move brings it back.
-  if (cause === 'failover' && hasFailedDisk(tx.get('node', sourceId))) return ''
-  const tasks = tasksUsingVolumes(tx, sourceId, volumes)
-  return findStopWait(tx, tasks, cause === 'drain' || cause === 'rebalance' ? cause : 'move')?.reason ?? ''
+function findWait(tx: ReadTx, move: VolumeMove): string {
+  return findMoveWait(tx, move)?.reason ?? ''
 }
 
 /** The standby copy has become the volumes. */

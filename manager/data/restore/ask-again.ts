@@ -1,5 +1,5 @@
 import { delay } from '#base/clock.js'
-import { kindOf, messageOf } from '#base/errors.js'
+import { errorCodeOf, kindOf } from '#base/errors.js'
 import { memberStopMaxMs } from '#model/data/volume-restore.js'
 import { answerWaitMaxMs, ask } from '#model/questions/question.js'
 
@@ -12,9 +12,7 @@ export const askAcrossSessions: typeof ask = async (deps, nodeId, question, body
     try {
       return await ask(deps, nodeId, question, body, signal)
     } catch (thrown) {
-      // A repository that is unavailable is the node's own answer.
-      const isLost = kindOf(thrown) === 'unavailable' && /\bsession\b/.test(messageOf(thrown))
-      if (!isLost || retries >= retriesMax) throw thrown
+      if (errorCodeOf(thrown) !== 'no-session' || retries >= retriesMax) throw thrown
     }
     await delay(deps.clock, retryDelayMs, signal)
   }

@@ -1,5 +1,5 @@
 import type { BackupRecord, LastBackup } from '#model/data/backup-record.js'
-import { unusableTextsOf } from '#model/data/backup-status.js'
+import { describeRepositoryFault, hasRepositoryFault } from '#model/data/repository-faults.js'
 import { listRecordedBackups } from './recorded-backups.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 
@@ -25,11 +25,12 @@ export function repeatBackupsBeforeCreation(tx: WriteTx, made: LastBackup): void
  * this new backup since, so somebody has probably created it anew, perhaps with restic itself.
  */
 export function repeatBackupsBeforeLoss(tx: WriteTx, made: LastBackup, nodeId: string): void {
-  const { gone } = unusableTextsOf(made.repository)
   // The same path may be another directory on each host.
   const records = listSchedules(tx, made).filter((one) => one.nodeId === nodeId || !made.repository.startsWith('/'))
   const missedMs = Math.max(
-    ...records.flatMap(({ schedule }) => (schedule?.error.includes(gone) ? schedule.endedMs : [])),
+    ...records.flatMap(({ schedule }) =>
+      schedule && hasRepositoryFault(schedule, 'repository-gone', made.repository) ? schedule.endedMs : [],
+    ),
   )
   if (missedMs < made.timeMs) repeatLostBackups(tx, records, made, missedMs)
 }
@@ -40,12 +41,13 @@ function listSchedules(tx: ReadTx, { repository }: LastBackup): BackupRecord[] {
 
 /** Gives an error to the schedules whose last backup is from `lostMs` or before. With no tries, they are due at once. */
 function repeatLostBackups(tx: WriteTx, records: readonly BackupRecord[], made: LastBackup, lostMs: number): void {
-  const error = `${unusableTextsOf(made.repository).gone}, or was created anew since the last backup of this volume`
+  const error = `${describeRepositoryFault('repository-gone', made.repository)}, or was created anew since the last backup of this volume`
+  const unusable = { repository: made.repository, faults: ['repository-gone'] }
   // The error has to be older than the new backup, which would otherwise count as gone too.
   const endedMs = made.timeMs - 1
   for (const record of records) {
     const { schedule, last } = record
     if (schedule && last && last.timeMs <= lostMs && schedule.endedMs < endedMs)
-      tx.update('volumeBackup', { ...record, schedule: { ...schedule, error, tries: 0, endedMs } })
+      tx.update('volumeBackup', { ...record, schedule: { ...schedule, error, unusable, tries: 0, endedMs } })
   }
 }

@@ -100,12 +100,12 @@ export function chooseStandby(
   const planner = new MovePlanner(tx, { ...primary, spec: { ...primary.spec, availability: Availability.drain } })
   const { group } = wanted
   if (group.slots.length > 0) {
-    const { targetId, problem } = planner.chooseTarget(
+    const { targetId, problem } = planner.chooseCopyTarget(
       group,
       excludedIds,
       () => `${nodeName(primary)} has the volume itself`,
     )
-    return tx.get('node', targetId) ?? problem.replace(/, then run "skep volume move"$/, '')
+    return tx.get('node', targetId) ?? problem
   }
   const counts = new Map<string, number>()
   for (const { targetId } of tx.list('volumeStandby')) counts.set(targetId, (counts.get(targetId) ?? 0) + 1)

@@ -15,8 +15,11 @@ export function changeStandby(
   change: (record: VolumeStandby) => Partial<VolumeStandby>,
 ): void {
   const old = tx.get('volumeStandby', id)
-  const next = old && { ...old, ...change(old) }
-  if (next && !deepEqual(next, old)) tx.update('volumeStandby', next)
+  if (!old) return
+  const { errorCode: _, ...withoutCode } = old
+  const changed = change(old)
+  const next = { ...(changed.error === undefined ? old : withoutCode), ...changed }
+  if (!deepEqual(next, old)) tx.update('volumeStandby', next)
 }
 
 /** Ends the hold that follows a freeze which ran into its limit. */

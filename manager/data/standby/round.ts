@@ -1,15 +1,10 @@
 import { delay } from '#base/clock.js'
-import { kindOf, messageOf, StatusError } from '#base/errors.js'
+import { errorCodeOf, kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import { freezesKept, overrunHoldMs } from '#model/data/freezes.js'
 import { stampField, type CopyStamp } from '#model/data/volume-stamp.js'
 import { copyOverdueAtMs, goodCopyOf, type StandbyCopy, type VolumeStandby } from '#model/data/volume-standby.js'
-import {
-  isPauseLimit,
-  type StandbyReport,
-  type StandbyStep,
-  type VolumeMark,
-} from '#model/data/volume-standby-steps.js'
+import type { StandbyReport, StandbyStep, VolumeMark } from '#model/data/volume-standby-steps.js'
 import type { NodeId } from '#model/ids.js'
 import { NodeState, nodeName } from '#model/node.js'
 import { ask } from '#model/questions/question.js'
@@ -31,6 +26,11 @@ const pollDelayMs = 20
 export const textLengthMax = 2_000
 const reportedPauseMaxMs = 24 * 3_600_000
 
+export function errorFields(thrown: unknown): Pick<VolumeStandby, 'error' | 'errorCode'> {
+  const errorCode = errorCodeOf(thrown)
+  return { error: messageOf(thrown).slice(0, textLengthMax), ...(errorCode && { errorCode }) }
+}
+
 /** A step has failed on this node. */
 export class StepError extends StatusError {
   constructor(
@@ -38,7 +38,7 @@ export class StepError extends StatusError {
     name: string,
     thrown: unknown,
   ) {
-    super(kindOf(thrown), `${name}: ${messageOf(thrown)}`)
+    super(kindOf(thrown), `${name}: ${messageOf(thrown)}`, { errorCode: errorCodeOf(thrown) })
   }
 }
 
@@ -82,7 +82,7 @@ export class StandbyRound {
       const { details } = captured
       received = await this.runStep(targetId, { step: 'receive', roundId, primaryId, afterMs, details, originals })
     } catch (thrown) {
-      if (isPauseLimit(messageOf(thrown))) await this.recordOverrun(thrown)
+      if (errorCodeOf(thrown) === 'pause-limit') await this.recordOverrun(thrown)
       throw thrown
     } finally {
       this.cleanUpPrimary({ step: 'release', roundId })
@@ -189,9 +189,7 @@ export class StandbyRound {
     const { id, primaryId, overrun: old } = this.record
     const { pauseMaxMs = 0 } = await this.inspectPrimary()
     const overrun = { primaryId, pauseMaxMs, atMs: this.deps.clock.nowMs(), count: (old?.count ?? 0) + 1 }
-    await this.change((tx) =>
-      changeStandby(tx, id, () => ({ overrun, error: messageOf(thrown).slice(0, textLengthMax) })),
-    )
+    await this.change((tx) => changeStandby(tx, id, () => ({ overrun, ...errorFields(thrown) })))
   }
 
   private async discardOn(nodeId: string, known: VolumeMark[]): Promise<void> {

@@ -8,7 +8,7 @@ import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { listWanted, type WantedStandby } from './plan.js'
 import { changeStandby, forgetRemovedNodes, recordUnwanted, recordWanted } from './records.js'
-import { StandbyRound, StepError, textLengthMax, workKeyOf, type RoundDeps } from './round.js'
+import { errorFields, StandbyRound, StepError, textLengthMax, workKeyOf, type RoundDeps } from './round.js'
 import { batch } from '../../store/batch.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import type { Loop } from '../../store/loop-scope.js'
@@ -237,9 +237,8 @@ class StandbyLoop implements LoopHandler {
       this.avoided.set(id, [...new Set([...(this.avoided.get(id) ?? []), targetId])])
       this.plannedAtMs = -Infinity
     }
-    const error = messageOf(thrown).slice(0, textLengthMax)
     await this.deps.store.update((tx) =>
-      changeStandby(tx, id, (current) => (workKeyOf(current) === workKeyOf(record) ? { error } : {})),
+      changeStandby(tx, id, (current) => (workKeyOf(current) === workKeyOf(record) ? errorFields(thrown) : {})),
     )
   }
 

@@ -1,6 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import { TimeLimit, type Clock } from '#base/clock.js'
 import { messageOf } from '#base/errors.js'
+import { ConnectionError } from '#registry/errors.js'
 import { readBody, type Transport, type Trust } from '#registry/transport.js'
 import { identifierOf } from './chain.js'
 import { bindExternalAccount, publicJwk, signRequest, type ExternalAccount } from './jws.js'
@@ -272,9 +273,10 @@ export class AcmeClient {
     } catch (thrown) {
       signal.throwIfAborted()
       const reason = messageOf(limit.signal.aborted ? limit.signal.reason : thrown)
-      const remedy = reason.includes('failed to verify certificate')
-        ? ': if it is a private one, give its root with "skep swarm update --acme-ca-cert FILE"'
-        : ''
+      const remedy =
+        thrown instanceof ConnectionError && thrown.isUntrusted
+          ? ': if it is a private one, give its root with "skep swarm update --acme-ca-cert FILE"'
+          : ''
       throw new AuthorityAway(`cannot reach the authority: ${printable(reason)}${remedy}`)
     }
   }

@@ -4,7 +4,7 @@ import { explainDiskProblem } from '#model/monitoring/disk-problem.js'
 import { isOpenProblem, nodeSubject, type Fault } from '#model/monitoring/problem.js'
 import type { ProblemCode } from '#model/monitoring/problem-codes.js'
 import { describeTime } from '#model/monitoring/problem-text.js'
-import { diskObstacleOf, nodeName, type Node } from '#model/node.js'
+import { diskFaultOf, diskObstacleOf, nodeName, type Node } from '#model/node.js'
 import { isWanted } from '#model/task.js'
 import { hasKind, outputOf } from '#model/monitoring/failure.js'
 import { splitHostProblem } from '#model/monitoring/stored-failure.js'
@@ -54,7 +54,7 @@ function isSignOfPressure(resource: string | undefined, { message, failure }: Fa
 export function halfBrokenFaults(nodes: readonly Node[], answers: NodeAnswers, nowMs: number): Fault[] {
   const faults: Fault[] = []
   for (const node of nodes) {
-    const [diskProblem, timesMs] = [node.description?.diskProblem, node.outages?.timesMs]
+    const [diskProblem, timesMs] = [diskFaultOf(node), node.outages?.timesMs]
     if (diskProblem === undefined && timesMs === undefined) continue
     const name = nodeName(node)
     const place = { subject: nodeSubject(node), nodeId: node.id, level: 'problem' } as const

@@ -1,4 +1,4 @@
-import { kindOf, messageOf } from '#base/errors.js'
+import { errorCodeOf, kindOf, messageOf } from '#base/errors.js'
 import type { HostReport } from '#model/monitoring/doctor-report.js'
 import { isOpenProblem } from '#model/monitoring/problem.js'
 import { digestOfFindings } from '#model/monitoring/problem-text.js'
@@ -15,8 +15,14 @@ export interface NodeAnswer {
   errorMs: number
 }
 
-/** By the node's id. A text says why a node did not answer. */
+/** By the node's id. A node that did not answer has the result of `explainSilence`. */
 export type NodeAnswers = ReadonlyMap<string, NodeAnswer | string>
+
+/** Stands for a node that has let the time pass, and so has no error to show. */
+export const noAnswer = ''
+
+export const explainSilence = (thrown: unknown): string =>
+  errorCodeOf(thrown) === 'late-answer' ? noAnswer : messageOf(thrown)
 
 export async function examineNode(deps: AskDeps, nodeId: string, signal: AbortSignal): Promise<NodeAnswer> {
   const { clock } = deps
@@ -54,7 +60,7 @@ export class NodeSurvey {
       run: async (nodeId, signal) => {
         const answer = await examineNode(deps, nodeId, signal).catch((thrown: unknown) =>
           // Sessions also end in a healthy swarm, and a node that stays without one is soon down.
-          ['unavailable', 'unsupported'].includes(kindOf(thrown)) ? undefined : messageOf(thrown),
+          ['unavailable', 'unsupported'].includes(kindOf(thrown)) ? undefined : explainSilence(thrown),
         )
         if (answer !== undefined && !signal.aborted && this.keep(nodeId, answer)) onNews()
       },

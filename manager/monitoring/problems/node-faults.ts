@@ -1,12 +1,14 @@
 import { listSome } from '#base/list-some.js'
 import { asSentence } from '#base/sentence.js'
 import { defaults } from '#model/defaults.js'
-import { nodeName, type Node } from '#model/node.js'
+import { nodeName, restartEffect, statusCauseOf, type Node } from '#model/node.js'
 import { nodeSubject, swarmSubject, type Fault } from '#model/monitoring/problem.js'
 import { isRebooting, rebootLabel, rebootMarkOf } from '#model/hosts/reboot.js'
 import { isDeadHost } from '#model/hosts/outages.js'
-import { explainOutdated, isOutdated, isRefusalMessage, outdatedRemedy } from '#model/release.js'
-import type { NodeAnswer, NodeAnswers } from './node-answers.js'
+import { parseDataPathMessage } from '#model/monitoring/stored-text.js'
+import { answerWaitMaxMs } from '#model/questions/question.js'
+import { explainOutdated, isOutdated, outdatedRemedy } from '#model/release.js'
+import { noAnswer, type NodeAnswer, type NodeAnswers } from './node-answers.js'
 
 /** Logs of services are sorted by time, and certificates have a first minute. */
 const clockDifferenceMaxMs = 1_000
@@ -51,7 +53,7 @@ function nodeFaults(
     nodeId: id,
     ...more,
   })
-  if (isDeadHost(node) ? isRefusalMessage(status.message) : isOutdated(node)) {
+  if (isDeadHost(node) ? statusCauseOf(status) === 'outdated' : isOutdated(node)) {
     const message = `${explainOutdated(name, node.description?.engineVersion ?? '')}. Its containers keep running, but it gets no changes.`
     return [fault('node-outdated', 'problem', message, { remedy: asSentence(outdatedRemedy) })]
   }
@@ -65,7 +67,7 @@ function nodeFaults(
     return [fault('node-down', 'problem', `${name} (${status.address}) is down.`, { remedy })]
   }
   if (status.state === 'disconnected') {
-    const effect = asSentence(status.message.replace(/^.*?: /, ''))
+    const effect = asSentence(restartEffect)
     return [fault('node-away', 'warning', `skepd on ${name} is stopped or restarting. ${effect}`)]
   }
   const found: Fault[] = []
@@ -76,8 +78,7 @@ function nodeFaults(
   else if (status.message !== '') {
     const probePort = node.description?.dataPathProbePort ?? defaults.probePort
     const remedy = `Open ${ports.dataPath}/udp and ${probePort}/udp between the hosts. If the address is wrong, run "skep swarm join --data-path-addr ADDRESS MANAGER" on ${name}.`
-    // The node's message goes on with a remedy, which names no ports.
-    const [cause = ''] = status.message.replace(/^data path/, 'its data path').split(': ', 1)
+    const cause = status.dataPathFault ?? parseDataPathMessage(status.message)
     found.push(
       fault('node-impaired', 'problem', `Overlay networks do not work on ${name}. ${asSentence(cause)}`, { remedy }),
     )
@@ -92,8 +93,7 @@ function nodeFaults(
 
 function describeSilence(node: Node, error: string): string {
   const name = nodeName(node)
-  const [, timeout] = /did not answer within (\d+ s)$/.exec(error) ?? []
-  if (timeout !== undefined) return `${name} has not answered for ${timeout}.`
+  if (error === noAnswer) return `${name} has not answered for ${answerWaitMaxMs / 1000} s.`
   return `${name} cannot be checked. ${asSentence(error.replaceAll(`node ${node.id}`, name))}`
 }
 

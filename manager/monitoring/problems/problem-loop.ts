@@ -5,7 +5,7 @@ import { swarmSubject, type Fault } from '#model/monitoring/problem.js'
 import { batch } from '../../store/batch.js'
 import type { Loop } from '../../store/loop-scope.js'
 import { runSteps } from '../../store/steps.js'
-import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
+import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange, type Stuck } from '../../store/store-loop.js'
 import type { ReadTx } from '../../store/store.js'
 import type { JudgedFault } from './causes.js'
 import { judgeSwarm, withIds } from './judge.js'
@@ -25,7 +25,7 @@ const pauseMaxMs = 10_000
 export interface ProblemLoopDeps extends LoopDeps, NodeSurveyDeps {
   requests: RouteJudge
   /** The loops of this term. */
-  listLoops(): readonly { name: string; whyStuck?(): string | undefined; listFaults?(): Fault[] }[]
+  listLoops(): readonly { name: string; whyStuck?(): Stuck | undefined; listFaults?(): Fault[] }[]
 }
 
 /** Keeps the table of problems equal to what the judge finds. */
@@ -99,7 +99,7 @@ class ProblemKeeper implements LoopHandler {
       store.nextTurn(),
     ).catch((thrown: unknown) => {
       // A judge that fails must not look like a healthy swarm.
-      ofLoops.push(...loopFaults(this.name, `keeps failing: ${messageOf(thrown)}`))
+      ofLoops.push(...loopFaults(this.name, { error: messageOf(thrown) }))
       for (const { id } of services) this.suspects.add(id)
     })
     for (const { subject } of judged ?? []) if (subject.kind === 'service') this.suspects.add(subject.id)
@@ -126,16 +126,16 @@ class ProblemKeeper implements LoopHandler {
   }
 }
 
-function loopFaults(name: string, reason: string | undefined): Fault[] {
-  if (reason === undefined) return []
-  const [state, ...error] = reason.split(': ')
+function loopFaults(name: string, stuck: Stuck | undefined): Fault[] {
+  if (!stuck) return []
+  const state = stuck.error === undefined ? 'hangs.' : `keeps failing. ${asSentence(stuck.error)}`
   return [
     {
       code: 'loop-stuck',
       subject: swarmSubject,
       key: name,
       level: 'problem',
-      message: `The leader's "${name}" loop ${state}.${error.length > 0 ? ` ${asSentence(error.join(': '))}` : ''}`,
+      message: `The leader's "${name}" loop ${state}`,
     },
   ]
 }

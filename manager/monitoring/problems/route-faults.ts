@@ -1,7 +1,8 @@
 import { asSentence } from '#base/sentence.js'
 import { certificateFinding } from '#model/http/http-status.js'
 import { certificateUrgentMs, type Fault } from '#model/monitoring/problem.js'
-import { certificateStatuses, proxyProblems, routeStatuses } from '../../http/status.js'
+import { proxyFaultOf } from '#model/node.js'
+import { certificateStatuses, explainSameRoute, proxyProblems, routeStatuses } from '../../http/status.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** The faults of the nodes' proxies, and of routes and their certificates. */
@@ -13,19 +14,28 @@ export function routeFaults(tx: ReadTx, nowMs: number): Fault[] {
       code: 'proxy-failed',
       subject: { kind: 'node', id, name },
       level: 'problem',
-      ...explain(`The reverse proxy on ${name} does not serve all routes.`, error),
+      ...explain(
+        `The reverse proxy on ${name} does not serve all routes.`,
+        proxyFaultOf(tx.get('node', id)) ?? { cause: error },
+      ),
       nodeId: id,
     }),
   )
-  for (const { URL: url, Name, Path, ServiceID: key, Error: error } of routes) {
+  for (const route of routes) {
+    const { URL: url, Name, Path, ServiceID: key, Error: error } = route
     if (error === undefined) continue
+    // The first of the same routes is the one that is served.
+    const first = routes.find((one) => one.Name === Name && one.Path === Path) ?? route
     const subject = { kind: 'route', id: Name + Path, name: Name + Path } as const
     faults.push({
       code: 'route-invalid',
       subject,
       key,
       level: 'problem',
-      ...explain(`The route ${url} is not served.`, error),
+      ...explain(
+        `The route ${url} is not served.`,
+        first === route ? { cause: error } : explainSameRoute(first.ServiceName),
+      ),
     })
   }
   for (const status of certificateStatuses(tx, nowMs)) {
@@ -45,8 +55,9 @@ export function routeFaults(tx: ReadTx, nowMs: number): Fault[] {
   return faults
 }
 
-/** An error may end with its own remedy: `port 80 is in use: stop the program …`. */
-function explain(what: string, error: string): Pick<Fault, 'message' | 'remedy'> {
-  const [cause = '', remedy] = error.split(/: ((?:stop|install|remove) .*)/s, 2)
+function explain(
+  what: string,
+  { cause, remedy }: { cause: string; remedy?: string },
+): Pick<Fault, 'message' | 'remedy'> {
   return { message: `${what} ${asSentence(cause)}`, ...(remedy !== undefined && { remedy: asSentence(remedy) }) }
 }

@@ -1,8 +1,9 @@
 import { asSentence } from '#base/sentence.js'
-import { wasReplaced, type JobRuns } from '#model/jobs/job-runs.js'
+import { stopCauseOf, type JobRuns } from '#model/jobs/job-runs.js'
 import { parseTimes, readJobSchedule, type JobSchedule } from '#model/jobs/job-schedule.js'
 import { serviceSubject, type Fault } from '#model/monitoring/problem.js'
 import { describeTime } from '#model/monitoring/problem-text.js'
+import { parseMissedRuns } from '#model/monitoring/stored-text.js'
 import type { Service } from '#model/service.js'
 import { isPlaced } from '#model/task.js'
 import { holdsSchedules, schedulesResumedAtMs } from '../../activities/rules/schedule-hold.js'
@@ -63,7 +64,7 @@ function findSchedule(tx: ReadTx, service: Service): JobSchedule | undefined {
 
 function findReplaced({ spec: { name }, runs }: Scheduled): Lateness | undefined {
   const ended = runs.recent.filter(({ state }) => state !== 'running').slice(-replacedRunsMin)
-  if (ended.length < replacedRunsMin || !ended.every(wasReplaced)) return undefined
+  if (ended.length < replacedRunsMin || !ended.every((run) => stopCauseOf(run) === 'replaced')) return undefined
   return {
     message: `The runs of ${name} do not complete. Each is replaced by the next before it ends.`,
     remedy: `See "skep service runs --logs ${name}". If runs need this long, schedule fewer, or use --schedule-overlap skip.`,
@@ -71,9 +72,9 @@ function findReplaced({ spec: { name }, runs }: Scheduled): Lateness | undefined
 }
 
 /** A run that starts later makes up for the missed ones. Those of a hold were left out on purpose. */
-function findMissed(tx: ReadTx, { spec: { name }, decisions }: Scheduled): Lateness | undefined {
+function findMissed(tx: ReadTx, { spec: { name }, decisions, runs }: Scheduled): Lateness | undefined {
   const last = decisions?.recent.findLast(({ kind }) => kind === 'run' || kind === 'run-missed')
   if (last?.kind !== 'run-missed' || Math.abs(last.timeMs - schedulesResumedAtMs(tx)) < graceMinMs) return undefined
-  const [what = '', cause = ''] = last.reason.split(': ')
-  return { message: `${name} ${what}. ${asSentence(cause)}`, remedy: `Run it now with "skep service run ${name}".` }
+  const { summary, cause } = runs.missed ?? parseMissedRuns(last.reason)
+  return { message: `${name} ${summary}. ${asSentence(cause)}`, remedy: `Run it now with "skep service run ${name}".` }
 }

@@ -1,7 +1,7 @@
 import { listSome } from '#base/list-some.js'
 import { asSentence } from '#base/sentence.js'
 import { hasActivity } from '#model/services/activity.js'
-import { timedOutRunError } from '#model/jobs/job-runs.js'
+import { stopCauseOf } from '#model/jobs/job-runs.js'
 import { isOneOff } from '#model/jobs/one-off.js'
 import { serviceSubject, type Fault } from '#model/monitoring/problem.js'
 import type { Service } from '#model/service.js'
@@ -130,7 +130,7 @@ function runFaults({ spec: { name }, runs }: Service): ServiceFault[] {
   const run = runs?.recent.findLast(({ state }) => state !== 'running')
   if (!run || run.state === 'complete') return []
   // A schedule may be set to stop a run in favour of the next.
-  if (run.state === 'stopped' && run !== runs?.recent.at(-1) && !run.error.startsWith(timedOutRunError)) return []
+  if (run.state === 'stopped' && run !== runs?.recent.at(-1) && stopCauseOf(run) !== 'time-limit') return []
   const failure = failureOfRun(run)
   const cause = failure ? describeFailure(failure, name) : asSentence(run.error)
   const taskNodeId = chainOf(failure).at(-1)?.nodeId

@@ -1,10 +1,9 @@
 import { asSentence } from '#base/sentence.js'
 import { backupRemedy, describeBackupFault } from '#model/data/backup-status.js'
-import { isPauseLimit } from '#model/data/volume-standby-steps.js'
 import { describeStandbyFault, standbyStatusOf, type VolumeStandbyStatus } from '#model/data/standby-status.js'
 import { byCreation } from '#model/data/volume-move.js'
 import {
-  describeMove,
+  describeMoveInParts,
   encodeVolumeMove,
   isUnfinishedMove,
   latestMoves,
@@ -16,9 +15,10 @@ import { isDeadHost } from '#model/hosts/outages.js'
 import { diskObstacleOf } from '#model/node.js'
 import { swarmSubject, type Fault } from '#model/monitoring/problem.js'
 import { problemCodes } from '#model/monitoring/problem-codes.js'
-import { cannotStop } from '#model/services/service-cluster.js'
+import { receivedErrorCode } from '#model/monitoring/stored-text.js'
 import { holdsSchedules, scheduleHoldText } from '../../activities/rules/schedule-hold.js'
 import { listBackupStatuses } from '../../data/rules/backup-statuses.js'
+import { findMoveWait } from '../../data/rules/moving-tasks.js'
 import { listProtectionGaps } from '../../data/rules/protection-gaps.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -29,17 +29,17 @@ export function moveFaults(tx: ReadTx): Fault[] {
     ...placeOf(tx, move.Volumes, move.SourceID, [move.TargetID]),
     code: 'volume-move',
     level: 'warning',
-    message: describeMove(move)
-      .split(/: (.*)/s, 2)
-      .map(asSentence)
-      .join(' '),
-    remedy: moveRemedy(move),
-    isPassing: !moveHasEnded(move) && (move.Error === '' || (moveAwaitsMembers(move) && !hasTooManyMembers(move))),
+    message: describeMoveInParts(move).map(asSentence).join(' '),
+    remedy: moveRemedy(tx, move),
+    isPassing: !moveHasEnded(move) && (move.Error === '' || (moveAwaitsMembers(move) && !hasTooManyMembers(tx, move))),
   }))
 }
 
-const hasTooManyMembers = (move: VolumeMoveJson): boolean =>
-  moveAwaitsMembers(move) && move.Error.startsWith(cannotStop)
+/** Such a move waits for nobody in particular, so its wait does not pass. */
+function hasTooManyMembers(tx: ReadTx, move: VolumeMoveJson): boolean {
+  const stored = moveAwaitsMembers(move) && tx.get('volumeMove', move.ID)
+  return stored ? findMoveWait(tx, stored)?.waitsFor.length === 0 : false
+}
 
 export function backupFaults(tx: ReadTx, nowMs: number): Fault[] {
   if (holdsSchedules(tx))
@@ -67,7 +67,7 @@ export function standbyFaults(tx: ReadTx, nowMs: number): Fault[] {
         code: 'standby-late',
         level: 'problem',
         message: asSentence(message),
-        remedy: standbyRemedy(status),
+        remedy: standbyRemedy(status, record.errorCode),
       })
     if (notice !== '')
       faults.push({ ...place, nodeId: '', code: 'standby-kept-aside', level: 'warning', message: asSentence(notice) })
@@ -99,10 +99,10 @@ function placeOf(
   return { subject: { kind: 'volume', id: name, name }, key: homeId, nodeId }
 }
 
-function moveRemedy(move: VolumeMoveJson): string {
+function moveRemedy(tx: ReadTx, move: VolumeMoveJson): string {
   const { Volumes, Services, Phase, SourceName, TargetName, Takeover } = move
   const [volume = ''] = Volumes
-  if (hasTooManyMembers(move))
+  if (hasTooManyMembers(tx, move))
     return `Risk the quorum with "skep service proceed ${Services[0] ?? ''}", or run "skep volume move --cancel ${volume}".`
   if (Phase === 'done')
     return `Bring ${SourceName} back if you need those writes. Otherwise run "skep node rm ${SourceName}".`
@@ -112,11 +112,14 @@ function moveRemedy(move: VolumeMoveJson): string {
   return `Wait for it, or cancel it with "skep volume move --cancel ${volume}".`
 }
 
-function standbyRemedy({ volumes: [volume], primary, status }: VolumeStandbyStatus): string {
+function standbyRemedy(
+  { volumes: [volume], primary, status }: VolumeStandbyStatus,
+  errorCode: string | undefined,
+): string {
   if (primary.isDown)
     return `Bring ${primary.name} back${status.LastNode === undefined ? '' : `, or fail over with "skep volume promote ${volume}"`}.`
   if (status.State === 'overdue') return 'A copy may still be running. If copies take this long, raise --copy-every.'
-  if (isPauseLimit(status.Error ?? ''))
+  if (receivedErrorCode(errorCode, status.Error ?? '') === 'pause-limit')
     return `Run "skep --node ${primary.name} volume create --label skep.max-pause-seconds=SECONDS ${volume}". Otherwise the next attempt is in an hour or more.`
   return problemCodes['standby-late'].remedy
 }

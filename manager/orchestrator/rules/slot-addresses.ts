@@ -2,7 +2,7 @@ import { isUnreachable } from '#model/hosts/unreachable-host.js'
 import { NodeState } from '#model/node.js'
 import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
 import { TaskState } from '#model/task-state.js'
-import { hasSlotAddress, isPlaced, type NetworkAttachment, type Task } from '#model/task.js'
+import { hasSlotAddress, isPlaced, markOf, type NetworkAttachment, type Task } from '#model/task.js'
 import type { ReadTx } from '../../store/store.js'
 import { othersInSlot } from './slot-tasks.js'
 
@@ -33,12 +33,15 @@ export function risksDoubleAddress(tx: ReadTx, task: Task, nodeId: string): bool
   })
 }
 
-/** The message by which the scheduler asks the allocator for addresses that the task does not share with its slot. */
-export const waitsForOwnAddress = 'waiting for another address, because the task that it replaces may still run'
+/** The part of a status by which the scheduler asks the allocator for addresses that the task does not share with its slot. */
+export const waitsForOwnAddress = {
+  mark: 'needs-own-address',
+  message: 'waiting for another address, because the task that it replaces may still run',
+} as const
 
 export function asksForOwnAddress({ status, desiredState }: Task): boolean {
   return (
-    status.state === TaskState.pending && status.message === waitsForOwnAddress && desiredState <= TaskState.running
+    status.state === TaskState.pending && markOf(status) === 'needs-own-address' && desiredState <= TaskState.running
   )
 }
 

@@ -3,7 +3,7 @@ import { volumeUserOf } from '#model/data/local-volumes.js'
 import { keepsData, writtenDataOf } from '#model/data/task-data.js'
 import { defaultUpdateConfig } from '#model/defaults.js'
 import type { Service, ServiceSpec } from '#model/service.js'
-import { cannotStop, clusterOf } from '#model/services/service-cluster.js'
+import { clusterOf } from '#model/services/service-cluster.js'
 import type { Task } from '#model/task.js'
 import { mayBeAtWork, memberKeyOf, membersOf, stateOfTask, type Member } from './members.js'
 import { othersInSlot } from './slot-tasks.js'
@@ -97,7 +97,7 @@ function checkBudget(
   const what =
     waitsFor.length > 0
       ? `waits for ${listSome(waitsFor.map(({ name }) => name))}`
-      : `${cannotStop} ${stoppedCount} at once`
+      : `cannot stop ${stoppedCount} at once`
   return { budget, stopped, waitsFor, reason: `${what}, because ${describeBudget(budget)}` }
 }
 

@@ -1,7 +1,7 @@
-import { diskObstacleOf, shortOfSpace, type Node } from '#model/node.js'
+import { diskLabels, diskObstacleOf, type Node } from '#model/node.js'
 import { nodeCount, type Filter, type Refusal } from './filter.js'
 
-const full: Refusal = (nodes) => `${nodeCount(nodes)} ${shortOfSpace}`
+const full: Refusal = (nodes) => `${nodeCount(nodes)} ${diskLabels['short-of-space']}`
 const failed: Refusal = (nodes) => `${nodeCount(nodes)} with a failed disk`
 
 function refusalOf(node: Node): Refusal | undefined {

@@ -30,8 +30,13 @@ const flagsLengthMax = 3_000
 
 /** Lists all that a deployer's request lacks, with the command that grants it. */
 export class Refusal extends StatusError {
+  /** The last lines of the message: the commands with their warnings. */
+  readonly remedy: string
+
   constructor(readonly lacks: readonly Lack[]) {
-    super('forbidden', describeLacks(lacks))
+    const { reasons, remedies } = describeLacks(lacks)
+    super('forbidden', [...reasons, ...remedies].join('\n'))
+    this.remedy = remedies.join('\n')
   }
 }
 
@@ -50,7 +55,7 @@ export function lackOf(tx: ReadTx, object: string, stack: string, need: Need, al
   return { object, stack, need, ...(risk && { risk }) }
 }
 
-function describeLacks(lacks: readonly Lack[]): string {
+function describeLacks(lacks: readonly Lack[]): { reasons: string[]; remedies: string[] } {
   const lines = new Set<string>()
   /** For each stack, the flags with their warnings. A flag is never suggested without its warning. */
   const byStack = new Map<string, Map<string, string>>()
@@ -75,7 +80,7 @@ function describeLacks(lacks: readonly Lack[]): string {
   const remedies = takeFitting(commands, lengthMax)
   const shown = takeFitting([...lines], lengthMax - remedies.join().length)
   const rest = lines.size > shown.length ? [`and ${lines.size - shown.length} more`] : []
-  return [...shown, ...rest, ...remedies].join('\n')
+  return { reasons: [...shown, ...rest], remedies }
 }
 
 /** The first texts that fit into a length. A command that was cut in the middle of a path would grant another one. */

@@ -1,4 +1,4 @@
-import { kindOf, messageOf, StatusError } from '#base/errors.js'
+import { messageOf, StatusError, withMessage } from '#base/errors.js'
 import type { RecentMap } from '#base/recent-map.js'
 import type { BuildLimits } from '#model/engine-api/build.js'
 import { httpNetworkName } from '#model/http/http-network.js'
@@ -72,7 +72,7 @@ export class Scope {
   /** The error without the names of other stacks, as in "in use by task blog_web.1". */
   hideNamesInError(thrown: unknown): unknown {
     const text = this.hideNames(messageOf(thrown))
-    return text === messageOf(thrown) ? thrown : new StatusError(kindOf(thrown), text)
+    return text === messageOf(thrown) ? thrown : withMessage(thrown, text)
   }
 
   rememberExec(id: string): void {

@@ -26,7 +26,7 @@ export interface ProgressMessage {
   progressDetail?: { current?: number; total?: number }
   stream?: string
   error?: string
-  errorDetail?: { message: string; code?: number }
+  errorDetail?: { message: string; code?: number; errorCode?: string | undefined }
   aux?: unknown
 }
 

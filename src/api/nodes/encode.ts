@@ -1,17 +1,27 @@
 import type { CsiDriver } from '#model/data/csi.js'
 import type { Node as NodeJson, NodeDescription as DescriptionJson, TLSInfo } from '#model/engine-api/swarm.js'
-import { diskObstacleOf, nodeSpec, type Node, type NodeDescription } from '#model/node.js'
+import {
+  diskFaultOf,
+  diskObstacleOf,
+  nodeSpec,
+  statusCauseOf,
+  type Node,
+  type NodeDescription,
+  type NodeStatusCause,
+} from '#model/node.js'
 import { resources } from '#model/services/resources.js'
 import { encodeBytes, encodeMeta, omitEmpty } from '../encode.js'
 
 /** A node as the Engine API has it. */
 export function encodeNode(node: Node): NodeJson {
   const { managerStatus } = node
+  const cause = causeOf(node)
   return {
     ...encodeMeta(node.id, node.meta),
     Spec: nodeSpec.toJson(node.spec),
     Description: node.description ? encodeDescription(node.description) : {},
     Status: { State: node.status.state, ...omitEmpty({ Message: statusMessage(node), Addr: node.status.address }) },
+    ...(cause && { Skep: { Cause: cause } }),
     ...(managerStatus && {
       ManagerStatus: {
         ...omitEmpty({ Leader: managerStatus.leader }),
@@ -27,6 +37,11 @@ function statusMessage(node: Node): string {
   const { status } = node
   const space = status.state === 'ready' ? diskObstacleOf(node) : undefined
   return [space, status.message].filter(Boolean).join('; ')
+}
+
+function causeOf(node: Node): NodeStatusCause | undefined {
+  if (node.status.state !== 'ready' || diskObstacleOf(node) === undefined) return statusCauseOf(node.status)
+  return diskFaultOf(node)?.kind ?? 'short-of-space'
 }
 
 function encodeDescription(description: NodeDescription): DescriptionJson {

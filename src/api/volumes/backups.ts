@@ -1,5 +1,5 @@
 import { must } from '#base/assert.js'
-import { conflict, invalid, messageOf, unavailable } from '#base/errors.js'
+import { conflict, errorCodeOf, invalid, messageOf, unavailable, withMessage } from '#base/errors.js'
 import { parseCredentials, parseRepository } from '#model/data/backup-repository.js'
 import {
   credentialsHeader,
@@ -147,9 +147,9 @@ class BackupExchange {
 
   /** A node knows neither the service that is in the way, nor whether it scales by itself. */
   private withStopCommand(thrown: unknown): unknown {
-    const [message, command] = [messageOf(thrown), this.cluster?.findStopCommand(this.volume)]
-    if (command === undefined || !message.includes(generalStopCommand)) return thrown
-    return conflict(message.replace(generalStopCommand, command), thrown)
+    const command = this.cluster?.findStopCommand(this.volume)
+    if (command === undefined || errorCodeOf(thrown) !== 'volume-in-use') return thrown
+    return withMessage(thrown, messageOf(thrown).replace(generalStopCommand, command))
   }
 
   private async prepareRestore(as?: string): Promise<{ node: VolumeNode | undefined; request: RestoreRequest }> {

@@ -27,7 +27,7 @@ export async function planDrain(
   const describe = async (move: PlannedMove): Promise<PlannedMoveJson> => {
     const { volumes: Volumes, services: Services, targetId: TargetID, targetName: TargetName, problem } = move
     const planned = { Volumes, Services, TargetID, TargetName, Problem: problem }
-    if (problem !== '') return planned
+    if (problem !== '') return { ...planned, ...(move.keepsMembersApart && { KeepsMembersApart: true }) }
     try {
       const bytes = await turns.run(() => measureVolumes(asking, nodeId, Volumes, signal), signal)
       return {

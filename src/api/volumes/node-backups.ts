@@ -1,7 +1,7 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { onAbort } from '#base/abort.js'
-import { ErrorKind, messageOf, StatusError, unavailable } from '#base/errors.js'
+import { ErrorKind, messageOf, StatusError, unavailable, withMessage } from '#base/errors.js'
 import {
   backupPath,
   credentialsHeader,
@@ -10,6 +10,8 @@ import {
   type BackupQuery,
   type BackupVerb,
 } from '#model/data/volume-backup.js'
+import { errorCodeHeader } from '#model/engine-api/extensions.js'
+import { receivedErrorCode } from '#model/monitoring/stored-text.js'
 import type { BackupsBackend } from './backups-backend.js'
 import { httpStatusOf } from '../error-status.js'
 
@@ -28,7 +30,7 @@ export function nodeBackups(name: string, connect: () => Promise<Duplex>): Backu
     } catch (thrown) {
       connection.destroy()
       call.signal.throwIfAborted()
-      if (thrown instanceof StatusError) throw new StatusError(thrown.kind, `on ${name}: ${thrown.message}`)
+      if (thrown instanceof StatusError) throw withMessage(thrown, `on ${name}: ${thrown.message}`)
       throw unavailable(`the connection to ${name} broke (${messageOf(thrown)}): run the command again`, thrown)
     }
   }
@@ -80,8 +82,9 @@ async function readResult<T>(response: IncomingMessage, call: BackupCall): Promi
     if (rest.length > lineCharactersMax) throw new StatusError('exhausted', 'its answer is too large')
     for (const line of lines) {
       const message = JSON.parse(line) as BackupMessage<T> & { message?: string }
-      if (response.statusCode !== 200) throw errorOf(response.statusCode, message.message)
-      if (message.errorDetail) throw errorOf(message.errorDetail.code, message.errorDetail.message)
+      if (response.statusCode !== 200)
+        throw errorOf({ ...message, code: response.statusCode ?? 500, errorCode: response.headers[errorCodeHeader] })
+      if (message.errorDetail) throw errorOf(message.errorDetail)
       const { status: phase, progressDetail: { current: doneBytes = 0, total: totalBytes = 0 } = {} } = message
       if (phase) call.onProgress?.({ phase, waitsFor: message.waitsFor, doneBytes, totalBytes })
       else result = Array.isArray(message) ? (message as T) : message.aux
@@ -91,7 +94,8 @@ async function readResult<T>(response: IncomingMessage, call: BackupCall): Promi
   return result
 }
 
-function errorOf(status: number | undefined, message = 'unknown error'): Error {
+function errorOf(sent: { code?: number; message?: string; errorCode?: unknown }): Error {
+  const { code: status, message = 'unknown error', errorCode } = sent
   const kind = Object.values(ErrorKind).find((one) => httpStatusOf(new StatusError(one, '')) === status)
-  return new StatusError(kind ?? 'internal', message)
+  return new StatusError(kind ?? 'internal', message, { errorCode: receivedErrorCode(errorCode, message) })
 }

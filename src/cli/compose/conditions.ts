@@ -7,6 +7,13 @@ import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 /** The state of a container that others wait for, or `--wait`. */
 export type Condition = 'service_started' | 'service_healthy' | 'service_completed_successfully' | 'running_or_healthy'
 
+/** A service that others wait for has ended with an error. `outcome` begins with its name. */
+export class FailedJobError extends StatusError {
+  constructor(readonly outcome: string) {
+    super('unavailable', `service ${outcome}`)
+  }
+}
+
 /** Resolves when a container fulfils a condition. Throws if it never will. */
 export async function waitForCondition(
   context: Context,
@@ -39,7 +46,7 @@ function isFulfilled(
   const failure = (message: string): Error => new StatusError('unavailable', message)
   if (condition === 'service_completed_successfully') {
     if (ended && code !== 0)
-      throw failure(`service ${JSON.stringify(service)} didn't complete successfully: exit ${code}`)
+      throw new FailedJobError(`${JSON.stringify(service)} didn't complete successfully: exit ${code}`)
     return ended
   }
   if (ended && !(condition === 'running_or_healthy' && code === 0)) throw failure(`container ${name} exited (${code})`)

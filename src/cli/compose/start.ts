@@ -4,7 +4,7 @@ import type { Project } from '#compose/project.js'
 import type { Service } from '#compose/specification.js'
 import type { Context } from '../context.js'
 import { ExitError } from '../errors.js'
-import { waitForCondition } from './conditions.js'
+import { FailedJobError, waitForCondition } from './conditions.js'
 import { copyData } from './files.js'
 import { runHooks } from './hooks.js'
 import type { LogLines } from './log-lines.js'
@@ -112,7 +112,7 @@ export async function waitForDependencies(
               throw new ExitError(1, isJob ? why : `dependency failed to start: ${why}`)
             }
             const details = isJob
-              ? `optional dependency ${why.replace(/^service /, '')}`
+              ? `optional dependency ${thrown instanceof FailedJobError ? thrown.outcome : why}`
               : `optional dependency ${JSON.stringify(other)} failed to start`
             report.show(what, 'Skipped', { details })
             context.stderr.write(`${isJob ? details : `${details}: ${why}`}\n`)

@@ -2,6 +2,7 @@ import {
   architectures,
   describeOldVersion,
   describeSystems,
+  findOldVersion,
   hostVersions,
   isOlder,
   isUsableVersion,
@@ -37,7 +38,7 @@ export function listInstallWarnings(facts: HostFacts): string[] {
   const { system, release, versions, freeMib } = facts
   return [
     ...(listReleases(facts).includes(release) ? [] : [`it runs ${system}, but skep supports ${describeSystems()}`]),
-    ...[...versions].flatMap(([name, version]) => describeOldVersion(name, version) ?? []),
+    ...[...versions].flatMap(([name, version]) => findOldVersion(name, version) ?? []).map(describeOldVersion),
     ...(freeMib === undefined ? [`df does not tell its free space, of which skep needs ${freeMibMin} MiB`] : []),
   ]
 }

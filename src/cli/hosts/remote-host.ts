@@ -7,6 +7,7 @@ import { LoginError } from '#client/config/contexts/login-error.js'
 import { createSharedSshDialer, type SharedSshDialer } from '#client/config/contexts/shared-ssh.js'
 import { EngineApi } from '#client/engine.js'
 import { hostText, parseHost, type SshHost } from '#client/host.js'
+import { ProgramEndError } from '#sys/exec.js'
 import type { Context, InputStream } from '../context.js'
 import { prompt } from '../prompt.js'
 
@@ -105,7 +106,7 @@ export class RemoteHost {
     } catch (thrown) {
       const message = messageOf(thrown)
       const cause = refusedSudo.test(message) ? new LoginError(message, true) : thrown
-      throw unavailable(explainFailure(this.url, message, output), cause)
+      throw unavailable(explainFailure(this.url, thrown, output), cause)
     }
   }
 
@@ -134,8 +135,9 @@ export class RemoteHost {
 const quote = (output: string): string => JSON.stringify(output.trim().slice(-quotedCharactersMax))
 
 /** Adds the remedy to the messages of OpenSSH and sudo. */
-function explainFailure(url: string, message: string, output: string): string {
-  const said = message.replace(/^ssh ended with exit code \d+: /, '').replaceAll('\r', '')
+function explainFailure(url: string, thrown: unknown, output: string): string {
+  const ended = thrown instanceof LoginError ? thrown.cause : thrown
+  const said = (ended instanceof ProgramEndError ? ended.said : messageOf(thrown)).replaceAll('\r', '')
   if (/Host key for .* has changed|IDENTIFICATION HAS CHANGED/.test(said))
     return `its host key has changed: run "ssh ${url}", which says what to do`
   if (said.includes('Host key verification failed'))
@@ -149,7 +151,7 @@ function explainFailure(url: string, message: string, output: string): string {
     return `the user cannot become root (${sudo[0]}): log in as root, or ${remedy}`
   }
   if (/^Unmatched '/m.test(said)) return 'its login shell is csh or tcsh: name a user with another shell'
-  if (!/^ssh ended with exit code \d+$/.test(said)) return said
+  if (said !== '') return said
   // Cloud images print the right user's name in place of root's command, and `LogLevel QUIET` hides ssh's reasons.
-  return output.trim() === '' ? `${said}: try "ssh -v ${url}"` : `${said}: ${quote(output)}`
+  return output.trim() === '' ? `${messageOf(thrown)}: try "ssh -v ${url}"` : `${messageOf(thrown)}: ${quote(output)}`
 }

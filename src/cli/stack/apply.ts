@@ -1,8 +1,8 @@
 /** The last steps of both a deployment and a rollback. */
-import { kindOf, messageOf, StatusError } from '#base/errors.js'
+import { errorCodeOf, kindOf, messageOf, StatusError } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import type { Changes } from '#client/plans.js'
-import { nothingChanged, type AppliedChangesJson, type ChangePlanJson } from '#model/stacks/change-plan.js'
+import type { AppliedChangesJson, ChangePlanJson } from '#model/stacks/change-plan.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { needsConsent } from '#model/stacks/plan-text.js'
 import type { Context } from '../context.js'
@@ -35,7 +35,7 @@ export async function applyChanges(
     return await api.plans.apply(changes, shown && needsConsent(shown) ? shown.Id : ifPlan)
   } catch (thrown) {
     // A refusal reads the same as after a plan, without a word on who has found it.
-    if (messageOf(thrown).includes(nothingChanged))
+    if (errorCodeOf(thrown) === 'changes-refused')
       throw new StatusError(kindOf(thrown), messageOf(thrown), { cause: thrown })
     throw thrown
   }

@@ -1,8 +1,8 @@
 import { sep } from 'node:path'
-import { kindOf, messageOf } from '#base/errors.js'
+import { kindOf } from '#base/errors.js'
 import { DaemonError } from '#client/http.js'
 import type { Changes } from '#client/plans.js'
-import { grantFlags } from '#model/access/grant.js'
+import { grantCommand, grantFlags } from '#model/access/grant.js'
 import type { Context } from '../context.js'
 import type { StackFile } from './load.js'
 
@@ -25,24 +25,27 @@ export async function checkGrantsBeforeBuilds(
 
 /**
  * Takes the paths of the project's own files out of the command that a refusal suggests. The daemon cannot know that
- * they are on the client's machine, where no grant reaches.
+ * they are on the client's machine, where no grant reaches. It goes by the flags and the command, whatever words are around them.
  */
-export function withConfigHints(thrown: unknown, { services, folder }: StackFile): unknown {
+export function withConfigHints(thrown: unknown, stack: string, { services, folder }: StackFile): unknown {
   if (!(thrown instanceof DaemonError) || thrown.kind !== 'forbidden') return thrown
-  let lines = messageOf(thrown).split('\n')
-  for (const { type, source = '', read_only: isReadOnly } of Object.values(services).flatMap(
-    ({ volumes = [] }) => volumes,
-  )) {
-    if (type !== 'bind' || !`${source}${sep}`.startsWith(`${folder}${sep}`)) continue
-    const flag = grantFlags([{ kind: 'path', value: isReadOnly ? `${source}:ro` : source }])
-    const hint = `mounts ${source}, which is on this machine and not on the nodes. Use "configs" for a file, and a named volume for data`
-    lines = lines.flatMap((line) => {
-      if (line.startsWith(`WARNING: ${flag} `)) return []
-      if (line.endsWith(`needs the grant ${flag}`)) return line.replace(`needs the grant ${flag}`, () => hint)
-      if (!line.startsWith('An admin can grant')) return line
-      const rest = `${line} `.replace(` ${flag} `, ' ').trimEnd()
-      return rest.includes(' --') ? rest : []
-    })
-  }
-  return new DaemonError(thrown.kind, lines.join('\n'), { cause: thrown })
+  const refused = thrown.message.split('\n')
+  const hasFlag = (line: string, flag: string): boolean => `${line} `.includes(` ${flag} `)
+  const hints: string[] = []
+  let lines = refused
+  for (const [name, { volumes = [] }] of Object.entries(services))
+    for (const { type, source = '', read_only: isReadOnly } of volumes) {
+      if (type !== 'bind' || !`${source}${sep}`.startsWith(`${folder}${sep}`)) continue
+      const flag = grantFlags([{ kind: 'path', value: isReadOnly ? `${source}:ro` : source }])
+      if (!refused.some((line) => hasFlag(line, flag))) continue
+      hints.push(
+        `service ${stack}_${name} mounts ${source}, which is on this machine and not on the nodes. Use "configs" for a file, and a named volume for data`,
+      )
+      lines = lines.flatMap((line) => {
+        if (!hasFlag(line, flag)) return line
+        const rest = `${line} `.replace(` ${flag} `, ' ').trimEnd()
+        return rest.includes(`${grantCommand(stack, [])}--`) ? rest : []
+      })
+    }
+  return new DaemonError(thrown.kind, [...hints, ...lines].join('\n'), { cause: thrown })
 }

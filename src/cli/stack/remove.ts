@@ -1,7 +1,7 @@
 import { delay } from '#base/clock.js'
-import { conflict, kindOf, messageOf } from '#base/errors.js'
+import { conflict, errorCodeOf, kindOf, messageOf } from '#base/errors.js'
 import type { EngineApi } from '#client/engine.js'
-import { describeKeptSecret, isAboutKeptSecret } from '#model/data/volume-backup.js'
+import { describeKeptSecret } from '#model/data/volume-backup.js'
 import type { Context } from '../context.js'
 import { runningNumber, stateNumber } from '../progress/task-states.js'
 import { checkRights } from '../rights.js'
@@ -45,7 +45,7 @@ export async function removeObject({ api, stderr }: Context, { kind, id, name }:
     await api[`${kind}s`].remove(id)
   } catch (thrown) {
     // A deployer does not see the backups of a removed service, and hears of them only from the leader.
-    if (isAboutKeptSecret(messageOf(thrown))) return void stderr.write(`${messageOf(thrown)}\n`)
+    if (errorCodeOf(thrown) === 'secret-kept') return void stderr.write(`${messageOf(thrown)}\n`)
     // A network is removed with its last task. Its removal may have begun already.
     if (kindOf(thrown) !== 'notFound') throw thrown
   }

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { createReadStream, createWriteStream, openSync, renameSync, rmSync, statSync } from 'node:fs'
 import type { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import { invalid, messageOf } from '#base/errors.js'
+import { errnoOf, invalid, messageOf } from '#base/errors.js'
 
 /**
  * Throws `invalid`, starting with `what`, if an archive cannot replace what is at the path: a directory, device or
@@ -39,7 +39,7 @@ export function fileStream(path: string): Readable {
     statSync(path)
   } catch (thrown) {
     throw invalid(
-      `open ${path}: ${/ENOENT/.test(messageOf(thrown)) ? 'no such file or directory' : messageOf(thrown)}`,
+      `open ${path}: ${errnoOf(thrown) === 'ENOENT' ? 'no such file or directory' : messageOf(thrown)}`,
       thrown,
     )
   }

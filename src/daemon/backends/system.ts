@@ -158,7 +158,7 @@ function systemInfo(
     CDISpecDirs: [...parts.engine.context.cdi.folders],
     DiscoveredDevices: [...cdi.devices.keys()].sort().map((id) => ({ Source: 'cdi', ID: id })),
     Warnings: [
-      ...tools.warnings,
+      ...tools.warnings.map((warning) => `WARNING: ${warning}`),
       ...(isRootless ? missingLimits(tools.cgroupMode, limits) : []),
       ...remoteApiWarnings(config),
       ...(config.warnings ?? []),

@@ -1,10 +1,10 @@
 import { must } from '#base/assert.js'
 import { withTimeout, type Clock } from '#base/clock.js'
-import { messageOf, unavailable } from '#base/errors.js'
+import { unavailable } from '#base/errors.js'
 import { Semaphore } from '#base/semaphore.js'
 import { asSentence } from '#base/sentence.js'
 import type { BackupStatus } from '#model/data/backup-status.js'
-import { withoutSession, type DoctorReport, type Finding, type HostReport } from '#model/monitoring/doctor-report.js'
+import { sessionKey, type DoctorReport, type Finding, type HostReport } from '#model/monitoring/doctor-report.js'
 import type { Node } from '#model/node.js'
 import type { ProblemsJson } from '#model/monitoring/problem-json.js'
 import type { NodeProxy } from '#agent/http/node-proxy.js'
@@ -14,7 +14,12 @@ import { containerMark } from '#engine/network/firewall/host-ruleset.js'
 import { holdMsOf } from '#manager/monitoring/alerts/lifecycle.js'
 import { judgeSwarm } from '#manager/monitoring/problems/judge.js'
 import { listProblems } from '#manager/monitoring/problems/list.js'
-import { examineNode, type NodeAnswer, type NodeAnswers } from '#manager/monitoring/problems/node-answers.js'
+import {
+  examineNode,
+  explainSilence,
+  type NodeAnswer,
+  type NodeAnswers,
+} from '#manager/monitoring/problems/node-answers.js'
 import { runSteps } from '#manager/store/steps.js'
 import { hostPorts } from '#node/beside-docker/docker-swarm.js'
 import type { DiskHealth } from '#node/disk-health.js'
@@ -70,8 +75,8 @@ interface DoctorDeps {
 const askedAtOnce = 16
 const catchUpMaxMs = 10_000
 
-const membershipProblem = (message: string, remedy?: string): Finding =>
-  withCode('membership-broken', problem('swarm', message, remedy))
+const membershipProblem = (message: string, remedy?: string, key?: string): Finding =>
+  withCode('membership-broken', problem('swarm', message, remedy), key)
 
 /** Examines this host, and on a manager shows the problems of the swarm. */
 export class Doctor {
@@ -153,7 +158,7 @@ export class Doctor {
     const turns = new Semaphore(askedAtOnce)
     const askOne = async ({ id }: Node): Promise<[string, NodeAnswer | string]> => [
       id,
-      await turns.run(() => examineNode(asking, id, signal).catch(messageOf), signal),
+      await turns.run(() => examineNode(asking, id, signal).catch(explainSilence), signal),
     ]
     const others = nodes.filter(({ id, status }) => id !== own.NodeID && status.state === 'ready')
     return new Map([[own.NodeID, { report: own, aheadMs: 0, errorMs: 0 }], ...(await Promise.all(others.map(askOne)))])
@@ -178,8 +183,8 @@ export class Doctor {
     const { names, droppingChains } = firewall.others
     const unstarted = parts.engine
       .all()
-      .flatMap(({ name, status, record: { state } }) =>
-        status === 'restarting' && state.error !== '' ? [{ name, reason: state.error }] : [],
+      .flatMap(({ name, status, startRefusal, record: { state } }) =>
+        status === 'restarting' && state.error !== '' ? [{ name, reason: startRefusal ?? state.error }] : [],
       )
     const findings = [
       ...report.Findings.map((one) => raiseIfInUse(one, inUse)),
@@ -251,10 +256,11 @@ export class Doctor {
       if (!state.connected)
         findings.push(
           membershipProblem(
-            `${withoutSession} ${asSentence(state.error)}`,
+            `This node cannot reach the leader. ${asSentence(state.error)}`,
             ofLoad.length > 0
               ? 'Reduce the load of this host first. The node then reconnects by itself.'
               : 'Start the managers. If addresses have changed, run "skep swarm join [--advertise-addr OWN] MANAGER" here, which keeps the tasks.',
+            sessionKey,
           ),
         )
     }

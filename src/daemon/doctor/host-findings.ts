@@ -7,6 +7,7 @@ import type { Finding } from '#model/monitoring/doctor-report.js'
 import { certificateUrgentMs } from '#model/monitoring/problem.js'
 import { shortageOf } from '#node/space-watch.js'
 import { problemCodes } from '#model/monitoring/problem-codes.js'
+import type { HostLack } from '../host-lack.js'
 import { ok } from './finding.js'
 
 const dayMs = 24 * 3600_000
@@ -23,13 +24,11 @@ const overdueShare = 0.05
 /** Certificates of the API are renewed by people, who need some time. */
 const expiresSoonMs = 30 * dayMs
 
-/** A missing part of the host, from a text such as `conmon: it is not installed; install the package conmon`. */
-export function missingPart(text: string): Finding {
-  const [, part = 'host', problem = text, remedy] = /^([^:]{1,30}): (.*?)(?:; (.*))?$/s.exec(text) ?? []
+export function missingPart({ part, fault, isPredicate, remedy }: HostLack): Finding {
   return {
     Check: part,
     Level: 'problem',
-    Message: asSentence(part.includes(' ') ? problem : problem.replace(/^it /, `${part} `)),
+    Message: asSentence(isPredicate ? `${part} ${fault}` : fault),
     ...(remedy !== undefined && { Remedy: asSentence(remedy) }),
   }
 }
@@ -144,7 +143,7 @@ export function startFindings(
 ): Finding[] {
   const messages = failures
     .slice(0, startFailuresMax)
-    .map(({ name, reason }) => `${name} is down. ${asSentence(reason.replace(`cannot start ${kind} ${name}: `, ''))}`)
+    .map(({ name, reason }) => `${name} is down. ${asSentence(reason)}`)
   if (failures.length > messages.length) messages.push(`${failures.length - messages.length} more ${kind}s are down.`)
   const Remedy = problemCodes['start-failing'].remedy
   return messages.map((Message, at) => ({

@@ -12,8 +12,10 @@ import { probeDisk } from '#node/disk-health.js'
 import { Links } from '#engine/kernel/link.js'
 import { isInUserNamespace } from '#engine/kernel/own-users.js'
 import { readCgroupSupport } from '#engine/runtime/cgroup/support.js'
+import type { DiskFault } from '#model/node.js'
 import type { DaemonConfig } from '../config.js'
 import { findTools, hostCheckOptions, type HostTools } from '../host-check.js'
+import type { HostLack } from '../host-lack.js'
 import { ok, problem, withCode } from './finding.js'
 import {
   certificateFinding,
@@ -29,7 +31,7 @@ import { programFindings } from './program-findings.js'
 export async function hostReport(
   config: DaemonConfig,
   clock: Clock,
-  found?: { missing: readonly string[]; tools: HostTools },
+  found?: { missing: readonly HostLack[]; tools: HostTools },
   findDiskProblem = probeDisk,
 ): Promise<HostReport> {
   const dataRoot = existingFolder(config['data-root'])
@@ -50,17 +52,17 @@ export async function hostReport(
   return { Hostname: hostname(), NodeID: '', DataPathMtu: 0, Findings: findings }
 }
 
-async function checkDisk(dataRoot: string, diskProblem: string | undefined): Promise<Finding> {
-  if (diskProblem !== undefined) {
-    const { message, remedy } = explainDiskProblem(diskProblem, hostname())
+async function checkDisk(dataRoot: string, fault: DiskFault | undefined): Promise<Finding> {
+  if (fault) {
+    const { message, remedy } = explainDiskProblem(fault, hostname())
     return withCode('disk-failed', problem('disk', message, remedy))
   }
   return withCode('disk-filling', diskFinding(dataRoot, await statfs(dataRoot)))
 }
 
-function toolFindings({ missing, tools }: { missing: readonly string[]; tools?: HostTools }): Finding[] {
+function toolFindings({ missing, tools }: { missing: readonly HostLack[]; tools?: HostTools }): Finding[] {
   const coded = (code: ProblemCode, one: Finding): Finding => withCode(code, one, one.Check)
-  if (!tools) return missing.map((text) => coded('host-limited', missingPart(text)))
+  if (!tools) return missing.map((lack) => coded('host-limited', missingPart(lack)))
   if (missing.length > 0)
     return missing
       .map(missingPart)
@@ -71,9 +73,7 @@ function toolFindings({ missing, tools }: { missing: readonly string[]; tools?: 
   return [
     ok('runtime', `${runtime?.name ?? ''} ${runtime?.version ?? ''}, conmon ${tools.conmonVersion}`),
     ok('kernel', `${release()}, cgroup version ${tools.cgroupMode.version}`),
-    ...tools.warnings.map((warning) =>
-      coded('host-limited', { Check: 'kernel', Level: 'warning', Message: warning.replace(/^WARNING: /, '') }),
-    ),
+    ...tools.warnings.map((warning) => coded('host-limited', { Check: 'kernel', Level: 'warning', Message: warning })),
   ]
 }
 

@@ -2,7 +2,7 @@ import { humanSize } from '#base/byte-size.js'
 import { listSome } from '#base/list-some.js'
 import { TaskLabel } from '#agent/executor/container-spec.js'
 import type { Container } from '#engine/containers/container.js'
-import { brokenRuntimeReason, whyChecksDoNotStart } from '#engine/containers/life/unstarted-checks.js'
+import { whyChecksDoNotStart } from '#engine/containers/life/unstarted-checks.js'
 import type { Pressure, Resource } from '#engine/containers/pressure.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import { problem, withCode } from './finding.js'
@@ -55,14 +55,15 @@ export function pressureFindings(
 /** One finding for all containers whose health checks the host cannot start. */
 export function unstartedCheckFindings(containers: readonly Container[]): Finding[] {
   const blocked = containers.flatMap(({ name, isUp, record }) => {
-    const reason = isUp && record.state.health ? whyChecksDoNotStart(record.state.health.log) : undefined
-    return reason === undefined ? [] : { name, reason }
+    const fault = isUp && whyChecksDoNotStart(record.state.health)
+    return fault ? { name, fault } : []
   })
   const [first] = blocked
   if (!first) return []
-  const message = `This host cannot start the health checks of ${listSome(blocked.map(({ name }) => name))} (${first.reason}).`
+  const reason = first.fault.kind === 'runtime' ? 'their OCI runtime does not work' : first.fault.detail
+  const message = `This host cannot start the health checks of ${listSome(blocked.map(({ name }) => name))} (${reason}).`
   const remedy =
-    first.reason === brokenRuntimeReason
+    first.fault.kind === 'runtime'
       ? `See the error in "skep inspect ${first.name}", and reinstall the runtime.`
       : undefined
   return [withCode('health-unknown', problem('health checks', message, remedy))]

@@ -2,7 +2,7 @@ import { capitalize } from '#base/sentence.js'
 import { isExecutable } from '#engine/runtime/programs.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import { describeFiles, hostPrograms, installAdvice, type HostProgram } from '#model/hosts/host-programs.js'
-import { describeOldVersion, findVersionName } from '#model/hosts/host-versions.js'
+import { findOldVersion, findVersionName } from '#model/hosts/host-versions.js'
 import { findMissingFiles } from '../missing-files.js'
 import { readProgramVersion } from '../program-versions.js'
 
@@ -36,9 +36,8 @@ export async function programFindings(initPath: string, environment: NodeJS.Proc
     // The start of skepd has checked the versions of required programs.
     const name = program.need === 'feature' ? findVersionName(program.packages.debian[0] ?? '') : undefined
     if (name === undefined || missing.length > 0) continue
-    const [fault, remedy] =
-      describeOldVersion(name, (await readProgramVersion(name, environment)) ?? '')?.split('; ') ?? []
-    if (fault && remedy) warn(fault, `${capitalize(remedy)}.`)
+    const old = findOldVersion(name, (await readProgramVersion(name, environment)) ?? '')
+    if (old) warn(old.fault, `${capitalize(old.remedy)}.`)
   }
   return findings
 }

@@ -1,17 +1,25 @@
 import { X509Certificate } from 'node:crypto'
+import { hostname } from 'node:os'
 import type { ReadTx } from '#manager/store/store.js'
 import { wildcardOf } from '#model/http/http-certificate.js'
 import { fallbackCertificateName } from '#model/http/http-secret-rows.js'
 import { nodeName } from '#model/node.js'
 import { isAddressOfThisHost } from './route-probes.js'
 
-/** Says whether an address is one of the swarm's: `node h2`, `this host`, or undefined. */
-export function addressOwnersIn(tx: ReadTx): (address: string) => string | undefined {
-  const owners = new Map<string, string>()
+export interface AddressOwner {
+  nodeName: string
+  /** `node h2` or `this host` */
+  title: string
+}
+
+/** Says whose an address is, if it is one of the swarm's. */
+export function addressOwnersIn(tx: ReadTx): (address: string) => AddressOwner | undefined {
+  const owners = new Map<string, AddressOwner>()
   for (const node of tx.list('node'))
     for (const address of [node.status.address, node.description?.dataPathAddress])
-      if (address) owners.set(address, `node ${nodeName(node)}`)
-  return (address) => owners.get(address) ?? (isAddressOfThisHost(address) ? 'this host' : undefined)
+      if (address) owners.set(address, { nodeName: nodeName(node), title: `node ${nodeName(node)}` })
+  return (address) =>
+    owners.get(address) ?? (isAddressOfThisHost(address) ? { nodeName: hostname(), title: 'this host' } : undefined)
 }
 
 /** Whether a server's certificate is the one that the store has for the name. */

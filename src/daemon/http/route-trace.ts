@@ -8,11 +8,23 @@ import type { ServiceRoute } from '#manager/http/status.js'
 import type { ReadTx } from '#manager/store/store.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import { namesOf, routeAddress } from '#model/http/http-route.js'
-import { certificateFinding, type HttpRouteStatus, type HttpTrace } from '#model/http/http-status.js'
-import { nodeName } from '#model/node.js'
+import {
+  certificateFinding,
+  type HttpProxyProblem,
+  type HttpRouteStatus,
+  type HttpTrace,
+} from '#model/http/http-status.js'
+import { nodeName, proxyFaultOf } from '#model/node.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
 import { whyNoTraffic } from '#model/services/traffic.js'
-import { addressOwnersIn, foreignAddressRemedy, isCertificateOf, isOfSwarm, recordRemedy } from './route-checks.js'
+import {
+  addressOwnersIn,
+  foreignAddressRemedy,
+  isCertificateOf,
+  isOfSwarm,
+  recordRemedy,
+  type AddressOwner,
+} from './route-checks.js'
 import { probeAnswer, probePort, resolveName, type ProbeDeps, type Target } from './route-probes.js'
 import { ok, problem } from '../doctor/finding.js'
 
@@ -93,7 +105,7 @@ async function traceName(deps: RouteTraceDeps, name: string): Promise<{ step: Fi
   if (addresses.length === 0)
     return { step: problem('name', `${name} has no address`, recordRemedy), addresses: ['127.0.0.1'] }
   const ownerOf = addressOwnersIn(deps.view)
-  const described = addresses.map((address) => `${address} (${ownerOf(address) ?? "no node's address"})`)
+  const described = addresses.map((address) => `${address} (${ownerOf(address)?.title ?? "no node's address"})`)
   return { step: ok('name', `${name} leads to ${described.join(', ')}`), addresses }
 }
 
@@ -110,8 +122,8 @@ async function traceAddress(
   if ('failure' in connected)
     return { port: problem('port', `${place}: ${connected.failure}`, portRemedy(view, owner)) }
   const served = connected.value
-  // Plain HTTP has no certificate that shows who answers. The text is that of `requireFreePorts`.
-  if (!served && proxyProblemOf(view, owner)?.includes(`port ${target.port} is in use`))
+  // Plain HTTP has no certificate that shows who answers.
+  if (!served && isPortTaken(view, owner, target.port))
     return { port: problem('port', `${place} belongs to another program`, portRemedy(view, owner)) }
   if (served && !isOfSwarm(view, target.name, served))
     return { port: foreignCertificateStep(place, served, portRemedy(view, owner)) }
@@ -137,15 +149,21 @@ function foreignCertificateStep(place: string, served: X509Certificate, remedy: 
   return problem('port', message, `unless that is a load balancer in front of the swarm, ${remedy}`)
 }
 
-function proxyProblemOf(view: ReadTx, owner: string | undefined): string | undefined {
-  const name = owner === 'this host' ? hostname() : owner?.slice('node '.length)
-  return proxyProblems(view).find(({ NodeName }) => NodeName === name)?.Error
+function proxyProblemOf(view: ReadTx, owner: AddressOwner | undefined): HttpProxyProblem | undefined {
+  return proxyProblems(view).find(({ NodeName }) => NodeName === owner?.nodeName)
 }
 
-function portRemedy(view: ReadTx, owner: string | undefined): string {
+function isPortTaken(view: ReadTx, owner: AddressOwner | undefined, port: number): boolean {
+  const reported = proxyProblemOf(view, owner)
+  return reported !== undefined && proxyFaultOf(view.get('node', reported.NodeID))?.takenPort === port
+}
+
+function portRemedy(view: ReadTx, owner: AddressOwner | undefined): string {
   if (owner === undefined) return foreignAddressRemedy
   const reported = proxyProblemOf(view, owner)
-  return reported ? `on ${owner}: ${reported}` : `check the firewall of ${owner}, and run "skep doctor"`
+  return reported
+    ? `on ${owner.title}: ${reported.Error}`
+    : `check the firewall of ${owner.title}, and run "skep doctor"`
 }
 
 /** Clients may reach other nodes than this host does, so a fault of any node's proxy is worth a warning. */

@@ -1,5 +1,4 @@
 import type { Clock } from '#base/clock.js'
-import { conflict } from '#base/errors.js'
 import type { Container } from '#engine/containers/container.js'
 import type { ContainerRecord } from '#engine/containers/container-record.js'
 import type { DataGuard } from '#engine/containers/context.js'
@@ -7,6 +6,7 @@ import type { Engine } from '#engine/containers/engine.js'
 import type { UserFiles } from '#engine/containers/files/user-files.js'
 import { isEmptyFolder } from '#engine/volume/tree-size.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
+import { StartRefusal } from '#model/containers/start-refusal.js'
 import {
   describeDamage,
   describeSharing,
@@ -62,14 +62,14 @@ export class WriterGuard implements DataGuard {
 
   async checkStart({ id, name, record }: Container): Promise<void> {
     const hold = this.deps.findHold(id)
-    if (hold !== undefined) throw conflict(`cannot start container ${name}: ${hold}`)
+    if (hold !== undefined) throw new StartRefusal('conflict', `container ${name}`, hold)
     if (isSharing(record)) return
     const isRival = (other: ContainerRecord): boolean =>
       isTask(record) ? isOfProject(other) : isOfProject(record) && isTask(other)
     const [found] = await this.findSharing(await this.writerOf(record), isRival, { onlyDamaging: true })
     if (!found) return
     const hint = `. If both are meant to write there, set the label ${sharesVolumes.label}=true`
-    throw conflict(`cannot start container ${name}: ${describeDamage(found.other, found.mount)}${hint}`)
+    throw new StartRefusal('conflict', `container ${name}`, `${describeDamage(found.other, found.mount)}${hint}`)
   }
 
   async warnOfCreation({ record }: Container): Promise<string[]> {

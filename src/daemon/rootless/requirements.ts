@@ -6,6 +6,7 @@ import { findProgram } from '#engine/runtime/programs.js'
 import { hostPrograms, installAdvice } from '#model/hosts/host-programs.js'
 import { freeIds, idRangesOf, parseSubordinateIds } from '#model/containers/subordinate-ids.js'
 import type { IdRange } from '#model/containers/id-mapping.js'
+import { describeLack, notInstalled, type HostLack } from '../host-lack.js'
 
 /** The programs that make and enter the namespaces of a daemon without root, with their packages. */
 const packages = {
@@ -36,20 +37,20 @@ export async function requireMeans(env: NodeJS.ProcessEnv): Promise<RootlessMean
   const { missing, means } = await findMeans(env)
   if (means) return means
   throw internal(
-    `skepd was started by ${userInfo().username}, not by root, and this host lacks what that needs:\n${missing.map((problem) => `  - ${problem}`).join('\n')}`,
+    `skepd was started by ${userInfo().username}, not by root, and this host lacks what that needs:\n${missing.map((lack) => `  - ${describeLack(lack)}`).join('\n')}`,
   )
 }
 
-/** `missing` has one sentence for each missing part, and how to get it. Without any, there are `means`. */
+/** Unless a part is missing, there are `means`. */
 export async function findMeans(
   env: NodeJS.ProcessEnv,
   { subuid, subgid } = { subuid: '/etc/subuid', subgid: '/etc/subgid' },
-): Promise<{ missing: string[]; means?: RootlessMeans }> {
-  const missing: string[] = []
+): Promise<{ missing: HostLack[]; means?: RootlessMeans }> {
+  const missing: HostLack[] = []
   const programs: Record<string, string> = {}
   for (const [name, from] of Object.entries(packages)) {
     const path = await findProgram(name, env)
-    if (path === undefined) missing.push(`${name}: it is not installed; ${installAdvice(from)}`)
+    if (path === undefined) missing.push(notInstalled(name, installAdvice(from)))
     else programs[name] = path
   }
   let router: RootlessMeans['router'] | undefined
@@ -57,31 +58,29 @@ export async function findMeans(
     const path = await findProgram(program, env)
     if (path !== undefined) router ??= { program, path }
   }
-  if (!router) missing.push(`slirp4netns or pasta: neither is installed; ${installAdvice(hostPrograms.router)}`)
+  if (!router)
+    missing.push({
+      part: 'slirp4netns or pasta',
+      fault: 'neither is installed',
+      remedy: installAdvice(hostPrograms.router),
+    })
   const { uid, gid, username } = userInfo()
   const ranges = (path: string, option: string): IdRange[] => {
     try {
-      return subordinateRanges(path, username, uid, option)
+      const [all, owners] = [parseSubordinateIds(readList(path), path), [username, String(uid)]]
+      if (all.some(({ owner }) => owners.includes(owner))) return idRangesOf(all, owners, path)
+      const first = freeIds(all, 65_536)
+      const remedy = `add them with "usermod ${option} ${first}-${first + 65_535} ${username}" as root`
+      missing.push({ part: path, fault: `has no ids for ${username}`, isPredicate: true, remedy })
     } catch (thrown) {
-      missing.push(messageOf(thrown))
-      return []
+      missing.push({ part: 'subordinate ids', fault: messageOf(thrown) })
     }
+    return []
   }
   const [uids, gids] = [ranges(subuid, '--add-subuids'), ranges(subgid, '--add-subgids')]
   if (!router || missing.length > 0) return { missing }
   const found = programs as RootlessMeans['programs']
   return { missing, means: { router, programs: found, uids: behindRoot(uid, uids), gids: behindRoot(gid, gids) } }
-}
-
-function subordinateRanges(path: string, name: string, uid: number, option: string): IdRange[] {
-  const all = parseSubordinateIds(readList(path), path)
-  if (!all.some(({ owner }) => owner === name || owner === String(uid))) {
-    const first = freeIds(all, 65_536)
-    throw internal(
-      `${path}: it has no ids for ${name}; add them with "usermod ${option} ${first}-${first + 65_535} ${name}" as root`,
-    )
-  }
-  return idRangesOf(all, [name, String(uid)], path)
 }
 
 /** The user becomes root, and the subordinate ids follow from 1 on, as with Podman and RootlessKit. */

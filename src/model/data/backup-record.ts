@@ -42,6 +42,17 @@ export interface ManualBackup {
   last: LastBackup
 }
 
+/** The codes of the errors that show a repository's backups to be of no use. */
+export const repositoryFaults = ['repository-gone', 'repository-password', 'repository-damaged'] as const
+export type RepositoryFault = (typeof repositoryFaults)[number]
+
+export interface UnusableRepository {
+  /** The settings may have changed since the run. */
+  repository: string
+  /** Each is a `RepositoryFault`, unless a later release has written it. */
+  faults: string[]
+}
+
 /** How far the schedule of a volume has come. */
 export interface ScheduleState {
   settings: BackupSettings
@@ -56,6 +67,8 @@ export interface ScheduleState {
   tries: number
   /** Empty if the last run succeeded. */
   error: string
+  /** What the error shows about a repository. Read it with `hasRepositoryFault`. */
+  unusable?: UnusableRepository
   /** Stored so that its event comes once. */
   isOverdue: boolean
 }
@@ -75,7 +88,7 @@ export interface BackupOrder {
 /** What the leader takes from a node about a volume. */
 export interface BackupReport {
   volume: string
-  state: Pick<ScheduleState, 'endedMs' | 'goodMs' | 'tookMs' | 'tries' | 'error'>
+  state: Pick<ScheduleState, 'endedMs' | 'goodMs' | 'tookMs' | 'tries' | 'error' | 'unusable'>
   last?: Omit<LastBackup, 'secret'>
   isRunning: boolean
 }

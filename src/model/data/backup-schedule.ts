@@ -1,6 +1,5 @@
-import type { LastBackup, ScheduleState } from './backup-record.js'
+import type { BackupReport, LastBackup, ScheduleState } from './backup-record.js'
 import type { BackupSettings } from './backup-settings.js'
-import { isPauseLimit } from './volume-standby-steps.js'
 import { parseSchedule } from '../jobs/cron.js'
 import { deepEqual } from '../schema/equality.js'
 
@@ -22,6 +21,11 @@ export function applySettings(
   return deepEqual(old.settings, settings) && old.secretId === secretId ? old : { ...old, settings, secretId, tries: 0 }
 }
 
+/** The state after a run of which a node has told. */
+export function withProgress({ unusable: _, ...state }: ScheduleState, progress: BackupReport['state']): ScheduleState {
+  return { ...state, ...progress }
+}
+
 /** It is in the past if a time was missed. All missed times lead to one run. */
 export function nextRunMs(state: ScheduleState): number {
   const retryMs = state.error === '' ? Infinity : state.endedMs + (retryDelaysMs[state.tries] ?? Infinity)
@@ -30,16 +34,21 @@ export function nextRunMs(state: ScheduleState): number {
 
 /** The state after a run. A run that has made its backup is not repeated, even if it has an error. */
 export function afterRun(
-  state: ScheduleState,
-  run: { startedMs: number; endedMs: number; isMade: boolean; error: string },
+  { unusable: _, ...before }: ScheduleState,
+  run: Pick<ScheduleState, 'endedMs' | 'error' | 'unusable'> & {
+    startedMs: number
+    isMade: boolean
+    isPauseLimit?: boolean
+  },
 ): ScheduleState {
+  const state = { ...before, ...(run.unusable && { unusable: run.unusable }) }
   const { startedMs, endedMs, error } = run
   if (run.isMade) {
     const tookMs = Math.max(0, endedMs - startedMs)
     return { ...state, endedMs, goodMs: endedMs, tookMs, tries: retryDelaysMs.length, error, isOverdue: false }
   }
   // A retry would freeze the containers in vain again.
-  if (isPauseLimit(error)) return { ...state, endedMs, tries: retryDelaysMs.length, error }
+  if (run.isPauseLimit) return { ...state, endedMs, tries: retryDelaysMs.length, error }
   const isRetry = startedMs < nextTimeMs(state.settings, state.endedMs)
   return { ...state, endedMs, tries: isRetry ? state.tries + 1 : 1, error }
 }

@@ -2,6 +2,7 @@ import { asSentence } from '#base/sentence.js'
 import { describeTime } from '../monitoring/problem-text.js'
 import type { LastBackup, ScheduleState } from './backup-record.js'
 import { missedSinceMs, nextRunMs, overdueAtMs } from './backup-schedule.js'
+import { hasRepositoryFault } from './repository-faults.js'
 
 /** How the scheduled backups of a volume fare. The API shows it as `Status.Backup` of the volume. */
 export interface BackupStatus {
@@ -31,18 +32,6 @@ export interface VolumeBackupStatus {
   status: BackupStatus
 }
 
-/** Marks the error of a check that has found damage. */
-export const damagedRepositoryText = 'the repository is damaged'
-
-/** The words in the errors of runs that show a repository's backups to be of no use. */
-export function unusableTextsOf(repository: string): Record<'gone' | 'wrongPassword' | 'damaged', string> {
-  return {
-    gone: `the repository ${repository} is gone`,
-    wrongPassword: `wrong password for the repository ${repository}`,
-    damaged: `${damagedRepositoryText} (${repository})`,
-  }
-}
-
 const timeText = (ms: number): string => new Date(ms).toISOString()
 
 export function backupStatusOf(state: ScheduleState, last: LastBackup | undefined, nowMs: number): BackupStatus {
@@ -59,7 +48,7 @@ export function backupStatusOf(state: ScheduleState, last: LastBackup | undefine
     ...(last?.pauseMs !== undefined && { LastFreezeSeconds: last.pauseMs / 1000 }),
     ...(isOverdue && { OverdueSince: timeText(missedSinceMs(state)) }),
     ...(error !== '' && { Error: error }),
-    ...(error.includes(damagedRepositoryText) && { Damaged: true }),
+    ...(hasRepositoryFault(state, 'repository-damaged') && { Damaged: true }),
   }
 }
 

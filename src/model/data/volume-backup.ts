@@ -1,3 +1,5 @@
+import { StatusError } from '#base/errors.js'
+
 /**
  * A label that a volume gets with its first backup: a random id that tells it from other volumes of its name. It moves
  * with the volume.
@@ -150,12 +152,12 @@ export function describeKeptSecret(secret: string, volume: string): string {
   return `secret ${secret} is kept, because it opens the backups of volume ${volume}: "skep secret rm ${secret}" removes it`
 }
 
-/** Whether an error has the text of `describeKeptSecret`. */
-export function isAboutKeptSecret(message: string): boolean {
-  return /^secret \S+ is kept, /.test(message)
+/** The error for the removal of such a secret. */
+export function keptSecretError(secret: string, volume: string): StatusError {
+  return new StatusError('invalid', describeKeptSecret(secret, volume), { errorCode: 'secret-kept' })
 }
 
-/** What a node advises when a task is in the way of a restore. A manager replaces it with the exact command. */
+/** What a node advises when a task is in the way of a restore. A manager fills in this placeholder with the exact command. */
 export const generalStopCommand = 'skep service scale SERVICE=0'
 
 /** Has the credentials in base64. Authorization plugins do not get it. */
@@ -180,5 +182,5 @@ export interface BackupMessage<Result> {
   waitsFor?: string | undefined
   progressDetail?: { current?: number; total?: number }
   aux?: Result
-  errorDetail?: { message: string; code?: number }
+  errorDetail?: { message: string; code?: number; errorCode?: string }
 }

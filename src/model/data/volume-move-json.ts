@@ -1,11 +1,11 @@
 import { humanSize } from '#base/byte-size.js'
 import { rfc3339 } from '#base/clock.js'
 import { shortDuration } from '#base/human-duration.js'
+import { isOldMembersApart } from '../monitoring/stored-text.js'
 import type { LeftDataJson } from './node-data-json.js'
 import {
   awaitsMembers,
   hasEnded,
-  keepsMembersApart,
   lostSecondsOf,
   type MovePhase,
   type PlannedPromotion,
@@ -87,6 +87,8 @@ export interface PlannedMoveJson {
   TargetName: string
   /** Why they cannot move. Empty if they can. */
   Problem: string
+  /** Set if they stay by choice, because every other node has a member of their cluster. */
+  KeepsMembersApart?: boolean
   /** Both are absent if the volumes could not be measured. The time for stopping and starting the tasks comes on top. */
   TotalBytes?: number
   LikelyPauseSeconds?: number
@@ -137,16 +139,10 @@ export function encodePromotionPlan(plan: PlannedPromotion): PromotionPlanJson {
 }
 
 /** `pgdata: moves 1GB to h3; db pauses for about 7s, ...`. */
-export function describePlannedMove({
-  Volumes,
-  Services,
-  TargetName,
-  Problem,
-  TotalBytes = 0,
-  LikelyPauseSeconds = 0,
-}: PlannedMoveJson): string {
+export function describePlannedMove(move: PlannedMoveJson): string {
+  const { Volumes, Services, TargetName, Problem, TotalBytes = 0, LikelyPauseSeconds = 0 } = move
   const volumes = Volumes.join(', ')
-  if (Problem === keepsMembersApart) return `${volumes}: stays, because ${Problem}`
+  if (staysByChoice(move)) return `${volumes}: stays, because ${Problem}`
   if (Problem !== '') return `${volumes}: cannot move: ${Problem}`
   const pause = `; ${Services.join(', ')} pauses for about ${shortDuration(LikelyPauseSeconds * 1e9)}, plus its time to stop and start`
   return `${volumes}: moves ${humanSize(TotalBytes, 3)} to ${TargetName}${Services.length > 0 ? pause : ''}`
@@ -165,8 +161,10 @@ export const moveAwaitsMembers = ({ Phase: phase, Error: error }: VolumeMoveJson
   awaitsMembers({ phase, error })
 
 /** Whether the plan says that volumes would have to move, and cannot. */
-export const isImpossibleMove = ({ Problem }: PlannedMoveJson): boolean =>
-  Problem !== '' && Problem !== keepsMembersApart
+export const isImpossibleMove = (move: PlannedMoveJson): boolean => move.Problem !== '' && !staysByChoice(move)
+
+const staysByChoice = ({ KeepsMembersApart, Problem }: PlannedMoveJson): boolean =>
+  KeepsMembersApart ?? isOldMembersApart(Problem)
 
 /** Whether the move is under way, has failed, or has left data on its source that is not set aside yet. */
 export function isUnfinishedMove(move: VolumeMoveJson): boolean {
@@ -182,22 +180,25 @@ export function latestMoves(moves: readonly VolumeMoveJson[]): VolumeMoveJson[] 
 
 /** `the move of pgdata from h2 to h3`. */
 export function moveName({ Volumes, SourceName, TargetName, Cause }: VolumeMoveJson): string {
-  const kind = Cause === 'restore' ? 'restore' : Cause.endsWith('promote') ? 'promotion' : 'move'
+  const kind = Cause === 'restore' ? 'restore' : Cause === 'promote' || Cause === 'auto-promote' ? 'promotion' : 'move'
   return `the ${kind} of ${Volumes.join(', ')} from ${SourceName}${TargetName === '' ? '' : ` to ${TargetName}`}`
 }
 
 /** A sentence about a move that has failed or is under way, or about a takeover whose source is not cleaned up. */
-export function describeMove(move: VolumeMoveJson): string {
+export const describeMove = (move: VolumeMoveJson): string => describeMoveInParts(move).join(': ')
+
+/** The state of the move, and then its cause or progress if it has one. */
+export function describeMoveInParts(move: VolumeMoveJson): string[] {
   if (move.Phase === 'done' && move.Takeover) {
     const { AsOf, LostSeconds } = move.Takeover
     const text = `${moveName(move)} has lost up to ${LostSeconds} s of writes, those after ${AsOf}. ${move.SourceName} has not yet turned its data into an old copy`
-    return move.Error === '' ? text : `${text}: ${move.Error}`
+    return move.Error === '' ? [text] : [text, move.Error]
   }
   if (move.Phase === 'failed')
-    return `${moveName(move)} has failed, and the data stays on ${move.SourceName}: ${move.Error}`
-  if (moveAwaitsMembers(move)) return `${moveName(move)} ${move.Error}`
+    return [`${moveName(move)} has failed, and the data stays on ${move.SourceName}`, move.Error]
+  if (moveAwaitsMembers(move)) return [`${moveName(move)} ${move.Error}`]
   const counts = moveCounts(move)
-  return `${moveName(move)} is under way: ${moveActivity(move)}${counts === '' ? '' : ` (${counts})`}`
+  return [`${moveName(move)} is under way`, `${moveActivity(move)}${counts === '' ? '' : ` (${counts})`}`]
 }
 
 /** What happens in the move's phase, and what it waits for. */

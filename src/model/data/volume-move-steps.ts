@@ -67,6 +67,3 @@ export interface StepReport {
 
 /** The image that the target gets before the pause. */
 export type MoveImage = Pick<ContainerSpec, 'image' | 'fixedImage' | 'registryAuth' | 'pullPolicy'>
-
-/** Part of a node's refusal of a step whose move it has no record of. */
-export const unknownMove = 'it is unknown'

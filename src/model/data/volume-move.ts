@@ -91,10 +91,9 @@ export interface PlannedMove
   extends Pick<VolumeMove, 'volumes' | 'services' | 'sourceId' | 'sourceName' | 'targetId' | 'targetName'> {
   /** Why the move is impossible, with the remedy. Empty if it is possible. */
   problem: string
+  /** Set if the problem is that a drain leaves a member of a cluster away. That is its choice, and no failure. */
+  keepsMembersApart?: boolean
 }
-
-/** The `problem` of a drain that leaves a member of a cluster away. That is its choice, and no failure. */
-export const keepsMembersApart = 'every node that could take it has another member of its cluster'
 
 /** A user's request to move a volume. Nodes are references. */
 export interface MoveRequest {

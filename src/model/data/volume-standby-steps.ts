@@ -85,8 +85,3 @@ export interface StandbyReport {
   /** The last good copy. It has all writes that are older than `ageMs`, by the standby's own clock. */
   copy?: { volumes: string[]; ageMs: number }
 }
-
-/** Whether the error of a capture says that the freeze ran into its limit. Nodes of all releases use these words. */
-export function isPauseLimit(message: string): boolean {
-  return message.includes('was given up after a pause of')
-}

@@ -21,6 +21,8 @@ export interface VolumeStandby {
   holderIds: NodeId[]
   /** Why the last copy failed, or why none can be made. Otherwise empty. */
   error: string
+  /** The `ErrorCode` of that error, if it has one. */
+  errorCode?: string
   /** Says where a copy was kept aside, because it may be the only one of its data. Otherwise empty. */
   notice: string
   /** Stored so that its event comes once. */

@@ -111,3 +111,5 @@ export interface TaskExtensions {
 
 /** The message of an error, percent-encoded, in an answer to HEAD, which has no body. */
 export const headErrorHeader = 'skep-error'
+/** The `ErrorCode` of an error that has one. The body stays as Docker has it. */
+export const errorCodeHeader = 'skep-error-code'

@@ -27,6 +27,8 @@ export interface Node {
   Description?: NodeDescription
   Status?: NodeStatus
   ManagerStatus?: ManagerStatus
+  /** Not Docker's. `Cause` says what the message of the status is about, if skep makes a difference by it. */
+  Skep?: { Cause?: string }
 }
 
 export interface NodeDescription {

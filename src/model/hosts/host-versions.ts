@@ -56,10 +56,17 @@ const entryOf = (name: string): HostVersion | undefined =>
 export const isUsableVersion = (name: string, version: string): boolean =>
   !isOlder(version, entryOf(name)?.usableMin ?? entryOf(name)?.min)
 
-/** The fault and, after a semicolon, its remedy. Undefined if the version is recent enough. */
-export function describeOldVersion(name: string, version: string): string | undefined {
+export interface OldVersion {
+  fault: string
+  remedy: string
+}
+
+export const describeOldVersion = ({ fault, remedy }: OldVersion): string => `${fault}; ${remedy}`
+
+/** Undefined if the version is recent enough. */
+export function findOldVersion(name: string, version: string): OldVersion | undefined {
   const min = entryOf(name)?.min
   if (!isOlder(version, min)) return undefined
   const fault = isUsableVersion(name, version) ? 'is older than skep is tested with' : 'is too old'
-  return `${name} ${parseVersion(version)} ${fault}; install ${name} ${min} or later`
+  return { fault: `${name} ${parseVersion(version)} ${fault}`, remedy: `install ${name} ${min} or later` }
 }

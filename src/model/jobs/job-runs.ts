@@ -1,4 +1,5 @@
 import type { Failure } from '../monitoring/failure.js'
+import { parseStopCause } from '../monitoring/stored-text.js'
 
 export const scheduleLabel = 'skep.schedule'
 
@@ -29,16 +30,20 @@ export interface JobRun {
   error: string
   /** Set if a task has failed it. Read it with `failureOfRun`. */
   failure?: Failure
+  /** Read it with `stopCauseOf`. */
+  stopCause?: 'replaced' | 'time-limit' | 'swarm-restored'
 }
 
-/** The error of a run that was stopped in favour of the run with this number. */
-export const replacedRunError = (number: number): string => `run ${number} replaced it`
+export function stopCauseOf({ state, stopCause, error }: JobRun): JobRun['stopCause'] {
+  return state === 'stopped' ? (stopCause ?? parseStopCause(error)) : undefined
+}
 
-export const wasReplaced = ({ state, error }: JobRun): boolean =>
-  state === 'stopped' && /^run \d+ replaced it$/.test(error)
-
-/** The start of the error of a run that was stopped at its time limit. */
-export const timedOutRunError = 'it reached its time limit'
+/** The two parts of the reason of the decision `run-missed`. */
+export interface MissedRuns {
+  /** It continues a sentence about the service. */
+  summary: string
+  cause: string
+}
 
 /** The times from `fromMs` up to `untilMs`, without the latter. */
 export interface TimeSpan {
@@ -61,4 +66,6 @@ export interface JobRuns {
   cursor: ScheduleCursor
   /** Oldest first. */
   recent: JobRun[]
+  /** The runs that were missed last. */
+  missed?: MissedRuns
 }

@@ -1,12 +1,13 @@
 import { asSentence } from '#base/sentence.js'
-import { diskHangs } from '../node.js'
+import type { DiskFault } from '../node.js'
 
-/** The texts of the problem `disk-failed`, given a node's `diskProblem`. */
-export function explainDiskProblem(problem: string, node = 'NODE'): { message: string; remedy: string } {
+/** The texts of the problem `disk-failed`, given the fault of a node's disk. */
+export function explainDiskProblem({ kind, detail }: DiskFault, node = 'NODE'): { message: string; remedy: string } {
   return {
-    message: asSentence(problem.replace(/^.*?: /, '')),
-    remedy: problem.startsWith(diskHangs)
-      ? 'Check the disk with "dmesg". If it stays hung, turn the host off, and fail over as in docs/operate/failover.md.'
-      : `Move its tasks and volumes with "skep node update --availability drain ${node}", then repair or replace the disk.`,
+    message: asSentence(detail),
+    remedy:
+      kind === 'disk-hangs'
+        ? 'Check the disk with "dmesg". If it stays hung, turn the host off, and fail over as in docs/operate/failover.md.'
+        : `Move its tasks and volumes with "skep node update --availability drain ${node}", then repair or replace the disk.`,
   }
 }

@@ -1,6 +1,7 @@
 import type { ProblemCode } from './problem-codes.js'
 import type { SubjectJson } from './problem-json.js'
 import type { FailureJson } from './failure-json.js'
+import { isOldSessionFinding } from './stored-text.js'
 
 /** The answer of `skep doctor` and `GET /skep/v1/doctor`. */
 export interface DoctorReport {
@@ -47,5 +48,9 @@ export interface Finding {
 /** The first argument of skepd with which it prints a `HostReport` as JSON and ends. */
 export const checkHostCommand = 'check-host'
 
-/** The start of the finding of a node that has no session with the managers. */
-export const withoutSession = 'This node cannot reach the leader.'
+/** The `Key` of the finding of a node that has no session with the managers. */
+export const sessionKey = 'session'
+
+export function isAboutSession({ Code, Key, Message }: Finding): boolean {
+  return Key ? Code === 'membership-broken' && Key === sessionKey : isOldSessionFinding(Message)
+}

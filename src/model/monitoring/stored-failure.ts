@@ -1,6 +1,7 @@
 /*
- * The only parser of skep's own texts. Records of 0.4.0 have only a text, and so does any record that a node of that
- * release has written or sent. It drops the failure together with the old text, so the two never disagree.
+ * The parser of skep's own texts about failures. `stored-text.ts` reads the others. Records of 0.4.0 have only a text,
+ * and so does any record that a node of that release has written or sent. It drops the failure together with the old text,
+ * so the two never disagree.
  *
  * The patterns are the words of 0.4.0. They stay when `failure-message.ts` changes.
  */

@@ -1,4 +1,11 @@
-import type { BackupOrder, BackupReport, BackupReports, LastBackup, ScheduleState } from '../data/backup-record.js'
+import type {
+  BackupOrder,
+  BackupReport,
+  BackupReports,
+  LastBackup,
+  ScheduleState,
+  UnusableRepository,
+} from '../data/backup-record.js'
 import type { BackupSettings } from '../data/backup-settings.js'
 import type { CsiAnswer, CsiRequest } from '../data/csi.js'
 import type { DataWriter, WrittenMount } from '../data/data-writer.js'
@@ -166,7 +173,14 @@ export const restoreOrder = complete<RestoreOrder>({
 
 export const restoreReport = complete<RestoreReport>({ isDone: flag, lacking: maybe(texts), momentMs: maybe(count) })
 
-const progress = { endedMs: fraction, goodMs: fraction, tookMs: fraction, tries: fraction, error: text }
+const progress = {
+  endedMs: fraction,
+  goodMs: fraction,
+  tookMs: fraction,
+  tries: fraction,
+  error: text,
+  unusable: maybe(complete<UnusableRepository>({ repository: text, faults: texts })),
+}
 const madeBackup = {
   repository: text,
   series: text,

@@ -88,7 +88,9 @@ export async function ask<Body, Answer>(
 }
 
 export function lateAnswerError(nodeId: string, limitMs: number): StatusError {
-  return new StatusError('deadline', `node ${nodeId} did not answer within ${limitMs / 1000} s`)
+  return new StatusError('deadline', `node ${nodeId} did not answer within ${limitMs / 1000} s`, {
+    errorCode: 'late-answer',
+  })
 }
 
 /** What a node answers to each question. */

@@ -14,6 +14,8 @@ const question = <Body, Answer>(declaration: Question<Body, Answer>): Question<B
  * Everything that managers ask nodes: `ask` sends one, and a node's `Answers` have its handler. Nodes of other releases
  * use the same kinds and forms. So a field that is added must be optional, and the other side may ignore it.
  */
+const volumeRemoval = complete<VolumeRemoval>({ name: text, error: text, isNeeded: maybe(flag) })
+
 export const questions = {
   /** The node's time. */
   clock: question({ kind: 'clock', body: nothing, answer: json(fraction) }),
@@ -100,13 +102,13 @@ export const questions = {
   removeStackVolumes: question({
     kind: 'remove-stack-volumes',
     body: json(text),
-    answer: json(listOf(complete<VolumeRemoval>({ name: text, error: text })), 512 * 1024),
+    answer: json(listOf(volumeRemoval), 512 * 1024),
   }),
   /** The same for one volume, if it belongs to one of these stacks or patterns. */
   removeStackVolume: question({
     kind: 'remove-stack-volume',
     body: json(complete<{ name: string; stacks: string[] }>({ name: text, stacks: listOf(text) })),
-    answer: json(listOf(complete<VolumeRemoval>({ name: text, error: text }))),
+    answer: json(listOf(volumeRemoval)),
   }),
   /** The driver of the volume with this name, or null if the node lacks it. A warning is not worth a long wait. */
   volumeDriver: question({

@@ -24,9 +24,6 @@ export interface ServiceCluster {
   maxAway: number
 }
 
-/** The start of the reason for a wait that no member's return can end, because too many have to stop together. */
-export const cannotStop = 'cannot stop'
-
 const clusterParser = settingsLabel('cluster', readSettings)
 
 export const parseCluster = clusterParser.parse

@@ -1,4 +1,4 @@
-import { conflict, invalid, type StatusError } from '#base/errors.js'
+import { StatusError } from '#base/errors.js'
 import type { NetworkSpec } from '../network.js'
 import type { ConfigSpec, SecretSpec } from '../secret.js'
 import type { ServiceSpec } from '../service.js'
@@ -155,13 +155,15 @@ export const nothingChanged = 'Nothing was changed.'
 
 /** The error with all reasons why the managers refuse a request. */
 export function refusedChanges(errors: readonly string[]): StatusError {
-  return invalid(`${errors.join('\n')}\n${nothingChanged}`)
+  return new StatusError('invalid', `${errors.join('\n')}\n${nothingChanged}`, { errorCode: 'changes-refused' })
 }
 
 /** The error for a request whose plan is no longer the one that the user has seen. */
 export function outdatedPlan(seenId: string, presentId?: string): StatusError {
   const remedy = presentId === undefined ? 'See the new plan with --plan' : `See the new plan ${presentId} with --plan`
-  return conflict(
+  return new StatusError(
+    'conflict',
     `this is no longer plan ${seenId}, because the cluster, the file or an image has changed. ${nothingChanged} ${remedy}`,
+    { errorCode: 'changes-refused' },
   )
 }

@@ -33,12 +33,15 @@ export function describeCause({ Cause: cause, RollbackTo: to }: RevisionJson): s
 
 /** One line for each object, as in a plan: `web: image web:1 → web:2`. Names lose the stack's prefix. */
 export function describeChanges(stack: string, { Changes: changes }: RevisionDetailsJson): string[] {
+  const renewed = changes
+    .filter(({ Kind, Action }) => Kind !== 'service' && Action === 'update')
+    .map(({ Name }) => Name)
   return changes.map(({ Kind: kind, Name: name, Action: action, Differences: differences }) => {
     const short = withoutStack(stack, name)
     const state = { create: 'new', update: 'new content', remove: 'removed' }[action]
     if (kind !== 'service') return `${kind} ${short}: ${state}`
     const what = differences.map((text) =>
-      text.replace(/(?<=^content of \w+ ).*/, (object) => withoutStack(stack, object)),
+      text.replace(/\S+$/, (object) => (renewed.includes(object) ? withoutStack(stack, object) : object)),
     )
     return `${short}: ${(action === 'update' ? what : [state, ...what]).join(', ') || 'deployed again'}`
   })

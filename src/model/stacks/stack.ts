@@ -51,10 +51,9 @@ export interface VolumeRemoval {
   name: string
   /** Why it stays. Empty if it was removed. */
   error: string
+  /** Set if it stays for a service, which no further attempt changes. */
+  isNeeded?: boolean
 }
-
-/** The error of a `VolumeRemoval` that no further attempt changes. */
-export const volumeIsNeeded = 'a service mounts it, or would after a rollback'
 
 /** On a request for one secret, config or network: it is a step of a stack's deployment. */
 export const stackFileHeader = 'x-skep-stack-file'

@@ -15,6 +15,7 @@ export interface CallFailure {
   kind: string
   message: string
   notApplied: boolean
+  errorCode?: string
 }
 
 export interface BatchedAnswer {

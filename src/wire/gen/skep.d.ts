@@ -1832,6 +1832,9 @@ export namespace skep {
             /** JobRuns recent. */
             recent: skep.v1.JobRun.$Properties[];
 
+            /** JobRuns missed. */
+            missed?: (skep.v1.MissedRuns.$Properties|null);
+
             /**
              * Creates a new JobRuns instance using the specified properties.
              * @param [properties] Properties to set
@@ -1873,12 +1876,86 @@ export namespace skep {
                 /** JobRuns recent */
                 recent?: (skep.v1.JobRun.$Properties[]|null);
 
+                /** JobRuns missed */
+                missed?: (skep.v1.MissedRuns.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a JobRuns. */
             type $Shape = skep.v1.JobRuns.$Properties;
+        }
+
+        /**
+         * Properties of a MissedRuns.
+         * @deprecated Use skep.v1.MissedRuns.$Properties instead.
+         */
+        interface IMissedRuns extends skep.v1.MissedRuns.$Properties {
+        }
+
+        /** Represents a MissedRuns. */
+        class MissedRuns {
+
+            /**
+             * Constructs a new MissedRuns.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.MissedRuns.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** MissedRuns summary. */
+            summary: string;
+
+            /** MissedRuns cause. */
+            cause: string;
+
+            /**
+             * Creates a new MissedRuns instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns MissedRuns instance
+             */
+            static create(properties: skep.v1.MissedRuns.$Shape): skep.v1.MissedRuns & skep.v1.MissedRuns.$Shape;
+            static create(properties?: skep.v1.MissedRuns.$Properties): skep.v1.MissedRuns;
+
+            /**
+             * Encodes the specified MissedRuns message. Does not implicitly {@link skep.v1.MissedRuns.verify|verify} messages.
+             * @param message MissedRuns message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.MissedRuns.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a MissedRuns message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.MissedRuns & skep.v1.MissedRuns.$Shape} MissedRuns
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.MissedRuns & skep.v1.MissedRuns.$Shape;
+        }
+
+        namespace MissedRuns {
+
+            /** Properties of a MissedRuns. */
+            interface $Properties {
+
+                /** MissedRuns summary */
+                summary?: (string|null);
+
+                /** MissedRuns cause */
+                cause?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a MissedRuns. */
+            type $Shape = skep.v1.MissedRuns.$Properties;
         }
 
         /**
@@ -2063,6 +2140,9 @@ export namespace skep {
             /** JobRun state. */
             state: string;
 
+            /** JobRun stopCause. */
+            stopCause?: (string|null);
+
             /** JobRun exitCode. */
             exitCode?: (number|null);
 
@@ -2118,6 +2198,9 @@ export namespace skep {
 
                 /** JobRun state */
                 state?: (string|null);
+
+                /** JobRun stopCause */
+                stopCause?: (string|null);
 
                 /** JobRun exitCode */
                 exitCode?: (number|null);
@@ -6409,6 +6492,9 @@ export namespace skep {
             /** ScheduleState isOverdue. */
             isOverdue: boolean;
 
+            /** ScheduleState unusable. */
+            unusable?: (skep.v1.UnusableRepository.$Properties|null);
+
             /**
              * Creates a new ScheduleState instance using the specified properties.
              * @param [properties] Properties to set
@@ -6465,12 +6551,86 @@ export namespace skep {
                 /** ScheduleState isOverdue */
                 isOverdue?: (boolean|null);
 
+                /** ScheduleState unusable */
+                unusable?: (skep.v1.UnusableRepository.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a ScheduleState. */
             type $Shape = skep.v1.ScheduleState.$Properties;
+        }
+
+        /**
+         * Properties of an UnusableRepository.
+         * @deprecated Use skep.v1.UnusableRepository.$Properties instead.
+         */
+        interface IUnusableRepository extends skep.v1.UnusableRepository.$Properties {
+        }
+
+        /** Represents an UnusableRepository. */
+        class UnusableRepository {
+
+            /**
+             * Constructs a new UnusableRepository.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.UnusableRepository.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** UnusableRepository repository. */
+            repository: string;
+
+            /** UnusableRepository faults. */
+            faults: string[];
+
+            /**
+             * Creates a new UnusableRepository instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns UnusableRepository instance
+             */
+            static create(properties: skep.v1.UnusableRepository.$Shape): skep.v1.UnusableRepository & skep.v1.UnusableRepository.$Shape;
+            static create(properties?: skep.v1.UnusableRepository.$Properties): skep.v1.UnusableRepository;
+
+            /**
+             * Encodes the specified UnusableRepository message. Does not implicitly {@link skep.v1.UnusableRepository.verify|verify} messages.
+             * @param message UnusableRepository message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.UnusableRepository.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an UnusableRepository message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.UnusableRepository & skep.v1.UnusableRepository.$Shape} UnusableRepository
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UnusableRepository & skep.v1.UnusableRepository.$Shape;
+        }
+
+        namespace UnusableRepository {
+
+            /** Properties of an UnusableRepository. */
+            interface $Properties {
+
+                /** UnusableRepository repository */
+                repository?: (string|null);
+
+                /** UnusableRepository faults */
+                faults?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an UnusableRepository. */
+            type $Shape = skep.v1.UnusableRepository.$Properties;
         }
 
         /**
@@ -6941,6 +7101,9 @@ export namespace skep {
             /** VolumeStandby overrun. */
             overrun?: (skep.v1.FreezeOverrun.$Properties|null);
 
+            /** VolumeStandby errorCode. */
+            errorCode?: (string|null);
+
             /**
              * Creates a new VolumeStandby instance using the specified properties.
              * @param [properties] Properties to set
@@ -7017,6 +7180,9 @@ export namespace skep {
 
                 /** VolumeStandby overrun */
                 overrun?: (skep.v1.FreezeOverrun.$Properties|null);
+
+                /** VolumeStandby errorCode */
+                errorCode?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -11269,6 +11435,12 @@ export namespace skep {
             /** NodeDescription proxyProblem. */
             proxyProblem?: (string|null);
 
+            /** NodeDescription proxyFault. */
+            proxyFault?: (skep.v1.ProxyFault.$Properties|null);
+
+            /** NodeDescription diskFault. */
+            diskFault?: (skep.v1.DiskFault.$Properties|null);
+
             /**
              * Creates a new NodeDescription instance using the specified properties.
              * @param [properties] Properties to set
@@ -11367,12 +11539,166 @@ export namespace skep {
                 /** NodeDescription proxyProblem */
                 proxyProblem?: (string|null);
 
+                /** NodeDescription proxyFault */
+                proxyFault?: (skep.v1.ProxyFault.$Properties|null);
+
+                /** NodeDescription diskFault */
+                diskFault?: (skep.v1.DiskFault.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a NodeDescription. */
             type $Shape = skep.v1.NodeDescription.$Properties;
+        }
+
+        /**
+         * Properties of a ProxyFault.
+         * @deprecated Use skep.v1.ProxyFault.$Properties instead.
+         */
+        interface IProxyFault extends skep.v1.ProxyFault.$Properties {
+        }
+
+        /** Represents a ProxyFault. */
+        class ProxyFault {
+
+            /**
+             * Constructs a new ProxyFault.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ProxyFault.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ProxyFault cause. */
+            cause: string;
+
+            /** ProxyFault remedy. */
+            remedy: string;
+
+            /** ProxyFault takenPort. */
+            takenPort?: (number|null);
+
+            /**
+             * Creates a new ProxyFault instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ProxyFault instance
+             */
+            static create(properties: skep.v1.ProxyFault.$Shape): skep.v1.ProxyFault & skep.v1.ProxyFault.$Shape;
+            static create(properties?: skep.v1.ProxyFault.$Properties): skep.v1.ProxyFault;
+
+            /**
+             * Encodes the specified ProxyFault message. Does not implicitly {@link skep.v1.ProxyFault.verify|verify} messages.
+             * @param message ProxyFault message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ProxyFault.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ProxyFault message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ProxyFault & skep.v1.ProxyFault.$Shape} ProxyFault
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ProxyFault & skep.v1.ProxyFault.$Shape;
+        }
+
+        namespace ProxyFault {
+
+            /** Properties of a ProxyFault. */
+            interface $Properties {
+
+                /** ProxyFault cause */
+                cause?: (string|null);
+
+                /** ProxyFault remedy */
+                remedy?: (string|null);
+
+                /** ProxyFault takenPort */
+                takenPort?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ProxyFault. */
+            type $Shape = skep.v1.ProxyFault.$Properties;
+        }
+
+        /**
+         * Properties of a DiskFault.
+         * @deprecated Use skep.v1.DiskFault.$Properties instead.
+         */
+        interface IDiskFault extends skep.v1.DiskFault.$Properties {
+        }
+
+        /** Represents a DiskFault. */
+        class DiskFault {
+
+            /**
+             * Constructs a new DiskFault.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.DiskFault.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** DiskFault kind. */
+            kind: string;
+
+            /** DiskFault detail. */
+            detail: string;
+
+            /**
+             * Creates a new DiskFault instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns DiskFault instance
+             */
+            static create(properties: skep.v1.DiskFault.$Shape): skep.v1.DiskFault & skep.v1.DiskFault.$Shape;
+            static create(properties?: skep.v1.DiskFault.$Properties): skep.v1.DiskFault;
+
+            /**
+             * Encodes the specified DiskFault message. Does not implicitly {@link skep.v1.DiskFault.verify|verify} messages.
+             * @param message DiskFault message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.DiskFault.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DiskFault message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.DiskFault & skep.v1.DiskFault.$Shape} DiskFault
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.DiskFault & skep.v1.DiskFault.$Shape;
+        }
+
+        namespace DiskFault {
+
+            /** Properties of a DiskFault. */
+            interface $Properties {
+
+                /** DiskFault kind */
+                kind?: (string|null);
+
+                /** DiskFault detail */
+                detail?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a DiskFault. */
+            type $Shape = skep.v1.DiskFault.$Properties;
         }
 
         /**
@@ -12030,6 +12356,12 @@ export namespace skep {
             /** NodeStatus address. */
             address: string;
 
+            /** NodeStatus cause. */
+            cause?: (string|null);
+
+            /** NodeStatus dataPathFault. */
+            dataPathFault?: (string|null);
+
             /**
              * Creates a new NodeStatus instance using the specified properties.
              * @param [properties] Properties to set
@@ -12070,6 +12402,12 @@ export namespace skep {
 
                 /** NodeStatus address */
                 address?: (string|null);
+
+                /** NodeStatus cause */
+                cause?: (string|null);
+
+                /** NodeStatus dataPathFault */
+                dataPathFault?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -13172,6 +13510,9 @@ export namespace skep {
             /** TaskStatus failure. */
             failure?: (skep.v1.Failure.$Properties|null);
 
+            /** TaskStatus mark. */
+            mark?: (string|null);
+
             /**
              * Creates a new TaskStatus instance using the specified properties.
              * @param [properties] Properties to set
@@ -13239,6 +13580,9 @@ export namespace skep {
 
                 /** TaskStatus failure */
                 failure?: (skep.v1.Failure.$Properties|null);
+
+                /** TaskStatus mark */
+                mark?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -19059,6 +19403,9 @@ export namespace skep {
             /** CallFailure notApplied. */
             notApplied: boolean;
 
+            /** CallFailure errorCode. */
+            errorCode?: (string|null);
+
             /**
              * Creates a new CallFailure instance using the specified properties.
              * @param [properties] Properties to set
@@ -19099,6 +19446,9 @@ export namespace skep {
 
                 /** CallFailure notApplied */
                 notApplied?: (boolean|null);
+
+                /** CallFailure errorCode */
+                errorCode?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -20629,6 +20979,9 @@ export namespace skep {
             /** PlannedMove problem. */
             problem: string;
 
+            /** PlannedMove keepsMembersApart. */
+            keepsMembersApart?: (boolean|null);
+
             /**
              * Creates a new PlannedMove instance using the specified properties.
              * @param [properties] Properties to set
@@ -20681,6 +21034,9 @@ export namespace skep {
 
                 /** PlannedMove problem */
                 problem?: (string|null);
+
+                /** PlannedMove keepsMembersApart */
+                keepsMembersApart?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -28201,6 +28557,9 @@ export namespace skep {
             /** AnswerQuestionRequest error. */
             error: string;
 
+            /** AnswerQuestionRequest errorCode. */
+            errorCode?: (string|null);
+
             /**
              * Creates a new AnswerQuestionRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -28247,6 +28606,9 @@ export namespace skep {
 
                 /** AnswerQuestionRequest error */
                 error?: (string|null);
+
+                /** AnswerQuestionRequest errorCode */
+                errorCode?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -2668,6 +2668,7 @@ export const skep = $root.skep = (() => {
             JobRuns.prototype.schedule = "";
             JobRuns.prototype.cursor = null;
             JobRuns.prototype.recent = $util.emptyArray;
+            JobRuns.prototype.missed = null;
 
             JobRuns.create = function(properties) {
                 return new JobRuns(properties);
@@ -2687,6 +2688,8 @@ export const skep = $root.skep = (() => {
                 if (message.recent != null && message.recent.length)
                     for (let i = 0; i < message.recent.length; ++i)
                         $root.skep.v1.JobRun.encode(message.recent[i], writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.missed != null)
+                    $root.skep.v1.MissedRuns.encode(message.missed, writer.uint32(34).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2743,6 +2746,12 @@ export const skep = $root.skep = (() => {
                             message.recent.push($root.skep.v1.JobRun.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.missed = $root.skep.v1.MissedRuns.decode(reader, reader.size(), $undefined, _depth + 1, message.missed);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -2761,6 +2770,104 @@ export const skep = $root.skep = (() => {
             };
 
             return JobRuns;
+        })();
+
+        v1.MissedRuns = (function() {
+
+            const MissedRuns = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            MissedRuns.prototype.summary = "";
+            MissedRuns.prototype.cause = "";
+
+            MissedRuns.create = function(properties) {
+                return new MissedRuns(properties);
+            };
+
+            MissedRuns.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.summary != null && message.summary !== "")
+                    writer.uint32(10).string(message.summary);
+                if (message.cause != null && message.cause !== "")
+                    writer.uint32(18).string(message.cause);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            MissedRuns.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.MissedRuns();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.summary = value;
+                            else
+                                delete message.summary;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.cause = value;
+                            else
+                                delete message.cause;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return MissedRuns;
         })();
 
         v1.ScheduleCursor = (function() {
@@ -2986,6 +3093,7 @@ export const skep = $root.skep = (() => {
             JobRun.prototype.startedAtMs = 0;
             JobRun.prototype.endedAtMs = null;
             JobRun.prototype.state = "";
+            JobRun.prototype.stopCause = null;
             JobRun.prototype.exitCode = null;
             JobRun.prototype.error = "";
             JobRun.prototype.failure = null;
@@ -3001,6 +3109,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(JobRun.prototype, "_endedAtMs", {
                 get: $util.oneOfGetter($oneOfFields = ["endedAtMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(JobRun.prototype, "_stopCause", {
+                get: $util.oneOfGetter($oneOfFields = ["stopCause"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -3037,6 +3151,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(58).string(message.error);
                 if (message.failure != null)
                     $root.skep.v1.Failure.encode(message.failure, writer.uint32(82).fork(), _depth + 1).ldelim();
+                if (message.stopCause != null)
+                    writer.uint32(162).string(message.stopCause);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3109,6 +3225,13 @@ export const skep = $root.skep = (() => {
                                 message.state = value;
                             else
                                 delete message.state;
+                            continue;
+                        }
+                    case 20: {
+                            if (wireType !== 2)
+                                break;
+                            message.stopCause = reader.stringVerify();
+                            message._stopCause = "stopCause";
                             continue;
                         }
                     case 6: {
@@ -9681,6 +9804,7 @@ export const skep = $root.skep = (() => {
             ScheduleState.prototype.tries = 0;
             ScheduleState.prototype.error = "";
             ScheduleState.prototype.isOverdue = false;
+            ScheduleState.prototype.unusable = null;
 
             ScheduleState.create = function(properties) {
                 return new ScheduleState(properties);
@@ -9709,6 +9833,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(58).string(message.error);
                 if (message.isOverdue != null && message.isOverdue !== false)
                     writer.uint32(64).bool(message.isOverdue);
+                if (message.unusable != null)
+                    $root.skep.v1.UnusableRepository.encode(message.unusable, writer.uint32(74).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -9811,6 +9937,12 @@ export const skep = $root.skep = (() => {
                                 delete message.isOverdue;
                             continue;
                         }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            message.unusable = $root.skep.v1.UnusableRepository.decode(reader, reader.size(), $undefined, _depth + 1, message.unusable);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -9829,6 +9961,105 @@ export const skep = $root.skep = (() => {
             };
 
             return ScheduleState;
+        })();
+
+        v1.UnusableRepository = (function() {
+
+            const UnusableRepository = function (properties) {
+                this.faults = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            UnusableRepository.prototype.repository = "";
+            UnusableRepository.prototype.faults = $util.emptyArray;
+
+            UnusableRepository.create = function(properties) {
+                return new UnusableRepository(properties);
+            };
+
+            UnusableRepository.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.repository != null && message.repository !== "")
+                    writer.uint32(10).string(message.repository);
+                if (message.faults != null && message.faults.length)
+                    for (let i = 0; i < message.faults.length; ++i)
+                        writer.uint32(18).string(message.faults[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            UnusableRepository.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.UnusableRepository();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.repository = value;
+                            else
+                                delete message.repository;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.faults && message.faults.length))
+                                message.faults = [];
+                            message.faults.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return UnusableRepository;
         })();
 
         v1.BackupSettings = (function() {
@@ -10498,12 +10729,19 @@ export const skep = $root.skep = (() => {
             VolumeStandby.prototype.isOverdue = false;
             VolumeStandby.prototype.restoredAtMs = null;
             VolumeStandby.prototype.overrun = null;
+            VolumeStandby.prototype.errorCode = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(VolumeStandby.prototype, "_restoredAtMs", {
                 get: $util.oneOfGetter($oneOfFields = ["restoredAtMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(VolumeStandby.prototype, "_errorCode", {
+                get: $util.oneOfGetter($oneOfFields = ["errorCode"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -10550,6 +10788,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(161).double(message.restoredAtMs);
                 if (message.overrun != null)
                     $root.skep.v1.FreezeOverrun.encode(message.overrun, writer.uint32(170).fork(), _depth + 1).ldelim();
+                if (message.errorCode != null)
+                    writer.uint32(178).string(message.errorCode);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -10703,6 +10943,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.overrun = $root.skep.v1.FreezeOverrun.decode(reader, reader.size(), $undefined, _depth + 1, message.overrun);
+                            continue;
+                        }
+                    case 22: {
+                            if (wireType !== 2)
+                                break;
+                            message.errorCode = reader.stringVerify();
+                            message._errorCode = "errorCode";
                             continue;
                         }
                     }
@@ -17242,6 +17489,8 @@ export const skep = $root.skep = (() => {
             NodeDescription.prototype.bootId = null;
             NodeDescription.prototype.restored = null;
             NodeDescription.prototype.proxyProblem = null;
+            NodeDescription.prototype.proxyFault = null;
+            NodeDescription.prototype.diskFault = null;
 
             let $oneOfFields;
 
@@ -17362,6 +17611,10 @@ export const skep = $root.skep = (() => {
                     writer.uint32(402).string(message.proxyProblem);
                 if (message.restored != null)
                     $root.skep.v1.LatestRestores.encode(message.restored, writer.uint32(442).fork(), _depth + 1).ldelim();
+                if (message.proxyFault != null)
+                    $root.skep.v1.ProxyFault.encode(message.proxyFault, writer.uint32(482).fork(), _depth + 1).ldelim();
+                if (message.diskFault != null)
+                    $root.skep.v1.DiskFault.encode(message.diskFault, writer.uint32(490).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -17575,6 +17828,18 @@ export const skep = $root.skep = (() => {
                             message._proxyProblem = "proxyProblem";
                             continue;
                         }
+                    case 60: {
+                            if (wireType !== 2)
+                                break;
+                            message.proxyFault = $root.skep.v1.ProxyFault.decode(reader, reader.size(), $undefined, _depth + 1, message.proxyFault);
+                            continue;
+                        }
+                    case 61: {
+                            if (wireType !== 2)
+                                break;
+                            message.diskFault = $root.skep.v1.DiskFault.decode(reader, reader.size(), $undefined, _depth + 1, message.diskFault);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -17593,6 +17858,220 @@ export const skep = $root.skep = (() => {
             };
 
             return NodeDescription;
+        })();
+
+        v1.ProxyFault = (function() {
+
+            const ProxyFault = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ProxyFault.prototype.cause = "";
+            ProxyFault.prototype.remedy = "";
+            ProxyFault.prototype.takenPort = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(ProxyFault.prototype, "_takenPort", {
+                get: $util.oneOfGetter($oneOfFields = ["takenPort"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            ProxyFault.create = function(properties) {
+                return new ProxyFault(properties);
+            };
+
+            ProxyFault.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.cause != null && message.cause !== "")
+                    writer.uint32(10).string(message.cause);
+                if (message.remedy != null && message.remedy !== "")
+                    writer.uint32(18).string(message.remedy);
+                if (message.takenPort != null)
+                    writer.uint32(24).uint32(message.takenPort);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ProxyFault.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.ProxyFault();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.cause = value;
+                            else
+                                delete message.cause;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.remedy = value;
+                            else
+                                delete message.remedy;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            message.takenPort = reader.uint32();
+                            message._takenPort = "takenPort";
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ProxyFault;
+        })();
+
+        v1.DiskFault = (function() {
+
+            const DiskFault = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            DiskFault.prototype.kind = "";
+            DiskFault.prototype.detail = "";
+
+            DiskFault.create = function(properties) {
+                return new DiskFault(properties);
+            };
+
+            DiskFault.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.kind != null && message.kind !== "")
+                    writer.uint32(10).string(message.kind);
+                if (message.detail != null && message.detail !== "")
+                    writer.uint32(18).string(message.detail);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            DiskFault.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.DiskFault();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.kind = value;
+                            else
+                                delete message.kind;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.detail = value;
+                            else
+                                delete message.detail;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return DiskFault;
         })();
 
         v1.CopiedVolumes = (function() {
@@ -18499,6 +18978,22 @@ export const skep = $root.skep = (() => {
             NodeStatus.prototype.state = "";
             NodeStatus.prototype.message = "";
             NodeStatus.prototype.address = "";
+            NodeStatus.prototype.cause = null;
+            NodeStatus.prototype.dataPathFault = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(NodeStatus.prototype, "_cause", {
+                get: $util.oneOfGetter($oneOfFields = ["cause"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(NodeStatus.prototype, "_dataPathFault", {
+                get: $util.oneOfGetter($oneOfFields = ["dataPathFault"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             NodeStatus.create = function(properties) {
                 return new NodeStatus(properties);
@@ -18517,6 +19012,10 @@ export const skep = $root.skep = (() => {
                     writer.uint32(18).string(message.message);
                 if (message.address != null && message.address !== "")
                     writer.uint32(26).string(message.address);
+                if (message.cause != null)
+                    writer.uint32(34).string(message.cause);
+                if (message.dataPathFault != null)
+                    writer.uint32(42).string(message.dataPathFault);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -18575,6 +19074,20 @@ export const skep = $root.skep = (() => {
                                 message.address = value;
                             else
                                 delete message.address;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.cause = reader.stringVerify();
+                            message._cause = "cause";
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            message.dataPathFault = reader.stringVerify();
+                            message._dataPathFault = "dataPathFault";
                             continue;
                         }
                     }
@@ -20281,6 +20794,7 @@ export const skep = $root.skep = (() => {
             TaskStatus.prototype.traffic = null;
             TaskStatus.prototype.primaryClaim = null;
             TaskStatus.prototype.failure = null;
+            TaskStatus.prototype.mark = null;
 
             let $oneOfFields;
 
@@ -20299,6 +20813,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(TaskStatus.prototype, "_primaryClaim", {
                 get: $util.oneOfGetter($oneOfFields = ["primaryClaim"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(TaskStatus.prototype, "_mark", {
+                get: $util.oneOfGetter($oneOfFields = ["mark"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -20338,6 +20858,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(88).uint64(message.primaryClaim);
                 if (message.failure != null)
                     $root.skep.v1.Failure.encode(message.failure, writer.uint32(98).fork(), _depth + 1).ldelim();
+                if (message.mark != null)
+                    writer.uint32(106).string(message.mark);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -20461,6 +20983,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.failure = $root.skep.v1.Failure.decode(reader, reader.size(), $undefined, _depth + 1, message.failure);
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 2)
+                                break;
+                            message.mark = reader.stringVerify();
+                            message._mark = "mark";
                             continue;
                         }
                     }
@@ -29594,6 +30123,15 @@ export const skep = $root.skep = (() => {
             CallFailure.prototype.kind = "";
             CallFailure.prototype.message = "";
             CallFailure.prototype.notApplied = false;
+            CallFailure.prototype.errorCode = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(CallFailure.prototype, "_errorCode", {
+                get: $util.oneOfGetter($oneOfFields = ["errorCode"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             CallFailure.create = function(properties) {
                 return new CallFailure(properties);
@@ -29612,6 +30150,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(18).string(message.message);
                 if (message.notApplied != null && message.notApplied !== false)
                     writer.uint32(24).bool(message.notApplied);
+                if (message.errorCode != null)
+                    writer.uint32(34).string(message.errorCode);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -29670,6 +30210,13 @@ export const skep = $root.skep = (() => {
                                 message.notApplied = value;
                             else
                                 delete message.notApplied;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.errorCode = reader.stringVerify();
+                            message._errorCode = "errorCode";
                             continue;
                         }
                     }
@@ -31893,6 +32440,15 @@ export const skep = $root.skep = (() => {
             PlannedMove.prototype.targetId = "";
             PlannedMove.prototype.targetName = "";
             PlannedMove.prototype.problem = "";
+            PlannedMove.prototype.keepsMembersApart = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(PlannedMove.prototype, "_keepsMembersApart", {
+                get: $util.oneOfGetter($oneOfFields = ["keepsMembersApart"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             PlannedMove.create = function(properties) {
                 return new PlannedMove(properties);
@@ -31921,6 +32477,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(50).string(message.targetName);
                 if (message.problem != null && message.problem !== "")
                     writer.uint32(58).string(message.problem);
+                if (message.keepsMembersApart != null)
+                    writer.uint32(64).bool(message.keepsMembersApart);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -32013,6 +32571,13 @@ export const skep = $root.skep = (() => {
                                 message.problem = value;
                             else
                                 delete message.problem;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            message.keepsMembersApart = reader.bool();
+                            message._keepsMembersApart = "keepsMembersApart";
                             continue;
                         }
                     }
@@ -43339,6 +43904,15 @@ export const skep = $root.skep = (() => {
             AnswerQuestionRequest.prototype.body = $util.newBuffer([]);
             AnswerQuestionRequest.prototype.errorKind = "";
             AnswerQuestionRequest.prototype.error = "";
+            AnswerQuestionRequest.prototype.errorCode = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(AnswerQuestionRequest.prototype, "_errorCode", {
+                get: $util.oneOfGetter($oneOfFields = ["errorCode"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             AnswerQuestionRequest.create = function(properties) {
                 return new AnswerQuestionRequest(properties);
@@ -43361,6 +43935,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(34).string(message.errorKind);
                 if (message.error != null && message.error !== "")
                     writer.uint32(42).string(message.error);
+                if (message.errorCode != null)
+                    writer.uint32(50).string(message.errorCode);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -43437,6 +44013,13 @@ export const skep = $root.skep = (() => {
                                 message.error = value;
                             else
                                 delete message.error;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            message.errorCode = reader.stringVerify();
+                            message._errorCode = "errorCode";
                             continue;
                         }
                     }

@@ -1,6 +1,7 @@
 import { Metadata, status as Status, type ServiceError } from '@grpc/grpc-js'
-import { kindOf, messageOf, StatusError, type ErrorKind } from '#base/errors.js'
+import { errorCodeOf, kindOf, messageOf, StatusError, type ErrorKind } from '#base/errors.js'
 import { errorKinds, grpcMessageLengthMax, grpcStatusCodes } from '#base/grpc-status.js'
+import { receivedErrorCode } from '#model/monitoring/stored-text.js'
 import type { CallFailure } from '../batch/batch-messages.js'
 
 /**
@@ -36,6 +37,7 @@ export class NotAManagerError extends StatusError {
 }
 
 const kindKey = 'skep-error-kind'
+const codeKey = 'skep-error-code'
 const notDoneKey = 'skep-not-done'
 const finalKey = 'skep-final'
 const notAManagerKey = 'skep-not-a-manager'
@@ -45,6 +47,8 @@ export function toStatus(thrown: unknown): Error & { code: Status; details: stri
   const kind = kindOf(thrown)
   const metadata = new Metadata()
   metadata.set(kindKey, kind)
+  const errorCode = errorCodeOf(thrown)
+  if (errorCode) metadata.set(codeKey, errorCode)
   if (thrown instanceof NotAppliedError) metadata.set(notDoneKey, '1')
   if (thrown instanceof FinalAnswerError) metadata.set(finalKey, '1')
   if (thrown instanceof NotAManagerError) metadata.set(notAManagerKey, '1')
@@ -55,13 +59,21 @@ export function toStatus(thrown: unknown): Error & { code: Status; details: stri
 /** As `toStatus`, for a call in a batch. */
 export function toFailure(thrown: unknown): CallFailure {
   const message = messageOf(thrown).slice(0, grpcMessageLengthMax)
-  return { kind: kindOf(thrown), message, notApplied: thrown instanceof NotAppliedError }
+  const errorCode = errorCodeOf(thrown)
+  return {
+    kind: kindOf(thrown),
+    message,
+    notApplied: thrown instanceof NotAppliedError,
+    ...(errorCode && { errorCode }),
+  }
 }
 
 /** The error for the caller of a failed call in a batch. */
-export function fromFailure({ kind, message, notApplied }: CallFailure): StatusError {
+export function fromFailure({ kind, message, notApplied, errorCode }: CallFailure): StatusError {
   if (notApplied) return new NotAppliedError(message)
-  return new StatusError(kind in grpcStatusCodes ? (kind as ErrorKind) : 'internal', message)
+  return new StatusError(kind in grpcStatusCodes ? (kind as ErrorKind) : 'internal', message, {
+    errorCode: receivedErrorCode(errorCode, message),
+  })
 }
 
 /** The error for a caller that cancelled its call. */
@@ -82,7 +94,8 @@ export function fromStatus(thrown: unknown, address: string): StatusError {
     if (thrown.metadata.get(notDoneKey).length > 0) return new NotAppliedError(details)
     if (thrown.metadata.get(finalKey).length > 0) return new FinalAnswerError(details)
     if (thrown.metadata.get(notAManagerKey).length > 0) return NotAManagerError.fromMessage(details)
-    return new StatusError(said as ErrorKind, details)
+    const errorCode = receivedErrorCode(thrown.metadata.get(codeKey)[0], details)
+    return new StatusError(said as ErrorKind, details, { errorCode })
   }
   // It does not come from a handler, but from the connection or the library.
   if (

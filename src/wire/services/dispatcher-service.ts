@@ -53,6 +53,7 @@ export interface AnswerQuestionRequest {
   body: Uint8Array
   /** A kind of the error catalogue. Empty if there is an answer. */
   errorKind: string
+  errorCode?: string
   error: string
 }
 

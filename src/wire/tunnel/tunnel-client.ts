@@ -4,7 +4,7 @@ import { unescape } from 'node:querystring'
 import type { Duplex } from 'node:stream'
 import { unlessAborted } from '#base/abort.js'
 import { TimeLimit, type Clock, type Timer } from '#base/clock.js'
-import { StatusError, unavailable } from '#base/errors.js'
+import { StatusError, unavailable, type ErrorKind } from '#base/errors.js'
 import type { ApiUser } from '#model/access/api-user.js'
 import {
   breakSession,
@@ -41,6 +41,13 @@ interface Tunnel {
 const openTimeoutMs = 2_500
 const closeAfterIdleMs = 30_000
 
+/** The node does not open a stream. The message names it. */
+export class TunnelError extends StatusError {
+  constructor(kind: ErrorKind, nodeName: string, predicate: string) {
+    super(kind, `node ${nodeName} ${predicate}`)
+  }
+}
+
 /** A manager's end of the tunnels to nodes. A tunnel is made for the first stream, and closed when it is idle. */
 export class TunnelClient implements Disposable {
   /** The tunnels for new streams, by node id. */
@@ -55,7 +62,7 @@ export class TunnelClient implements Disposable {
   /** Throws `deadline` if the node does not answer, and the node's reason if it refuses. */
   async open(request: StreamRequest): Promise<Duplex> {
     const { nodeId, nodeName } = request
-    const late = (): Error => new StatusError('deadline', `node ${nodeName} did not answer in ${openTimeoutMs} ms`)
+    const late = (): Error => new TunnelError('deadline', nodeName, `did not answer in ${openTimeoutMs} ms`)
     using limit = new TimeLimit(this.deps.clock, openTimeoutMs, late, this.closed.signal)
     const connecting = this.current.get(nodeId) ?? this.connect(nodeId, limit.signal)
     this.current.set(nodeId, connecting)
@@ -124,7 +131,7 @@ export class TunnelClient implements Disposable {
     try {
       const headers = await unlessAborted(answered, signal)
       if (Number(headers[':status']) === 200) return stream
-      throw unavailable(`node ${nodeName} refuses the request: ${unescape(String(headers[errorHeader]))}`)
+      throw new TunnelError('unavailable', nodeName, `refuses the request: ${unescape(String(headers[errorHeader]))}`)
     } catch (thrown) {
       stream.destroy()
       throw thrown

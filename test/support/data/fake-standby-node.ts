@@ -1,4 +1,4 @@
-import { conflict, invalid, notFound, unavailable } from '#base/errors.js'
+import { conflict, invalid, notFound, StatusError, unavailable } from '#base/errors.js'
 import type { StandbyReport, StandbyStep, VolumeMark } from '#model/data/volume-standby-steps.js'
 
 export interface FakeStandbyNodeDeps {
@@ -48,7 +48,8 @@ export class FakeStandbyNode {
       case 'capture': {
         const missing = step.volumes.find((name) => !disk.volumes.has(name))
         if (missing !== undefined) throw notFound(`volume ${missing} no longer exists`)
-        if (this.pauseMs > this.pauseMaxMs) throw conflict('the copy was given up after a pause of 30s')
+        if (this.pauseMs > this.pauseMaxMs)
+          throw new StatusError('conflict', 'the copy was given up after a pause of 30s', { errorCode: 'pause-limit' })
         const volumes = new Map([...disk.volumes].filter(([name]) => step.volumes.includes(name)))
         this.moments.set(id, { roundId: step.roundId, volumes })
         return { isDone: true, afterMs: 0, pauseMs: this.pauseMs, ...(this.mismatch && { mismatch: this.mismatch }) }

@@ -16,8 +16,8 @@ export class ScheduledHost {
   readonly stacks: (string | undefined)[] = []
   readonly events: string[] = []
   backupMs = 1_000
-  error: string | undefined
-  checkError: string | undefined
+  error: string | Error | undefined
+  checkError: string | Error | undefined
   /** When this host has created the repository. */
   createdMs: number | undefined
   running = 0
@@ -40,7 +40,7 @@ export class ScheduledHost {
       backups: {
         backUp: (request) => this.backUp(request),
         check: async () => {
-          if (this.checkError !== undefined) throw new Error(this.checkError)
+          if (this.checkError !== undefined) throw asError(this.checkError)
         },
         forget: async ({ volume, keep }) => {
           this.calls.push(`forget ${volume} ${keep}`)
@@ -64,7 +64,7 @@ export class ScheduledHost {
     this.stacks.push(stack)
     this.running++
     await delay(this.clock, this.backupMs, signal).finally(() => this.running--)
-    if (this.error !== undefined) throw new Error(this.error)
+    if (this.error !== undefined) throw asError(this.error)
     return {
       ID: `at-${startedMs}`,
       Time: new Date(startedMs).toISOString(),
@@ -79,3 +79,5 @@ export class ScheduledHost {
     }
   }
 }
+
+const asError = (given: string | Error): Error => (typeof given === 'string' ? new Error(given) : given)

@@ -74,6 +74,15 @@ describe('a deployment that the managers apply', () => {
     if (method === 'apply') throw new StatusError('unsupported', 'the server does not implement the method')
   }
 
+  it('is known to be refused as a whole by the code of the error, whatever its words', async () => {
+    before = async (method) => {
+      if (method === 'plan' || method === 'apply')
+        throw new StatusError('invalid', 'no', { errorCode: 'changes-refused' })
+    }
+    const { code, stderr } = await deploy('services: {web: {image: web}}', '--resolve-image never --yes')
+    assert.deepEqual([code, stderr.split('\n').at(-2)], [1, 'no'])
+  })
+
   it('updates all services although somebody scales one meanwhile', async () => {
     await deploy(file(1))
     await settle()

@@ -12,7 +12,7 @@ describe("the health of a node's disk", () => {
     const disk: DiskHealth = new DiskHealth({
       dataRoot: '/data',
       probe: () => new Promise((resolve) => answers.push(resolve)),
-      onChange: () => void states.push(`${disk.problem?.split(':')[0]} ${disk.isDead}`),
+      onChange: () => void states.push(`${disk.fault?.kind} ${disk.isDead}`),
       clock,
       log: nullLogger,
     })
@@ -29,7 +29,7 @@ describe("the health of a node's disk", () => {
     }
     for (const answer of answers) answer(undefined)
     await clock.advance(1)
-    assert.deepEqual(states, ['disk hangs false', 'disk hangs true', 'undefined false'])
+    assert.deepEqual(states, ['disk-hangs false', 'disk-hangs true', 'undefined false'])
     assert.deepEqual([answers.length, clock.pendingTimers], [1, 0])
   })
 })

@@ -5,7 +5,7 @@ import type { CsiDriver } from '#model/data/csi.js'
 import type { Decision, Decisions } from '#model/services/decision.js'
 import type { Confinement } from '#model/access/grant.js'
 import type { HttpConfig } from '#model/http/http-settings.js'
-import type { JobRun, JobRuns, ScheduleCursor, TimeSpan } from '#model/jobs/job-runs.js'
+import type { JobRun, JobRuns, MissedRuns, ScheduleCursor, TimeSpan } from '#model/jobs/job-runs.js'
 import type { LeasedPool, Leases, Network, NetworkSpec } from '#model/network.js'
 import type { EncryptionKey } from '#model/networks/network-table.js'
 import * as nodeSchema from '#model/node.js'
@@ -174,16 +174,19 @@ const jobRun = record<JobRun>(
     startedAtMs: timeMs,
     endedAtMs: timeMs,
     state: fc.constantFrom('running', 'complete', 'failed', 'stopped'),
+    stopCause: fc.constantFrom('replaced', 'time-limit', 'swarm-restored'),
     exitCode: small,
     error: text,
     failure,
   },
   'failure',
+  'stopCause',
   'scheduledMs',
   'endedAtMs',
   'exitCode',
 )
 const jobRuns = record<JobRuns>({
+  missed: record<MissedRuns>({ summary: text, cause: text }),
   schedule: text,
   cursor: record<ScheduleCursor>({
     sinceMs: timeMs,
@@ -308,6 +311,7 @@ export const anyTaskStatus = record<Task['status']>(
     timestampMs: timeMs,
     message: text,
     err: text,
+    mark: fc.constantFrom('needs-own-address', 'imported', 'cut-off'),
     container: record<NonNullable<Task['status']['container']>>(
       {
         containerId: text,
@@ -329,6 +333,7 @@ export const anyTaskStatus = record<Task['status']>(
     primaryClaim: count,
     failure,
   },
+  'mark',
   'failure',
   'traffic',
   'primaryClaim',
@@ -419,6 +424,8 @@ export const anyNode = record<Node>(
         diskProblem: text,
         shutDownBootId: text,
         proxyProblem: text,
+        proxyFault: record<nodeSchema.ProxyFault>({ cause: text, remedy: text, takenPort: small }, 'takenPort'),
+        diskFault: record<nodeSchema.DiskFault>({ kind: fc.constantFrom('disk-failed', 'disk-hangs'), detail: text }),
         peerPort: small,
         restored: record<NonNullable<NonNullable<Node['description']>['restored']>>({
           volumes: list(record<{ name: string; atMs: number }>({ name: text, atMs: small })),
@@ -448,11 +455,23 @@ export const anyNode = record<Node>(
       'encryptionProblem',
       'spaceProblem',
       'diskProblem',
+      'diskFault',
+      'proxyFault',
       'shutDownBootId',
       'peerPort',
       'encryption',
     ),
-    status: record<Node['status']>({ state: oneOf(NodeState), message: text, address: text }),
+    status: record<Node['status']>(
+      {
+        state: oneOf(NodeState),
+        message: text,
+        cause: fc.constantFrom('unreachable', 'outdated'),
+        dataPathFault: text,
+        address: text,
+      },
+      'cause',
+      'dataPathFault',
+    ),
     managerStatus: record<NonNullable<Node['managerStatus']>>({
       raftId: count,
       address: text,

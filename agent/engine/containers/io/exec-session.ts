@@ -15,6 +15,8 @@ export class ExecSession {
   markBegun: () => void = () => undefined
   /** Whether the engine runs it again and again, as a check. */
   isCheck = false
+  /** Whether the runtime has ended without starting the process, and without a word. */
+  isRuntimeSilent = false
   /** With a terminal. */
   hub: AttachHub | undefined
   /** Without a terminal: the runtime with its pipes. */

@@ -260,6 +260,7 @@ async function startOnPipes(
   const ended = spawned.ended.then(({ code }) => {
     // Without a pid file, the runtime could not start it. Report its stderr, with Docker's text where there is one.
     const failure = started() ? undefined : execFailure(folder, request.Cmd?.[0], Buffer.concat(held).toString('utf8'))
+    session.isRuntimeSilent = failure?.isSilent ?? false
     if (failure) queue.push({ stream: 'stdout', data: Buffer.from(`${failure.message}\r\n`) })
     else deliver(wantsErrors)
     recheck?.cancel()

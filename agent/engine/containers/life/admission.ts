@@ -1,4 +1,5 @@
-import { kindOf, messageOf, StatusError } from '#base/errors.js'
+import { kindOf, messageOf } from '#base/errors.js'
+import { StartRefusal } from '#model/containers/start-refusal.js'
 import type { Container } from '../container.js'
 import type { EngineContext } from '../context.js'
 
@@ -20,7 +21,7 @@ export async function admitContainer(context: EngineContext, container: Containe
   try {
     for (const use of uses) await context.gate.admit({ ...use, limit }, context.ending)
   } catch (cause) {
-    throw new StatusError(kindOf(cause), `cannot start container ${container.name}: ${messageOf(cause)}`, { cause })
+    throw new StartRefusal(kindOf(cause), `container ${container.name}`, messageOf(cause), cause)
   }
   await context.dataGuard?.checkStart(container)
   return container as AdmittedContainer
@@ -30,9 +31,12 @@ export async function admitContainer(context: EngineContext, container: Containe
 export async function admitForStart(context: EngineContext, container: Container): Promise<AdmittedContainer> {
   const { state } = container.record
   try {
-    return await admitContainer(context, container)
+    const admitted = await admitContainer(context, container)
+    container.startRefusal = undefined
+    return admitted
   } catch (thrown) {
     if (!context.ending.aborted) state.error = messageOf(thrown)
+    container.startRefusal = thrown instanceof StartRefusal ? thrown.reason : undefined
     throw thrown
   }
 }

@@ -1,4 +1,4 @@
-import { messageOf } from '#base/errors.js'
+import { errorCodeOf, messageOf } from '#base/errors.js'
 import type { Timer } from '#base/clock.js'
 import { goDuration } from '#base/human-duration.js'
 import type { AttachSession } from '#model/engine-api/attach.js'
@@ -7,7 +7,6 @@ import type { EngineContext } from '../context.js'
 import { createExec, execProcess, killExec, startExec } from '../io/exec.js'
 import type { ExecSession } from '../io/exec-session.js'
 import { signalNumber } from '../signals.js'
-import { startTimeoutText } from './unstarted-checks.js'
 
 const outputBytesMax = 4096
 /** How often to check whether the program of a check has started, and how long that may take. */
@@ -24,6 +23,8 @@ export interface CommandResult {
   exitCode: number
   output: string
   hasStarted: boolean
+  /** Set if the start took too long, or the OCI runtime itself does not work. */
+  startFailure?: 'timeout' | 'runtime'
 }
 
 /** One run of the command of a check. */
@@ -55,6 +56,7 @@ export class CheckCommand {
   async run(timeoutMs: number): Promise<CommandResult> {
     const { context, container, session } = this
     let timeout = ''
+    let isStartLate = false as boolean
     let timer: Timer | undefined
     const setTimeoutTimer = (delayMs: number, reason: string): void => {
       timer = context.clock.setTimer(delayMs, () => {
@@ -69,7 +71,8 @@ export class CheckCommand {
         const allowedMs = allowedTimeMs(context, timeoutMs)
         setTimeoutTimer(allowedMs, `Health check exceeded timeout (${goDuration(allowedMs * 1e6)})`)
       } else if (context.clock.monotonicMs() - spawnedMs > startTimeoutMs) {
-        setTimeoutTimer(0, `${startTimeoutText} for container ${container.id}`)
+        isStartLate = true
+        setTimeoutTimer(0, `timed out starting health check for container ${container.id}`)
       } else {
         timer = context.clock.setTimer(startRecheckMs, awaitStart)
       }
@@ -84,7 +87,13 @@ export class CheckCommand {
         bytes += data.length
       }
     } catch (thrown) {
-      return { exitCode: -1, output: messageOf(thrown).slice(0, outputBytesMax), hasStarted: false }
+      const output = messageOf(thrown).slice(0, outputBytesMax)
+      return {
+        exitCode: -1,
+        output,
+        hasStarted: false,
+        ...(errorCodeOf(thrown) === 'broken-runtime' && { startFailure: 'runtime' }),
+      }
     } finally {
       timer?.cancel()
       container.execs.delete(session.id)
@@ -92,7 +101,18 @@ export class CheckCommand {
     const text = Buffer.concat(chunks).toString('utf8')
     const output = bytes > outputBytesMax ? `${text}...` : text
     const hasStarted = session.pid > 0
-    if (timeout !== '') return { exitCode: -1, output: output === '' ? timeout : `${timeout}: ${output}`, hasStarted }
-    return { exitCode: session.exitCode ?? -1, output, hasStarted }
+    if (timeout !== '')
+      return {
+        exitCode: -1,
+        output: output === '' ? timeout : `${timeout}: ${output}`,
+        hasStarted,
+        ...(isStartLate && { startFailure: 'timeout' }),
+      }
+    return {
+      exitCode: session.exitCode ?? -1,
+      output,
+      hasStarted,
+      ...(session.isRuntimeSilent && { startFailure: 'runtime' }),
+    }
   }
 }

@@ -5,7 +5,7 @@ import type { Container, HealthChecks } from '../container.js'
 import type { HealthRecord } from '../container-record.js'
 import type { EngineContext } from '../context.js'
 import { CheckCommand, type CommandResult } from './check-command.js'
-import { isFaultOfHost, unstartedPrefix } from './unstarted-checks.js'
+import { findFaultOfHost, unstartedPrefix } from './unstarted-checks.js'
 
 const resultsKept = 5
 const nsPerMs = 1e6
@@ -149,7 +149,8 @@ class Checks implements HealthChecks {
     const { freezes } = container
     const startedMs = context.clock.nowMs()
     const during = this.inStartPeriod()
-    const { exitCode, output, hasStarted } = await this.run()
+    const ended = await this.run()
+    const { exitCode, output } = ended
     if (this.stopped || !state.health || (isEarly && exitCode !== 0)) return
     // The check was frozen with the container, so its failure says nothing.
     if (exitCode !== 0 && container.freezes !== freezes) return
@@ -159,9 +160,11 @@ class Checks implements HealthChecks {
       ExitCode: exitCode,
       Output: output,
     }
-    if (exitCode !== 0 && isFaultOfHost(context, container, { hasStarted, output })) {
-      const unstarted = { ...result, ExitCode: -1, Output: unstartedPrefix + output }
-      state.health = { ...state.health, log: [...state.health.log, unstarted].slice(-resultsKept) }
+    const fault = exitCode !== 0 && findFaultOfHost(context, container, ended)
+    if (fault) {
+      const unstarted = { count: (state.health.unstarted?.count ?? 0) + 1, fault }
+      const marked = { ...result, ExitCode: -1, Output: unstartedPrefix + output }
+      state.health = { ...state.health, log: [...state.health.log, marked].slice(-resultsKept), unstarted }
       return
     }
     context.observer.onHealthCheck(exitCode === 0)

@@ -6,7 +6,7 @@ import type { EngineContext } from '../context.js'
 import { allowedTimeMs, CheckCommand } from './check-command.js'
 import { healthPlan } from './health.js'
 import { probePort } from './port-probe.js'
-import { isFaultOfHost } from './unstarted-checks.js'
+import { findFaultOfHost } from './unstarted-checks.js'
 
 /**
  * Runs a traffic check once. `address` is one of the container's own. Undefined if the result says nothing about the
@@ -48,7 +48,7 @@ async function probeByCommand(
   const result = await command.run(timeoutMs)
   const { exitCode, hasStarted } = result
   if (exitCode === 0) return { passes: true, reason: '' }
-  if (isFaultOfHost(context, container, result)) return undefined
+  if (findFaultOfHost(context, container, result)) return undefined
   const end = exitCode === -1 ? 'exceeds its timeout' : `exits with code ${exitCode}`
   return { passes: false, reason: `the command ${hasStarted ? end : 'cannot start'}` }
 }

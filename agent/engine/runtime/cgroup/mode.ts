@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { mount } from '../../kernel/mount.js'
 import { isInUserNamespace } from '../../kernel/own-users.js'
-import { errnoOf, internal, messageOf } from '#base/errors.js'
+import { errnoOf, messageOf, StatusError } from '#base/errors.js'
 import { readIfPresent } from '#sys/files.js'
 import { delegatedMode } from './delegated.js'
 import { cgroupRoot } from './root.js'
@@ -64,7 +64,10 @@ export function planCgroups(facts: CgroupFacts): { mode: CgroupMode; toMount: st
         hierarchies.set(option, one.folder)
   }
   if (hierarchies.size === 0) {
-    throw internal(`no cgroups are mounted on ${cgroupRoot}; mount them: mount -t cgroup2 cgroup2 ${cgroupRoot}`)
+    throw new CgroupMountError(
+      `no cgroups are mounted on ${cgroupRoot}`,
+      `mount them: mount -t cgroup2 cgroup2 ${cgroupRoot}`,
+    )
   }
   const toMount = facts.unifiedControllers.split(/\s+/).filter((name) => name !== '' && !hierarchies.has(name))
   for (const name of toMount) hierarchies.set(name, join(cgroupRoot, name))
@@ -100,8 +103,9 @@ export function prepareCgroups(): CgroupMode {
     } catch (thrown) {
       // Another daemon on this kernel may have mounted it first.
       if (errnoOf(thrown) === 'EBUSY') continue
-      throw internal(
-        `cannot mount the cgroup hierarchy ${name}: ${messageOf(thrown)}; run as root, or: mount -t cgroup -o ${name} cgroup ${target}`,
+      throw new CgroupMountError(
+        `cannot mount the cgroup hierarchy ${name}: ${messageOf(thrown)}`,
+        `run as root, or: mount -t cgroup -o ${name} cgroup ${target}`,
         thrown,
       )
     }
@@ -119,5 +123,15 @@ export function readFacts(read: (path: string) => string | undefined = readIfPre
     unifiedControllers: unified?.trim() ?? '',
     controllers: read('/proc/cgroups') ?? '',
     mountInfo: read('/proc/self/mountinfo') ?? '',
+  }
+}
+
+export class CgroupMountError extends StatusError {
+  constructor(
+    readonly fault: string,
+    readonly remedy: string,
+    cause?: unknown,
+  ) {
+    super('internal', `${fault}; ${remedy}`, { cause })
   }
 }

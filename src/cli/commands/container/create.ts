@@ -1,5 +1,5 @@
 import { existsSync, writeFileSync } from 'node:fs'
-import { invalid, kindOf } from '#base/errors.js'
+import { errorCodeOf, invalid, kindOf } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
@@ -42,7 +42,7 @@ export async function createContainer(
   try {
     created = await api.containers.create(body, options)
   } catch (thrown) {
-    if (flags.pull !== 'missing' || kindOf(thrown) !== 'notFound' || !/no such image/i.test(errorText(thrown)))
+    if (flags.pull !== 'missing' || kindOf(thrown) !== 'notFound' || errorCodeOf(thrown) !== 'no-such-image')
       throw thrown
     if (!flags.quiet) stderr.write(`${unableToFind(image)}\n`)
     await pull()

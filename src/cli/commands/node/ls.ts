@@ -1,10 +1,10 @@
 import type { Node } from '#model/engine-api/swarm.js'
-import { diskFailed, diskHangs, shortOfSpace } from '#model/node.js'
-import { isRefusalMessage } from '#model/release.js'
+import { diskLabels } from '#model/node.js'
 import { verb } from '../../command.js'
 import { filterValues, listFlags, printListing, type Listing } from '../../formatter.js'
 import { naturalOrder } from '../../table.js'
 import { withConfiguredFormat } from '../../options/configured.js'
+import { statusCause } from './status-cause.js'
 
 interface Row {
   node: Node
@@ -27,7 +27,7 @@ const listing: Listing<Row> = {
     Status: {
       header: 'STATUS',
       value: ({ node }) => capitalize(node.Status?.State),
-      cell: ({ node }) => `${capitalize(node.Status?.State)}${statusRemark(node.Status)}`,
+      cell: ({ node }) => `${capitalize(node.Status?.State)}${statusRemark(node)}`,
     },
     Availability: { header: 'AVAILABILITY', value: ({ node }) => capitalize(node.Spec?.Availability) },
     ManagerStatus: {
@@ -80,10 +80,11 @@ function managerStatus({ ManagerStatus: status, Spec: spec, Status: own }: Node)
 }
 
 /** The node's message says more: see "node inspect --pretty". */
-function statusRemark(status: { State?: string; Message?: string } | undefined): string {
-  if (isRefusalMessage(status?.Message)) return ' (outdated)'
+function statusRemark(node: Node): string {
+  const [status, cause] = [node.Status, statusCause(node)]
+  if (cause === 'outdated') return ' (outdated)'
   if (status?.State === 'disconnected') return ' (restarting)'
-  const ofDisk = [diskFailed, diskHangs, shortOfSpace].find((start) => status?.Message?.startsWith(start))
+  const ofDisk = Object.entries(diskLabels).find(([kind]) => kind === cause)?.[1]
   if (ofDisk !== undefined) return ` (${ofDisk})`
   return status?.State === 'ready' && status.Message ? ' (degraded)' : ''
 }

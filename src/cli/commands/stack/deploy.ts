@@ -72,7 +72,7 @@ export const deploy = verb({
       yes: flags.yes,
       takeover: { quiet: flags.quiet, timeout: flags.timeout },
     }).catch((thrown: unknown) => {
-      throw withConfigHints(thrown, project)
+      throw withConfigHints(thrown, stack, project)
     })
     if (typeof deployed === 'number') return deployed
     return followStack(context, deployed, { ...flags, detach: isDetached(flags, givenFlags) })

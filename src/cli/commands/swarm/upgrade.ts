@@ -5,7 +5,7 @@ import { withTimeout } from '#base/clock.js'
 import { invalid, unavailable } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { configFolder } from '#client/config/contexts/endpoint.js'
-import { isAtLeast, isRefusalMessage, releaseBefore } from '#model/release.js'
+import { isAtLeast, releaseBefore } from '#model/release.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { Faults, warn } from '../../hosts/faults.js'
@@ -23,6 +23,7 @@ import {
 } from '../../hosts/one-at-a-time.js'
 import { packageFlags, Packages, type ExaminedHost } from '../../hosts/packages.js'
 import { ServiceCheck, serviceCheckFlags, settleTimeoutMs } from '../../hosts/service-check.js'
+import { statusCause } from '../node/status-cause.js'
 import { passphraseFlags, readPassphrase, writeBackup } from './backup.js'
 
 type Target = NodeHost & ExaminedHost
@@ -95,7 +96,7 @@ async function checkSwarm(
   const ready = nodes.filter(({ Status: status }) => status?.State === 'ready')
   for (const node of nodes) {
     const { Message: message = '' } = node.Status ?? {}
-    if (isRefusalMessage(message)) faults.add(nameOf(node), message)
+    if (statusCause(node) === 'outdated') faults.add(nameOf(node), message)
     else if (!ready.includes(node))
       faults.add(nameOf(node), 'it is down: start or unlock skepd there, or remove it with "skep node rm"')
     else if (node.ManagerStatus && node.ManagerStatus.Reachability !== 'reachable')

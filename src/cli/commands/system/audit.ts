@@ -1,6 +1,6 @@
 import { anySignal } from '#base/abort.js'
 import { withTimeout } from '#base/clock.js'
-import { invalid, kindOf, StatusError, unavailable } from '#base/errors.js'
+import { errorCodeOf, invalid, kindOf, StatusError, unavailable } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { auditSince, type AuditEntry, type AuditQuery } from '#model/access/audit-json.js'
 import type { IdentityJson } from '#model/access/issuer-json.js'
@@ -103,7 +103,7 @@ async function readMember(context: Context, { name, api }: Member, query: AuditQ
     throw new StatusError('exhausted', `it has sent more than ${linesMax} lines: ask for fewer with --since`)
   } catch (thrown) {
     ended.abort()
-    if (!errorText(thrown).includes('page not found')) throw thrown
+    if (errorCodeOf(thrown) !== 'no-route') throw thrown
     throw new StatusError('unsupported', `node ${name} keeps no audit log: that needs skep ${auditSince} or later`)
   }
 }

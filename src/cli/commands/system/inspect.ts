@@ -1,4 +1,4 @@
-import { invalid, kindOf, messageOf } from '#base/errors.js'
+import { errorCodeOf, invalid, kindOf } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
@@ -73,9 +73,5 @@ async function any(context: Context, ref: string, size: boolean): Promise<unknow
 /** Whether there is no such object, or no swarm that could have it. */
 function isElsewhere(thrown: unknown): boolean {
   const kind = kindOf(thrown)
-  return (
-    kind === 'notFound' ||
-    kind === 'invalid' ||
-    (kind === 'unavailable' && /not a swarm manager/i.test(messageOf(thrown)))
-  )
+  return kind === 'notFound' || kind === 'invalid' || errorCodeOf(thrown) === 'not-a-manager'
 }

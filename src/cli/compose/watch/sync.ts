@@ -28,7 +28,7 @@ export async function syncPaths(
         await unpack(context, id, copied)
       } catch (thrown) {
         // A directory of this host may be a link in the container. Its files go through the link.
-        if (!/cannot overwrite|not a directory|is not a folder/i.test(messageOf(thrown))) throw thrown
+        if (!/cannot overwrite|not a directory/i.test(messageOf(thrown))) throw thrown
         await unpack(context, id, copied.flatMap(filesOf))
       }
     }),

@@ -1,4 +1,4 @@
-import { messageOf, StatusError } from '#base/errors.js'
+import { errorCodeOf, StatusError } from '#base/errors.js'
 import type { FileObjectsClient } from '#client/file-objects.js'
 import { unlessPinned } from '#client/service-images.js'
 import type { ChangePlanJson } from '#model/stacks/change-plan.js'
@@ -130,7 +130,7 @@ async function putData(
       try {
         await client.update(id, version, next, fromFile)
       } catch (thrown) {
-        if (!messageOf(thrown).includes('only updates to Labels are allowed')) throw thrown
+        if (errorCodeOf(thrown) !== 'only-labels-change') throw thrown
         stdout.write(`Updating ${kind} ${name}\n`)
         ids.set(name, await client.change(id, version, next, services, fromFile))
       }

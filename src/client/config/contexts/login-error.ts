@@ -4,8 +4,9 @@ export class LoginError extends Error {
     message: string,
     /** Whether the host has turned the user away. Hosts ban an address after a few refusals. */
     readonly isRefused: boolean,
+    cause?: unknown,
   ) {
-    super(message)
+    super(message, { cause })
   }
 }
 

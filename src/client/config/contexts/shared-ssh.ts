@@ -2,7 +2,7 @@ import { mkdtempSync } from 'node:fs'
 import type { Duplex } from 'node:stream'
 import type { Clock, Timer } from '#base/clock.js'
 import { hostText, type SshHost } from '#client/host.js'
-import { execOk, NoProgramError, programConnection, runAfterExit } from '#sys/exec.js'
+import { execOk, NoProgramError, programConnection, ProgramEndError, runAfterExit } from '#sys/exec.js'
 import { systemClock } from '#sys/system-clock.js'
 import { isWindows } from '#sys/portable-files.js'
 import { LoginError } from './login-error.js'
@@ -121,7 +121,7 @@ class HostLogins {
       },
       onFailure: (cause, exitCode) => {
         const isRefused = refusedLogin.test(cause.message)
-        const failure = exitCode === sshFailedCode ? new LoginError(cause.message, isRefused) : addRemedy(cause)
+        const failure = exitCode === sshFailedCode ? new LoginError(cause.message, isRefused, cause) : addRemedy(cause)
         if (login.isOpen) return failure
         if (isRefused && !this.options.retriesRefusal) this.refusal = failure.message
         // They have waited for this login.
@@ -140,8 +140,10 @@ function addRemedy(failure: Error): Error {
   const { message } = failure
   if (failure instanceof NoProgramError) return new Error(`${message}: install OpenSSH's client`)
   // These are the words of dash, bash and zsh.
-  if (!/skep: (?:command )?not found|not found: skep/.test(message)) return failure
-  return new Error(`${message}: install skep there with "skep swarm init ssh://HOST" or "skep node add ssh://HOST"`)
+  if (!(failure instanceof ProgramEndError) || !/skep: (?:command )?not found|not found: skep/.test(failure.said))
+    return failure
+  const remedy = 'install skep there with "skep swarm init ssh://HOST" or "skep node add ssh://HOST"'
+  return new ProgramEndError(failure.program, failure.end, `${failure.said}: ${remedy}`)
 }
 
 /** Ends the login whose socket is in the directory `$1`. The other arguments are its destination. */

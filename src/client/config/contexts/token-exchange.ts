@@ -2,6 +2,7 @@ import { delay, type Clock } from '#base/clock.js'
 import { kindOf, messageOf, StatusError } from '#base/errors.js'
 import { signInPath, type SignedInJson, type SignInJson } from '#model/access/issuer-json.js'
 import { issuersSince } from '#model/access/issuer.js'
+import { isOldUnknownKey } from '#model/monitoring/stored-text.js'
 import { complete, count, text } from '#model/schema/json-check.js'
 import type { NewKey } from './new-key.js'
 
@@ -34,7 +35,7 @@ export async function askSignIn(key: NewKey, body?: SignInJson): Promise<unknown
     return await key.ask(body ? 'POST' : 'GET', signInPath, body)
   } catch (thrown) {
     // Older managers give this answer to all but an invitation.
-    if (!messageOf(thrown).startsWith('this swarm does not know your key')) throw thrown
+    if (!isOldUnknownKey(messageOf(thrown))) throw thrown
     throw new StatusError('unsupported', `signing in needs skep ${issuersSince} or later: upgrade the managers`)
   }
 }

@@ -6,6 +6,7 @@ import { pluginFolders } from '#engine/plugin-protocol/plugin-discovery.js'
 import { isDockersProgram, type RemovalFacts } from '#model/hosts/docker-removal.js'
 import { hostPrograms } from '#model/hosts/host-programs.js'
 import { describeContainers } from '../../doctor/runtime-findings.js'
+import { describeLack } from '../../host-lack.js'
 import { dockersCertificates } from '../../image-parts.js'
 import { findMissingFiles } from '../../missing-files.js'
 import type { RemovalDeps } from './removal-facts.js'
@@ -24,7 +25,7 @@ export async function findBorrowed(deps: RemovalDeps): Promise<Sentences> {
 async function checkRuntime({ config, parts: { engine, programs } }: RemovalDeps): Promise<Sentences> {
   const { context } = engine
   await refreshPrograms(context)
-  const Breaks = programs.missing.map((text) => asSentence(`skepd already lacks something. ${text}`))
+  const Breaks = programs.missing.map((lack) => asSentence(`skepd already lacks something. ${describeLack(lack)}`))
   if (basename(context.runtimes.byDefault.program) === 'runc') {
     const remedy = config['default-runtime']
       ? 'Install crun, remove "default-runtime" from the settings of skepd, and restart it.'

@@ -9,26 +9,26 @@ import {
   mtuFinding,
   startFindings,
 } from '#daemon/doctor/host-findings.js'
+import { notInstalled } from '#daemon/host-lack.js'
 
 describe('the findings of skep doctor', () => {
   it('name the first containers that cannot start, and count the others', () => {
     const failures = Array.from({ length: 12 }, (_, n) => ({
       name: `db${n}`,
-      reason: `cannot start container db${n}: refused`,
+      reason: 'refused',
     }))
     const messages = startFindings('container', failures).map(({ Message }) => Message)
     assert.deepEqual([messages[0], ...messages.slice(10)], ['db0 is down. Refused.', '2 more containers are down.'])
   })
 
   it('name a missing part with its remedy', () => {
-    assert.deepEqual(missingPart('conmon: it is not installed; install the package conmon'), {
+    assert.deepEqual(missingPart(notInstalled('conmon', 'install the package conmon')), {
       Check: 'conmon',
       Level: 'problem',
       Message: 'conmon is not installed.',
       Remedy: 'Install the package conmon.',
     })
-    assert.equal(missingPart('skepd must run as root: it makes mounts').Message, 'It makes mounts.')
-    assert.equal(missingPart('something else').Message, 'Something else.')
+    assert.equal(missingPart({ part: 'cgroups', fault: 'no such file: see; this' }).Message, 'No such file: see; this.')
   })
 
   it('tell of limits that the host does not give to its users', () => {

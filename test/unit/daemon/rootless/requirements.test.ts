@@ -9,6 +9,7 @@ import { behindRoot, findMeans, namespaceRemedy } from '#daemon/rootless/require
 import { withUserPaths } from '#daemon/rootless/user-paths.js'
 import { daemonFlags } from '#daemon/flags.js'
 import { parseFlags } from '#base/flags.js'
+import { describeLack } from '#daemon/host-lack.js'
 
 describe('a daemon that an ordinary user starts', () => {
   let folder: string
@@ -22,7 +23,7 @@ describe('a daemon that an ordinary user starts', () => {
     const { missing, means } = await findMeans(process.env, { subuid: file, subgid: file })
     assert.equal(means, undefined)
     const remedy = `add them with "usermod --add-subuids 165536-231071 ${username}" as root`
-    assert.ok(missing.some((problem) => problem === `${file}: it has no ids for ${username}; ${remedy}`))
+    assert.ok(missing.map(describeLack).includes(`${file}: it has no ids for ${username}; ${remedy}`))
   })
 
   it('becomes root in its namespace, before its subordinate ids', () => {

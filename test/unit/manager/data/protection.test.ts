@@ -3,7 +3,6 @@ import { listProtection } from '#manager/data/copies/list-protection.js'
 import { suggestCopies } from '#manager/data/rules/promotion-hint.js'
 import { protectionFaults } from '#manager/monitoring/problems/volume-faults.js'
 import { applySettings, nextRunMs } from '#model/data/backup-schedule.js'
-import { unusableTextsOf } from '#model/data/backup-status.js'
 import { describeLoss } from '#model/data/protection.js'
 import { questions } from '#model/questions/questions.js'
 import { nodesAnswering } from '#test/support/cluster/asked-nodes.js'
@@ -73,8 +72,8 @@ describe("the protection of a service's volume", () => {
     })
 
     for (const [kind, reason] of [
-      ['gone', /^lost.*is gone/],
-      ['wrongPassword', /^lost.*does not open/],
+      ['repository-gone', /^lost.*is gone/],
+      ['repository-password', /^lost.*does not open/],
     ] as const)
       it(`is none from a run that ends with ${kind} until the next backup`, async () => {
         const { manager } = standby.swarm
@@ -82,14 +81,18 @@ describe("the protection of a service's volume", () => {
         manager.leaveOut('backup loop')
         await backUp(repository)
         const settings = { schedule: '@daily', repository, keep: 0, credentialsFrom: 's' }
-        const fail = (error: string): Promise<void> =>
+        const fail = (error: string, faults: string[] = []): Promise<void> =>
           manager.store.update((tx) => {
-            const schedule = { ...applySettings(undefined, { settings, secretId: '' }, manager.clock.nowMs()), error }
+            const schedule = {
+              ...applySettings(undefined, { settings, secretId: '' }, manager.clock.nowMs()),
+              error,
+              unusable: { repository, faults },
+            }
             for (const record of tx.list('volumeBackup')) tx.update('volumeBackup', { ...record, schedule })
           })
         await fail('the repository does not answer')
         assert.match(await judge('share'), /^kept.*last run has failed/)
-        await fail(unusableTextsOf(repository)[kind])
+        await fail('any words', [kind])
         assert.match(await judge('share'), reason)
         await standby.pass(1_000)
         await backUp(repository)
@@ -134,7 +137,8 @@ describe("the protection of a service's volume", () => {
         })
       await backUp(repository)
       await endRun('data', '')
-      for (const error of ['', unusableTextsOf(repository).gone]) {
+      // A node of 0.4.0 reports only the text.
+      for (const error of ['', `the repository ${repository} is gone`]) {
         await backUpOther()
         assert.match(await judge('share'), /^kept/)
         await endRun('other', error)

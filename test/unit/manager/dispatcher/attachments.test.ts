@@ -168,7 +168,7 @@ describe('the data path of a node', () => {
       meta: { version: 1, createdAtMs: 0, updatedAtMs: 0 },
     }))
   const faults = (paths: DataPaths, ...names: string[]): string[] =>
-    [...paths.messages(nodes(...names))].map(([id, text]) => `${id}: ${text.split(':')[0] ?? ''}`)
+    [...paths.messages(nodes(...names))].map(([id, { dataPathFault }]) => `${id}: ${dataPathFault}`)
 
   it('is reported if others get no answer from it, or if it gets none from anybody', () => {
     const paths = new DataPaths()
@@ -181,9 +181,9 @@ describe('the data path of a node', () => {
     ])
     // Its packets reach the others, but theirs do not reach it.
     paths.report('c', { problem: '', silent: [], answering: 2 })
-    assert.deepEqual(faults(paths, 'a', 'b', 'c'), ['c: data path address address of c is not reachable from a, b'])
+    assert.deepEqual(faults(paths, 'a', 'b', 'c'), ['c: its data path address address of c is not reachable from a, b'])
     // Only nodes that are ready are listed. Reports by and about others do not count.
-    assert.deepEqual(faults(paths, 'b', 'c'), ['c: data path address address of c is not reachable from b'])
+    assert.deepEqual(faults(paths, 'b', 'c'), ['c: its data path address address of c is not reachable from b'])
     assert.deepEqual(faults(paths, 'a', 'b'), [])
     paths.report('a', { problem: '', silent: [], answering: 2 })
     paths.forget('b')
@@ -195,8 +195,8 @@ describe('the data path of a node', () => {
     paths.report('a', { problem: '', silent: ['b'], answering: 0 })
     paths.report('b', { problem: 'the address is none of this host', silent: ['a'], answering: 0 })
     assert.deepEqual(faults(paths, 'a', 'b'), [
-      'a: data path address address of a is not reachable from b',
-      'b: the address is none of this host',
+      'a: its data path address address of a is not reachable from b',
+      'b: its data path address address of b is none of its own',
     ])
   })
 })

@@ -147,9 +147,18 @@ describe('Dispatcher', () => {
       )
       await answer((await nextQuestion()).id, { errorKind: 'notFound', error: 'service x not found' })
       await refused
+      // The second is the answer of a node of 0.4.0.
+      for (const sent of [
+        { error: 'too slow', errorCode: 'pause-limit' },
+        { error: 'it was given up after a pause of 1s' },
+      ]) {
+        const coded = assert.rejects(ask(), { errorCode: 'pause-limit' })
+        await answer((await nextQuestion()).id, { errorKind: 'conflict', ...sent })
+        await coded
+      }
       // A node with a new session does not know earlier questions.
       await agent.register(agent.sessionId)
-      const lost = assert.rejects(ask(), /the session of node n1 ended before it answered/)
+      const lost = assert.rejects(ask(), { errorCode: 'no-session', message: /node n1 ended before it answered/ })
       await nextQuestion()
       await agent.register(agent.sessionId)
       await lost

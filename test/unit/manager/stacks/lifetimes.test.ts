@@ -8,7 +8,7 @@ import type { Actor } from '#model/access/actor.js'
 import type { AskNode } from '#model/questions/question.js'
 import type { ChangeRequest } from '#model/stacks/change-plan.js'
 import { formatLifetime, parseLifetime } from '#model/stacks/stack-lifetime.js'
-import { volumeIsNeeded, type VolumeRemoval } from '#model/stacks/stack.js'
+import type { VolumeRemoval } from '#model/stacks/stack.js'
 import { testNode } from '#test/support/cluster/manager-loops.js'
 import { cluster, networkSpec } from '#test/support/cluster/objects.js'
 import { follow } from '#test/support/cluster/followed-source.js'
@@ -122,7 +122,7 @@ describe('the lifetime of a stack', () => {
       faults().join('\n'),
       /volumes on n1\. Volume pr-1_data cannot be removed.*\n.*\n.*n3\. The node is down/,
     )
-    nodes.results = [{ name: 'pr-1_data', error: volumeIsNeeded }]
+    nodes.results = [{ name: 'pr-1_data', error: 'it stays', isNeeded: true }]
     await swarm.changeLeader()
     await pass(hourMs)
     assert.equal(faults().length, 1)

@@ -210,12 +210,13 @@ export class RebootRound implements Round<HostToReboot> {
     report(context, name, isOwn ? `rebooting, which ends this command. ${afterwards}` : 'rebooting')
     this.ordered.add(id)
     // An exit code above 128 means that the shutdown has killed the program.
-    const running = host.run('said=$(reboot 2>&1) || [ $? -gt 128 ] || printf "reboot failed: %s" "$said"')
+    const running = host.run('said=$(reboot 2>&1) || [ $? -gt 128 ] || printf "failure=%s" "$said"')
     const output = await withTimeout(context.clock, answerTimeoutMs, running, () => unavailable('no answer')).catch(
       (thrown: unknown) => report(context, name, `the connection has ended: ${errorText(thrown)}`),
     )
-    if (!output?.includes('reboot failed')) return
+    const [, said] = /failure=(.*)/s.exec(output ?? '') ?? []
+    if (said === undefined) return
     this.ordered.delete(id)
-    throw unavailable(output)
+    throw unavailable(`reboot failed: ${said}`)
   }
 }

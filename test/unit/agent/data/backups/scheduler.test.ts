@@ -1,5 +1,7 @@
 import { strict as assert } from 'node:assert'
+import { StatusError } from '#base/errors.js'
 import { parseBackupLabels } from '#model/data/backup-settings.js'
+import { repositoryError } from '#model/data/repository-faults.js'
 import { ManualClock } from '#test/support/clocks/manual-clock.js'
 import { ScheduledHost } from '#test/support/data/scheduled-backups.js'
 
@@ -58,13 +60,13 @@ describe("the scheduler of a host's backups", () => {
   })
 
   it('does not retry a backup whose freeze ran into the limit', async () => {
-    host.error = 'the copy of volume data was given up after a pause of 30s'
+    host.error = new StatusError('conflict', 'too slow', { errorCode: 'pause-limit' })
     await clock.advance(6 * hourMs)
     assert.deepEqual([host.calls, stateOf()], [['backup data'], 'failed'])
   })
 
   it('fails and forgets nothing while the repository is damaged', async () => {
-    host.checkError = 'the repository is damaged'
+    host.checkError = new StatusError('internal', 'pack 1 is bad', { errorCode: 'repository-damaged' })
     await clock.advance(6 * hourMs)
     assert.deepEqual(
       [host.calls, stateOf(), host.scheduler.statusOf('data')?.Damaged],
@@ -98,17 +100,26 @@ describe("the scheduler of a host's backups", () => {
   })
 
   it('remembers through other failures that the repository is gone or damaged', async () => {
-    const errorAfter = async (error: string | undefined, checkError?: string): Promise<string | undefined> => {
+    const errorAfter = async (
+      error: string | Error | undefined,
+      checkError?: string | Error,
+    ): Promise<string | undefined> => {
       Object.assign(host, { error, checkError })
       await clock.advance(2 * minuteMs)
       return host.scheduler.statusOf('data')?.Error
     }
     await label({ 'skep.backup.schedule': '* * * * *' })
-    await errorAfter('the repository /backups is gone, though this host has backed up to it')
+    await errorAfter(new StatusError('unavailable', 'it has left', { errorCode: 'repository-gone' }))
     assert.equal(await errorAfter('no route'), 'no route (earlier: the repository /backups is gone)')
-    assert.doesNotMatch(String(await errorAfter(undefined, 'the repository is damaged (/backups): pack 1')), /gone/)
+    assert.doesNotMatch(
+      String(await errorAfter(undefined, repositoryError('repository-damaged', '/backups', ': pack 1'))),
+      /gone/,
+    )
     assert.match(String(await errorAfter(undefined, 'no route')), /no route \(earlier: the repository is damaged/)
+    await errorAfter(repositoryError('repository-gone', '/backups', ''))
+    assert.match(String(await errorAfter('no route')), /is gone.*is damaged/)
     assert.equal(await errorAfter(undefined), undefined)
+    assert.equal(host.scheduler.statusOf('data')?.Damaged, undefined)
   })
 
   it('forgets nothing once the schedule is removed during a backup', async () => {

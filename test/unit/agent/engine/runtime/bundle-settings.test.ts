@@ -10,7 +10,7 @@ import { environment, rlimits } from '#engine/runtime/bundle/process.js'
 import { customSeccomp, defaultSeccomp } from '#engine/runtime/bundle/seccomp.js'
 import type { OciSeccomp } from '#engine/runtime/bundle/spec.js'
 import { resolveUser } from '#engine/runtime/bundle/user.js'
-import { execFailure, tailOfOutput, runtimeError } from '#engine/runtime/runtime-error.js'
+import { execFailure, runtimeError, tailOfOutput } from '#engine/runtime/runtime-error.js'
 import { defaultCapabilities } from '#model/containers/capabilities.js'
 
 describe('the runtime', () => {
@@ -136,6 +136,10 @@ describe('the runtime', () => {
     const { message } = execFailure('/nowhere', 'true', 'crun: error while loading shared libraries:\nlibyajl.so.2\n')
     assert.match(message, /: crun: error while loading shared libraries: libyajl\.so\.2: unknown$/)
     assert.match(execFailure('/nowhere', 'true').message, /: the runtime does not say why: unknown$/)
+    assert.deepEqual(
+      ['', 'no such user'].map((said) => execFailure('/nowhere', 'true', said).isSilent),
+      [true, false],
+    )
     assert.equal(tailOfOutput(`${'x'.repeat(10_000)} end`).length, 501)
   })
 })

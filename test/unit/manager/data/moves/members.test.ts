@@ -2,7 +2,6 @@ import { strict as assert } from 'node:assert'
 import { describeNodeMembers, warnOfMove } from '#manager/data/moves/member-warnings.js'
 import { crowdingFaults } from '#manager/monitoring/problems/crowding-faults.js'
 import { moveFaults } from '#manager/monitoring/problems/volume-faults.js'
-import { diskFailed } from '#model/node.js'
 import { TaskState } from '#model/task-state.js'
 import { MoveFixture, reserving, type Settings } from './fixture.js'
 
@@ -185,7 +184,14 @@ describe('the members of a cluster', () => {
       await swarm.settle()
       await swarm.manager.store.update((tx) => {
         const node = tx.get('node', 'n1')!
-        tx.update('node', { ...node, description: { ...node.description!, diskProblem: diskFailed } })
+        tx.update('node', {
+          ...node,
+          description: {
+            ...node.description!,
+            diskProblem: 'broken',
+            diskFault: { kind: 'disk-failed', detail: 'broken' },
+          },
+        })
         tx.update('volumeMove', { ...tx.get('volumeMove', id)!, cause: 'failover' })
       })
       await swarm.settle()

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import type { NodeAnswer } from '#manager/monitoring/problems/node-answers.js'
+import { explainSilence, type NodeAnswer } from '#manager/monitoring/problems/node-answers.js'
 import { faultsBetweenHosts } from '#manager/monitoring/problems/node-faults.js'
 import type { HostReport } from '#model/monitoring/doctor-report.js'
 import type { Node } from '#model/node.js'
@@ -58,7 +58,7 @@ describe('the comparison of hosts', () => {
 
   it('calls a node that times out by its name, not by its id', () => {
     const slow = { ...node('host1'), id: 'f3xb2n' } as Node
-    const { message } = lateAnswerError(slow.id, 60_000)
+    const message = explainSilence(lateAnswerError(slow.id, 60_000))
     assert.deepEqual(found([slow], [slow.id, message]), ['warning nodes: host1 has not answered for 60 s.'])
   })
 

@@ -6,7 +6,6 @@ import type { NodeState } from '#model/node.js'
 import type { ServiceSpec, TaskSpec } from '#model/service.js'
 import { stopOnDisconnectLabel } from '#model/services/stop-on-disconnect.js'
 import { TaskState } from '#model/task-state.js'
-import { hostUnreachable } from '#model/hosts/unreachable-host.js'
 import { TestManager, testNode } from '#test/support/cluster/manager-loops.js'
 import { task, taskSpec } from '#test/support/cluster/objects.js'
 
@@ -17,6 +16,9 @@ const withContainer = (over: Partial<Container>): Partial<ServiceSpec> =>
   withTask({ container: { ...(taskSpec().container as Container), ...over } })
 const withMount = (type: MountSpec['type'], source: string, readOnly = false): Partial<ServiceSpec> =>
   withContainer({ mounts: [{ type, source, target: '/data', readOnly } as MountSpec] })
+
+/** A leader of 0.4.0 stores only this message. */
+const hostUnreachable = 'its host is unreachable'
 
 describe('the tasks of an unreachable host', () => {
   let manager: TestManager

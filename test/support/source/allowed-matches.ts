@@ -1,0 +1,119 @@
+/** The files that read skep's sentences as 0.4.0 has stored or sent them. */
+export const oldTextParsers = ['src/model/monitoring/stored-failure.ts', 'src/model/monitoring/stored-text.ts']
+
+/** For each file, the number of its matches. A new match has to be counted here, under the right heading. */
+type Places = Record<string, number>
+
+/** Matches on the text of other programs, by the program. */
+export const foreignMatches: Record<string, Places> = {
+  // Its clients go by these texts, so skepd has to keep them too.
+  "Docker's engine, BuildKit and docker compose": {
+    'src/api/remote/task-routes.ts': 1,
+    'src/buildkit/progress.ts': 4,
+    'src/cli/build/display/build-steps.ts': 1,
+    'src/cli/checkout/deploy-checkout.ts': 1,
+    'src/cli/commands/container/run.ts': 2,
+    'src/cli/compose/watch/sync.ts': 1,
+    'src/cli/errors.ts': 1,
+    'src/cli/migrate/docker-managers.ts': 1,
+    'src/cli/stack/one-by-one/deployed-objects.ts': 1,
+    'src/client/docker-errors.ts': 1,
+  },
+  'crun, runc and conmon': {
+    'agent/engine/containers/life/unstarted-checks.ts': 2,
+    'agent/engine/runtime/conmon.ts': 1,
+    'agent/engine/runtime/runtime-error.ts': 12,
+    'src/dashboard/server/operations/terminal.ts': 1,
+    'src/model/monitoring/problem-text.ts': 1,
+  },
+  restic: {
+    'agent/data/backups/dead-locks.ts': 1,
+    'agent/data/backups/repository-checks.ts': 1,
+    'agent/data/backups/repository.ts': 9,
+    'agent/data/backups/restic.ts': 4,
+    'agent/data/backups/restorer.ts': 1,
+    'agent/data/backups/snapshots.ts': 1,
+  },
+  'rsync, btrfs and cp': {
+    'agent/engine/volume/capture/subvolumes.ts': 1,
+    'agent/engine/volume/programs.ts': 1,
+    'agent/engine/volume/rsync.ts': 2,
+    'agent/engine/volume/tree-copy.ts': 3,
+    'agent/engine/volume/tree-links.ts': 1,
+  },
+  'ssh, sudo and shells': { 'src/cli/hosts/remote-host.ts': 8, 'src/client/config/contexts/shared-ssh.ts': 2 },
+  git: { 'src/daemon/sources/fetch-tree.ts': 1, 'src/daemon/sources/git.ts': 1 },
+  'image scanners': {
+    'agent/engine/scan/scanner-run.ts': 3,
+    'agent/engine/scan/scanners/grype.ts': 1,
+    'agent/engine/scan/scanners/trivy.ts': 1,
+  },
+  'the kernel and Node.js': {
+    'agent/engine/file-processes/file-process.ts': 1,
+    'manager/monitoring/problems/half-broken.ts': 2,
+    'src/cli/signing/private-key.ts': 1,
+    'src/daemon/sources/run-checkout.ts': 1,
+    'src/node/images/blob-fetcher.ts': 1,
+  },
+  'grpc-js': { 'src/wire/grpc/grpc-server.ts': 1, 'src/wire/grpc/error-status.ts': 4 },
+  HAProxy: { 'agent/http/proxy-worker.ts': 1 },
+  ps: { 'agent/engine/containers/view/top.ts': 1 },
+  'credential helpers': { 'src/client/config/credentials/helper.ts': 1 },
+  croner: { 'src/model/jobs/cron.ts': 1 },
+  yaml: { 'agent/engine/containers/cdi/registry.ts': 1 },
+}
+
+/** Phrases of those programs that skep's sentences repeat. No other of skep's phrases may be in their patterns. */
+export const sharedPhrases: readonly string[] = [
+  // Docker, BuildKit and runc
+  ...['does not have a leader', 'layer already exists', 'load build definition', 'no such container', 'not found in'],
+  ...['pulling fs layer', 'unable to start container process'],
+  // restic and grype
+  ...['does not exist', 'file does not exist', 'found in the', 'repository is already locked', 'unable to remove'],
+  // strerror(3) and V8
+  ...['is a directory', 'no space left', 'no space left on device', 'no such file', 'no such file or directory'],
+  ...['not a directory', 'out of memory'],
+]
+
+/** Matches that work whatever the words of the sentence are, by what they look for. */
+export const wordlessMatches: Record<string, Places> = {
+  'a name, an id or a secret': {
+    'agent/engine/image/image-gate.ts': 1,
+    'manager/monitoring/problems/node-faults.ts': 1,
+    'src/cli/all-nodes.ts': 1,
+    'src/cli/commands/image/build.ts': 1,
+    'src/cli/commands/node/drain.ts': 1,
+    'src/cli/stack/mistakes.ts': 1,
+    'src/client/config/contexts/job-token.ts': 1,
+    'src/dashboard/page/live/state.ts': 1,
+  },
+  'a placeholder or a command': {
+    'src/api/volumes/backups.ts': 1,
+    'src/cli/stack/takeover/take-over.ts': 1,
+    'src/daemon/doctor/network-findings.ts': 1,
+  },
+  'the end of the first sentence': { 'src/dashboard/page/overview/problems.tsx': 1 },
+  'the text that it is about to write': {
+    'manager/activities/sleep/decide-sleep.ts': 1,
+    'manager/data/moves/transitions.ts': 1,
+    'manager/orchestrator/restart/early-replacement.ts': 1,
+    'manager/specs/admit.ts': 2,
+    'src/api/services/host-port-warnings.ts': 1,
+  },
+  'a format, or what a user has typed': {
+    'agent/engine/network/firewall/other-firewalls.ts': 1,
+    'agent/engine/scan/ecosystems.ts': 1,
+    'manager/swarm-backup/backup-file.ts': 1,
+    'src/api/services/log-handlers.ts': 1,
+    'src/model/stacks/stack-hold.ts': 1,
+  },
+}
+
+/** Matches that do depend on skep's wording. Add none. */
+export const ownMatches: Record<string, Places> = {
+  'names of other stacks that are ordinary words': { 'manager/control/hidden-names.ts': 2 },
+  'the layout of a sentence': {
+    'agent/engine/image/trust/verdict.ts': 1,
+    'src/cli/commands/service/flags.ts': 1,
+  },
+}
