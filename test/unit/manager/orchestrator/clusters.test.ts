@@ -211,8 +211,12 @@ describe('the declaration of a cluster', () => {
 
   it('replaces no task', async () => {
     await using swarm = await Swarm.start(specOf('db', { cluster: false }))
+    const listIds = (): string[] => swarm.running.map(({ id }) => id).sort()
+    const before = listIds()
+    assert.equal(before.length, 3)
     await swarm.deploy([specOf('db')], 6)
-    assert.deepEqual(swarm.stopped, [])
+    assert.equal(swarm.service().spec.labels['skep.cluster'], 'true')
+    assert.deepEqual([listIds(), swarm.stopped], [before, []])
   })
 })
 
