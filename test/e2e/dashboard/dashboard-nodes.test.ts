@@ -5,12 +5,7 @@ import type { Locator, Page } from 'playwright-core'
 import { converged, nodes, printLogs, startSwarm } from '../../lab/swarm.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import type { Lab } from '../../lab/lab.js'
-import {
-  findAccessibilityFaults,
-  forEachLook,
-  openDashboard,
-  type DashboardSession,
-} from '../../support/dashboard/dashboard.js'
+import { checkLooks, openDashboard, type DashboardSession } from '../../support/dashboard/dashboard.js'
 import { eventually } from '../../support/eventually.js'
 import { issueCertificate } from '../../support/http/issue-certificate.js'
 import { sendRequest } from '../../support/http/sleep-lab.js'
@@ -72,16 +67,6 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
     await link.click({ timeout: patience.timeoutMs })
   }
 
-  /** With `SCREENSHOTS=DIRECTORY`, it also leaves a picture of each look there. */
-  function checkLooks(name: string): Promise<void> {
-    const directory = process.env['SCREENSHOTS']
-    return forEachLook(page, async (look) => {
-      if (directory) await page.screenshot({ path: join(directory, `${name}-${look}.png`), fullPage: true })
-      assert.deepEqual(await findAccessibilityFaults(page), [], look)
-      assert.ok(await page.evaluate('document.documentElement.scrollWidth <= innerWidth'), `${look} fits the window`)
-    })
-  }
-
   before(async () => {
     lab = await startSwarm({ hosts: 3, managers: 3, disks: [undefined, undefined, { fileSystem: 'ext4' }] })
     ;[first, manager, third] = [lab.host(1), lab.host(2), lab.host(3)]
@@ -137,7 +122,7 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
       .getByText(/iB of /)
       .last()
       .waitFor()
-    await checkLooks('node')
+    await checkLooks(page, 'node')
 
     const dialog = page.getByRole('dialog')
     await findButton('Drain').click()
@@ -147,7 +132,7 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
       .waitFor()
     await dialog.getByText('pinned: stops 1 task, which cannot be scheduled elsewhere').waitFor()
     await dialog.getByText(`node update --availability drain ${home.name}`).waitFor()
-    await checkLooks('drain')
+    await checkLooks(page, 'drain')
     await page.keyboard.press('Escape')
     assert.equal(await readAvailability(home), 'Active')
 
@@ -156,7 +141,7 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
     await page.getByText(`data: moved to ${other.name}`).waitFor()
     await page.getByText('No running tasks').waitFor()
     assert.equal(await readAvailability(home), 'Drain')
-    await checkLooks('drained')
+    await checkLooks(page, 'drained')
 
     await findButton('Activate').click()
     await dialog.getByText(`node update --availability active ${home.name}`).waitFor()
@@ -185,14 +170,14 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
       .last()
       .getByText(/^[1-9]/)
       .waitFor()
-    await checkLooks('routes')
+    await checkLooks(page, 'routes')
     await page.goto('/services/shop')
     await page.getByRole('figure', { name: 'Requests' }).waitFor()
-    await checkLooks('service')
+    await checkLooks(page, 'service')
     await page.getByRole('link', { name: 'shop.1', exact: true }).first().click()
     await page.getByText(/^[\d.]+ \(skep-http\)$/).waitFor()
     await page.getByText('none', { exact: true }).waitFor()
-    await checkLooks('task')
+    await checkLooks(page, 'task')
     await openPage('Routes')
     await findRow('old.localhost').waitFor()
     await manager.skep('service', 'update', '-d', '--no-resolve-image', '--http-rm', 'old.localhost', 'shop')
@@ -204,7 +189,7 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
     await manager.skep('service', 'create', ...flags, 'busybox', 'sh', '-c', 'echo no database; exit 3')
     await followProblem(/^loop keeps failing/)
     await page.getByText(/\d+ restarts, the last/).waitFor()
-    await checkLooks('crash-loop')
+    await checkLooks(page, 'crash-loop')
     await openPage('Overview')
     const problem = page.getByRole('listitem').filter({ hasText: /loop keeps failing.*Since \d/ })
     await problem.getByRole('link', { name: 'Open the logs' }).click()
@@ -232,7 +217,7 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
       await findRow(...texts).waitFor()
     }
     assert.ok(!received.includes(btoa(password)))
-    await checkLooks('images')
+    await checkLooks(page, 'images')
   })
 
   it('leads from a disk that fills to its node', async () => {
@@ -289,7 +274,7 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
       .getByRole('region', { name: 'If a host is lost' })
       .getByRole('row', { name: /files .* \d+ (s|min) standby copy on/ })
       .waitFor()
-    await checkLooks('volumes')
+    await checkLooks(page, 'volumes')
     await page.goto('/resources/secrets')
     await findRow('restic', 'files').waitFor()
   })
@@ -300,22 +285,22 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
     await first.kill9()
     await findRow(first.name, 'down').waitFor()
     await findRow('ready', 'leader').waitFor()
-    await checkLooks('nodes')
+    await checkLooks(page, 'nodes')
     await openNode(first)
     await page.getByText('Start skepd there').first().waitFor()
     await page
       .getByRole('listitem')
       .filter({ hasText: /\) is down.*Since \d/ })
       .waitFor()
-    await checkLooks('down')
+    await checkLooks(page, 'down')
     await openPage('Overview')
     await page.getByRole('link', { name: 'loses its quorum if one more manager fails' }).waitFor()
     await page.getByTitle(`files.1: waits for ${first.name}`).waitFor()
     await page.getByTitle('files.1: node down').waitFor()
-    await checkLooks('overview')
+    await checkLooks(page, 'overview')
     await followProblem(/The backup of volume files on \S+ which is down, (is overdue|has failed)/)
     await findRow('files', first.name, 'down', /(overdue|failed).*backups/).waitFor()
-    await checkLooks('overdue')
+    await checkLooks(page, 'overdue')
   })
 
   it('says that it is old without a leader, stays usable, and recovers', async () => {
@@ -333,7 +318,7 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
     await findRow('api.localhost').waitFor()
     await openNode(third)
     assert.ok(await findButton('Drain').isDisabled())
-    await checkLooks('no-leader')
+    await checkLooks(page, 'no-leader')
 
     await Promise.all([first.startDaemon(), third.startDaemon()])
     await notice.waitFor({ state: 'detached' })
@@ -348,6 +333,6 @@ describe("the dashboard's nodes, routes and volumes on three managers", function
     await page.goto('/volumes')
     await findRow('plain').getByRole('link', { name: 'notes' }).waitFor()
     assert.equal(await page.getByRole('columnheader', { name: 'Node' }).count(), 0)
-    await checkLooks('single-host')
+    await checkLooks(page, 'single-host')
   })
 })

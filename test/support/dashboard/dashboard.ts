@@ -1,15 +1,19 @@
+import { strict as assert } from 'node:assert'
 import { existsSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import axe from 'axe-core'
-import { chromium, type Browser, type BrowserContextOptions, type Page } from 'playwright-core'
+import { chromium, type Browser, type BrowserContext, type BrowserContextOptions, type Page } from 'playwright-core'
 import type { LabHost } from '../../lab/lab-host.js'
 import { startDashboard, type DashboardProcess } from './dashboard-process.js'
 
+/** Chromium without the browser's own user interface, which takes more CPU time than the pages. */
+const program = 'chromium-headless-shell'
+
 /** Headless Chromium that resolves no names, so that it reaches only 127.0.0.1, and the lab's host on which it runs. */
 export function launchBrowser(host?: LabHost): Promise<Browser> {
-  const candidates = (process.env['PATH'] ?? '').split(delimiter).map((directory) => join(directory, 'chromium'))
+  const candidates = (process.env['PATH'] ?? '').split(delimiter).map((directory) => join(directory, program))
   const executablePath = candidates.find((path) => existsSync(path))
-  if (executablePath === undefined) throw new Error('chromium is not installed: run scripts/setup.sh')
+  if (executablePath === undefined) throw new Error(`${program} is not installed: run scripts/setup.sh --long`)
   const rules = '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1'
   if (!host) return chromium.launch({ executablePath, args: [rules] })
   const onHost = join(host.folder, 'chromium')
@@ -25,20 +29,28 @@ export interface DashboardSession extends AsyncDisposable {
   errors: string[]
 }
 
-/** Starts the dashboard and a browser, and signs in. */
+export interface DashboardOptions extends BrowserContextOptions {
+  flags?: readonly string[]
+  env?: NodeJS.ProcessEnv
+  /** Without one, the session starts its own. Sessions in one browser share no cookies. */
+  browser?: Browser
+}
+
+/** Starts the dashboard, opens it in a browser, and signs in. */
 export async function openDashboard(
   host: string,
-  { flags, env, ...options }: BrowserContextOptions & { flags?: readonly string[]; env?: NodeJS.ProcessEnv } = {},
+  { flags, env, browser, ...options }: DashboardOptions = {},
 ): Promise<DashboardSession> {
   const dashboard = await startDashboard(host, flags, env)
-  let browser: Browser | undefined
+  let ownBrowser: Browser | undefined
+  let context: BrowserContext | undefined
   const stop = async (): Promise<void> => {
-    await browser?.close()
+    await (ownBrowser ?? context)?.close()
     await dashboard[Symbol.asyncDispose]()
   }
   try {
-    browser = await launchBrowser()
-    const context = await browser.newContext({ baseURL: dashboard.origin, viewport: wide, ...options })
+    browser ??= ownBrowser = await launchBrowser()
+    context = await browser.newContext({ baseURL: dashboard.origin, viewport: wide, ...options })
     const page = await context.newPage()
     const errors: string[] = []
     page.on('pageerror', (error) => errors.push(error.message))
@@ -55,16 +67,18 @@ export async function openDashboard(
   }
 }
 
-/** The serious and critical findings of axe-core on the page as it is. */
-export async function findAccessibilityFaults(page: Page): Promise<string[]> {
-  await page.evaluate(axe.source)
-  const { violations } = await page.evaluate<axe.AxeResults>('axe.run({ resultTypes: ["violations"] })')
+/** The serious and critical findings of axe-core on the page as it is, by its default rules or by the named ones. */
+export async function findAccessibilityFaults(page: Page, rules?: string[]): Promise<string[]> {
+  if (await page.evaluate('typeof axe === "undefined"')) await page.evaluate(axe.source)
+  const options = JSON.stringify({ resultTypes: ['violations'], runOnly: rules })
+  const violations = await page.evaluate<axe.Result[]>(`axe.run(${options}).then(({ violations }) => violations)`)
   return violations
     .filter(({ impact }) => impact === 'serious' || impact === 'critical')
     .flatMap(({ id, nodes }) => nodes.map(({ html, failureSummary }) => `${id}: ${html}: ${failureSummary}`))
 }
 
 const wide = { width: 1280, height: 800 }
+const colourRules = ['color-contrast', 'link-in-text-block']
 const looks = [
   { name: 'light', colorScheme: 'light', viewport: wide },
   { name: 'dark', colorScheme: 'dark', viewport: wide },
@@ -80,4 +94,18 @@ export async function forEachLook(page: Page, visit: (name: string) => Promise<u
     await visit(name)
   }
   await page.setViewportSize(wide)
+}
+
+/**
+ * Asserts that each look is accessible and fits the window. With `SCREENSHOTS=DIRECTORY`, it also leaves a picture of
+ * each there.
+ */
+export function checkLooks(page: Page, name: string): Promise<void> {
+  const directory = process.env['SCREENSHOTS']
+  return forEachLook(page, async (look) => {
+    if (directory) await page.screenshot({ path: join(directory, `${name}-${look}.png`), fullPage: true })
+    // The dark look differs from the light one only in its colours.
+    assert.deepEqual(await findAccessibilityFaults(page, look === 'dark' ? colourRules : undefined), [], look)
+    assert.ok(await page.evaluate('document.documentElement.scrollWidth <= innerWidth'), `${look} is too wide`)
+  })
 }

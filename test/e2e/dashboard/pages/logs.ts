@@ -1,24 +1,15 @@
 import { strict as assert } from 'node:assert'
 import type { Locator, Page } from 'playwright-core'
-import { converged, printLogs, startSwarm, tasks } from '../../lab/swarm.js'
-import type { LabHost } from '../../lab/lab-host.js'
-import type { Lab } from '../../lab/lab.js'
-import { PageSocket, startDashboardServer } from '../../support/dashboard/dashboard-socket.js'
-import {
-  findAccessibilityFaults,
-  forEachLook,
-  openDashboard,
-  type DashboardSession,
-} from '../../support/dashboard/dashboard.js'
-import { eventually } from '../../support/eventually.js'
+import { converged, tasks } from '../../../lab/swarm.js'
+import type { LabHost } from '../../../lab/lab-host.js'
+import { PageSocket, startDashboardServer } from '../../../support/dashboard/dashboard-socket.js'
+import { checkLooks, type DashboardSession } from '../../../support/dashboard/dashboard.js'
+import { eventually } from '../../../support/eventually.js'
+import type { SharedSwarm } from './shared-swarm.js'
 
 const timeoutMs = 60_000
-/** A directory for pictures of the pages. */
-const screenshots = process.env['SCREENSHOTS']
 
-describe("the dashboard's logs and terminals on three hosts", function () {
-  this.timeout(240_000)
-  let lab: Lab
+export function testLogsAndTerminals(shared: SharedSwarm): void {
   let manager: LabHost
   /** A worker, which shows its containers as a host without a swarm does. */
   let worker: LabHost
@@ -29,26 +20,19 @@ describe("the dashboard's logs and terminals on three hosts", function () {
 
   const addressOf = (host: LabHost): string => `unix://${host.socketPath}`
   const waitUntil = <T>(what: string, check: () => Promise<T | false | undefined>): Promise<T> =>
-    eventually(what, check, { timeoutMs, everyMs: 200 })
+    eventually(what, check, { timeoutMs })
   const create = (name: string, script: string, ...flags: string[]): Promise<string> =>
     manager.skep(
       ...['service', 'create', '-d', '-q', '--no-resolve-image', '--name', name, '--stop-grace-period', '0s'],
       ...[...flags, 'busybox', 'sh', '-c', script],
     )
-  const inStack = ['--label', 'com.docker.stack.namespace=shop']
+  const inStack = ['--label', 'com.docker.stack.namespace=blog']
   const lineWith = (text: string): Locator => page.locator('.log-line', { hasText: text })
   const readLines = (): Promise<string[]> => page.locator('.log-text').allTextContents()
-  const checkLooks = (name: string): Promise<void> =>
-    forEachLook(page, async (look) => {
-      if (screenshots) await page.screenshot({ path: `${screenshots}/${name}-${look}.png`, fullPage: true })
-      assert.deepEqual(await findAccessibilityFaults(page), [], look)
-      assert.ok(await page.evaluate('document.documentElement.scrollWidth <= innerWidth'), `${look} is too wide`)
-    })
-  /** One browser at a time. */
   const connectTo = async (host: LabHost, ...flags: string[]): Promise<void> => {
     errors.push(...(session?.errors ?? []))
     await session?.[Symbol.asyncDispose]()
-    session = await openDashboard(addressOf(host), { flags })
+    session = await shared.openDashboard(addressOf(host), flags)
     page = session.page
     page.setDefaultTimeout(timeoutMs)
   }
@@ -67,9 +51,7 @@ describe("the dashboard's logs and terminals on three hosts", function () {
     waitUntil('only the task itself runs', async () => !/\bsh\b|sleep 777/.test(await manager.skep('top', shellTask)))
 
   before(async () => {
-    lab = await startSwarm({ hosts: 3, managers: 1 })
-    ;[manager, worker] = [lab.host(1), lab.host(3)]
-    await manager.skep('swarm', 'update', '--dispatcher-heartbeat', '20s')
+    ;[manager, worker] = [shared.lab.host(1), shared.lab.host(2)]
     const workerId = await worker.skep('info', '--format', '{{.Swarm.NodeID}}')
     const oddLines = [
       String.raw`\033[32mGET\033[0m /cart 200\r`,
@@ -77,27 +59,21 @@ describe("the dashboard's logs and terminals on three hosts", function () {
       String.raw`\033]0;title\007\033[2Jbad \377 byte`,
       '{"level":"error","msg":"declined","order":{"id":12345678901234567890}}',
     ]
-    await create('shop_web', `printf '${oddLines.join('\\n')}\\n'; exec sleep 1d`, ...inStack)
-    await create('shop_db', `seq 3000 | sed 's/^/row /'; exec sleep 1d`, ...inStack)
+    await create('blog_web', `printf '${oddLines.join('\\n')}\\n'; exec sleep 1d`, ...inStack)
+    await create('blog_db', `seq 3000 | sed 's/^/row /'; exec sleep 1d`, ...inStack)
     await create('shell', 'echo started; exec sleep 1d', '--constraint', `node.id==${workerId}`)
-    for (const name of ['shop_web', 'shop_db']) await converged(manager, name, 1, timeoutMs)
+    for (const name of ['blog_web', 'blog_db']) await converged(manager, name, 1, timeoutMs)
     shellTask = (await converged(manager, 'shell', 1, timeoutMs))[0]?.ID ?? ''
     await connectTo(manager)
   })
   afterEach(async function () {
-    if (this.currentTest?.state === 'failed') {
-      console.log((await page.locator('main').innerText()).slice(-1_500))
-      await printLogs(lab, 5)
-    }
+    if (this.currentTest?.state === 'failed') console.log((await page.locator('main').innerText()).slice(-1_500))
   })
-  after(async () => {
-    await session?.[Symbol.asyncDispose]()
-    await lab?.close()
-  })
+  after(() => session?.[Symbol.asyncDispose]())
 
   it('shows colours and JSON, and keeps everything else as text', async () => {
     await page.goto('/logs')
-    await page.getByRole('link', { name: 'shop_web' }).click()
+    await page.getByRole('link', { name: 'blog_web' }).click()
     await lineWith('declined').waitFor()
     assert.deepEqual(await readLines(), [
       'GET /cart 200',
@@ -107,11 +83,11 @@ describe("the dashboard's logs and terminals on three hosts", function () {
     ])
     assert.equal(await page.locator('.log-rows :is(img, b)').count(), 0)
     assert.equal(await page.locator('.ansi-color').textContent(), 'GET')
-    await checkLooks('logs')
+    await checkLooks(page, 'logs')
   })
 
   it('searches a stack, and links to the moment of a line', async () => {
-    await page.goto('/logs?stack=shop')
+    await page.goto('/logs?stack=blog')
     const search = page.getByRole('searchbox', { name: 'Search the lines' })
     await search.fill('get /CART')
     await waitUntil('one match', async () => (await readLines()).join() === 'GET /cart 200')
@@ -128,11 +104,11 @@ describe("the dashboard's logs and terminals on three hosts", function () {
   })
 
   it('adds the tasks and services that join a stack', async () => {
-    await page.goto('/logs?stack=shop&search=hello')
+    await page.goto('/logs?stack=blog&search=hello')
     await page.getByText('No line matches').waitFor()
-    await create('shop_new', 'echo hello; exec sleep 1d', ...inStack)
+    await create('blog_new', 'echo hello; exec sleep 1d', ...inStack)
     await lineWith('new.1').waitFor()
-    await manager.skep('service', 'scale', '-d', 'shop_new=2')
+    await manager.skep('service', 'scale', '-d', 'blog_new=2')
     await lineWith('new.2').waitFor()
     assert.deepEqual(await readLines(), ['hello', 'hello'])
   })
@@ -221,7 +197,7 @@ describe("the dashboard's logs and terminals on three hosts", function () {
       const narrow = await typeAndRead('clear; echo b $(stty size)', /b \d+ \d+/)
       return Number(narrow.split(' ')[2]) < Number(wide.split(' ')[2])
     })
-    await checkLooks('task')
+    await checkLooks(page, 'task')
     await page.keyboard.press('Shift+Tab')
     assert.equal(await page.locator(':focus').textContent(), 'Close the shell')
     await page.keyboard.press('Tab')
@@ -261,7 +237,7 @@ describe("the dashboard's logs and terminals on three hosts", function () {
     await worker.skep('exec', 'plain', 'rm', '/bin/sh')
     await page.getByRole('button', { name: 'Open a shell' }).click()
     await page.getByText('this image has no shell').waitFor()
-    await checkLooks('container')
+    await checkLooks(page, 'container')
     await page.goto('/logs?container=plain&search=TWO')
     await waitUntil('the match', async () => (await readLines()).join() === 'two')
   })
@@ -269,4 +245,4 @@ describe("the dashboard's logs and terminals on three hosts", function () {
   it('breaks no rule of the content security policy, and throws nothing', () => {
     assert.deepEqual([...new Set([...errors, ...session.errors])], [])
   })
-})
+}

@@ -8,17 +8,12 @@ import { connect } from 'node:tls'
 import type { Locator, Page } from 'playwright-core'
 import { inNetns } from '#engine/kernel/netns.js'
 import { openSocket } from '#engine/kernel/socket.js'
-import { converged, startSwarm } from '../../lab/swarm.js'
-import type { LabHost } from '../../lab/lab-host.js'
-import type { Lab } from '../../lab/lab.js'
-import {
-  findAccessibilityFaults,
-  forEachLook,
-  openDashboard,
-  type DashboardSession,
-} from '../../support/dashboard/dashboard.js'
-import { eventually } from '../../support/eventually.js'
-import { addLabUser, labApiPort, type LabUser } from '../../support/hosts/lab-users.js'
+import { converged } from '../../../lab/swarm.js'
+import type { LabHost } from '../../../lab/lab-host.js'
+import { findAccessibilityFaults, forEachLook, type DashboardSession } from '../../../support/dashboard/dashboard.js'
+import { eventually } from '../../../support/eventually.js'
+import { addLabUser, labApiPort, type LabUser } from '../../../support/hosts/lab-users.js'
+import type { SharedSwarm } from './shared-swarm.js'
 
 const stackFile = `services:
   web:
@@ -39,9 +34,7 @@ function relayToApiPort({ netns, ipv4: host }: LabHost, { tls }: LabUser): Serve
   })
 }
 
-describe("the dashboard with a user's rights", function () {
-  this.timeout(300_000)
-  let lab: Lab
+export function testUsersRights(shared: SharedSwarm): void {
   let manager: LabHost
   let relay: Server
   let session: DashboardSession
@@ -86,7 +79,7 @@ describe("the dashboard with a user's rights", function () {
   }
 
   before(async () => {
-    lab = await startSwarm({ hosts: 2, managers: 1 })
+    const { lab } = shared
     manager = lab.host(1)
     const file = join(lab.folder, 'compose.yml')
     writeFileSync(file, stackFile)
@@ -98,14 +91,13 @@ describe("the dashboard with a user's rights", function () {
     const socketPath = join(lab.folder, 'grace.sock')
     relay = relayToApiPort(manager, await addLabUser(manager, 'grace', 'viewer', ['shop']))
     await once(relay.listen(socketPath), 'listening')
-    session = await openDashboard(`unix://${socketPath}`)
+    session = await shared.openDashboard(`unix://${socketPath}`)
     page = session.page
     page.setDefaultTimeout(60_000)
   })
   after(async () => {
     await session?.[Symbol.asyncDispose]()
     relay?.close()
-    await lab?.close()
   })
 
   it("shows a viewer the user's stacks, and offers no action", async () => {
@@ -160,4 +152,4 @@ describe("the dashboard with a user's rights", function () {
       .getByText(/\bkey\b/)
       .waitFor()
   })
-})
+}

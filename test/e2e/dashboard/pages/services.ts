@@ -1,32 +1,15 @@
 import { strict as assert } from 'node:assert'
 import type { Locator, Page } from 'playwright-core'
-import { connect } from '#library/connect.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
-import { startSwarm } from '../../lab/swarm.js'
-import type { LabHost } from '../../lab/lab-host.js'
-import type { Lab } from '../../lab/lab.js'
-import {
-  findAccessibilityFaults,
-  forEachLook,
-  openDashboard,
-  type DashboardSession,
-} from '../../support/dashboard/dashboard.js'
-import { eventually } from '../../support/eventually.js'
-import { startManagerDaemon } from '../../support/api/manager-daemon.js'
+import type { LabHost } from '../../../lab/lab-host.js'
+import { checkLooks, findAccessibilityFaults, type DashboardSession } from '../../../support/dashboard/dashboard.js'
+import { eventually } from '../../../support/eventually.js'
+import type { SharedSwarm } from './shared-swarm.js'
 
 const html = '<img src=x onerror=alert(1)>'
 const timeoutMs = 90_000
 
-async function checkLooks(page: Page): Promise<void> {
-  await forEachLook(page, async (look) => {
-    assert.deepEqual(await findAccessibilityFaults(page), [], look)
-    assert.ok(await page.evaluate('document.documentElement.scrollWidth <= innerWidth'), `${look} is too wide`)
-  })
-}
-
-describe("the dashboard's services on three hosts", function () {
-  this.timeout(300_000)
-  let lab: Lab
+export function testServices(shared: SharedSwarm): void {
   let manager: LabHost
   let session: DashboardSession | undefined
   let page: Page
@@ -51,9 +34,7 @@ describe("the dashboard's services on three hosts", function () {
   }
 
   before(async () => {
-    lab = await startSwarm({ hosts: 3, managers: 1 })
-    manager = lab.host(1)
-    await manager.skep('swarm', 'update', '--dispatcher-heartbeat', '20s')
+    manager = shared.lab.host(1)
     const stack = ['--label', `com.docker.stack.namespace=${html}`]
     const quick = ['--update-monitor', '100ms', '--rollback-monitor', '100ms']
     const route = ['--http', 'shop.internal=80 https=off']
@@ -72,16 +53,13 @@ describe("the dashboard's services on three hosts", function () {
       create('api', ...quick, 'busybox', 'sh', '-c', 'echo listening; sleep 1d'),
       create('report', '--mode', 'replicated-job', '--schedule', '0 0 29 2 *', 'busybox', 'echo', 'sent'),
     ])
-    session = await openDashboard(`unix://${manager.socketPath}`)
+    session = await shared.openDashboard(`unix://${manager.socketPath}`)
     page = session.page
     page.setDefaultTimeout(timeoutMs)
     page.on('websocket', (socket) => socket.on('framereceived', ({ payload }) => messages.push(payload.toString())))
   })
   afterEach(() => assert.deepEqual(session?.errors, []))
-  after(async () => {
-    await session?.[Symbol.asyncDispose]()
-    await lab?.close()
-  })
+  after(() => session?.[Symbol.asyncDispose]())
 
   it("shows a crashing task's reason and last lines one click from the overview, as text", async () => {
     await section('What is wrong').locator('a[href="/services/worker"]').first().click()
@@ -89,7 +67,7 @@ describe("the dashboard's services on three hosts", function () {
     await section('What is wrong').locator('.service-trouble').getByText('non-zero exit (3)').waitFor()
     await section('What is wrong').getByText(`${html} is down`).waitFor()
     assert.equal(await page.locator('main img').count(), 0)
-    await checkLooks(page)
+    await checkLooks(page, 'crash')
   })
 
   it('lists the services of a stack, and keeps HTML in names and errors as text', async () => {
@@ -114,14 +92,14 @@ describe("the dashboard's services on three hosts", function () {
     await dialog.getByLabel('Image', { exact: true }).fill('web:2')
     await page.keyboard.press('Enter')
     await dialog.getByText('pauses at the canary').waitFor()
-    await checkLooks(page)
+    await checkLooks(page, 'update-plan')
     await confirm(dialog, /image web:1 → web:2 \(restarts 1 task/, 'update --image web:2 web')
     await section('Update').getByText('The update waits at its canary').waitFor()
     await section('Update').getByText('1 of 2 tasks replaced').waitFor()
     await section('Update').getByRole('row', { name: 'Image web:1 web:2' }).waitFor()
     await section('Tasks').getByText('canary', { exact: true }).waitFor()
     await section('Usage').getByText('Requests', { exact: true }).waitFor()
-    await checkLooks(page)
+    await checkLooks(page, 'canary')
     await confirm(await openDialog('Roll back'), /image web:2 → web:1 \(restarts 1 task/, 'rollback web')
     await section('Last update').getByText('rolled back', { exact: true }).waitFor()
     assert.equal((await inspect('web')).Spec?.TaskTemplate?.ContainerSpec?.Image, 'web:1')
@@ -181,7 +159,7 @@ describe("the dashboard's services on three hosts", function () {
     await manager.skep('service', 'update', '-d', '--label-add', 'a=b', 'api')
     await rows.filter({ hasText: 'changed labels' }).waitFor()
     await page.getByLabel('Filter events').fill('')
-    await checkLooks(page)
+    await checkLooks(page, 'timeline')
     await page.getByLabel('Category').selectOption('Problems')
     await rows.filter({ hasText: 'service absent' }).first().waitFor()
     await rows.filter({ hasText: 'changed labels' }).waitFor({ state: 'detached' })
@@ -190,73 +168,10 @@ describe("the dashboard's services on three hosts", function () {
 
   it('offers no action when it is read-only', async () => {
     await session?.[Symbol.asyncDispose]()
-    session = await openDashboard(`unix://${manager.socketPath}`, { flags: ['--read-only'] })
+    session = await shared.openDashboard(`unix://${manager.socketPath}`, ['--read-only'])
     page = session.page
     await page.goto('/services/web')
     await section('Last update').getByText('Variable TOKEN').waitFor()
     assert.equal(await page.getByRole('button', { name: /Scale|Restart|Update image|Roll back/ }).count(), 0)
   })
-})
-
-describe('the page of a stack', function () {
-  this.timeout(300_000)
-
-  it('shows its history as text, and rolls back by a plan that is still current, unless it is read-only', async () => {
-    await using daemon = await startManagerDaemon(1)
-    const { stacks } = connect({ host: daemon.host })
-    const commit = '<img/src=x/onerror=alert(1)>'
-    const deploy = async (image: string): Promise<void> => {
-      const Services = [{ Name: 'shop_web', TaskTemplate: { ContainerSpec: { Image: image } } }]
-      await stacks.deploy({ Name: 'shop', Services, Networks: [{ Name: 'shop_net' }] }, { commit })
-      await daemon.manager.pass(20_000, 2_000)
-    }
-    for (const image of ['web:1', 'web:2', 'web:3']) await deploy(image)
-    await using session = await openDashboard(daemon.host)
-    const { page } = session
-    page.setDefaultTimeout(timeoutMs)
-    const section = (name: string): Locator => page.getByRole('region', { name, exact: true })
-    await section('Stacks').getByRole('link', { name: 'shop', exact: true }).click()
-    await section('Revision 3').getByText('web: image web:2 → web:3').waitFor()
-    await section('Revision 3').getByText(commit).waitFor()
-    await section('Other objects').getByText('shop_net').waitFor()
-    assert.equal(await page.locator('main img').count(), 0)
-    await checkLooks(page)
-
-    await section('History').getByRole('link', { name: '#1' }).click()
-    await section('Revision 1').getByRole('button', { name: 'Roll back to this revision' }).click()
-    const dialog = page.getByRole('dialog')
-    await dialog.getByText('image web:3 → web:1 (restarts 1 task').waitFor()
-    await dialog.getByText('stack rollback --to 1 shop').waitFor()
-    await deploy('web:4')
-    await dialog.locator('[type=submit]').click()
-    await dialog.getByText('Nothing was changed').waitFor()
-    await dialog.getByText('image web:4 → web:1 (restarts 1 task').waitFor()
-    await dialog.locator('[type=submit]').click()
-    await section('Revision 5').getByText('a rollback to revision 1').waitFor()
-    await section('Services').getByText('web:1', { exact: true }).waitFor()
-    assert.deepEqual(session.errors, [])
-
-    await using reader = await openDashboard(daemon.host, { flags: ['--read-only'] })
-    await reader.page.goto('/stacks/shop?revision=2')
-    await reader.page.getByText('web: image web:1 → web:2', { exact: true }).last().waitFor()
-    assert.equal(await reader.page.getByRole('button', { name: /Roll back/ }).count(), 0)
-  })
-})
-
-describe('the page of a service with 1,000 replicas', function () {
-  this.timeout(300_000)
-
-  it('draws a page of tasks at a time', async () => {
-    await using daemon = await startManagerDaemon(20)
-    await daemon.manager.create('big', { mode: { kind: 'replicated', replicas: 1_000 } })
-    await daemon.manager.pass(3_000, 500)
-    await using session = await openDashboard(daemon.host)
-    const { page } = session
-    await page.goto('/services/big')
-    await page.getByText('1,000 of 1,000 tasks running').waitFor()
-    await page.getByRole('button', { name: 'Next' }).click()
-    await page.getByRole('link', { name: 'big.21', exact: true }).waitFor()
-    assert.equal(await page.locator('tbody tr').count(), 20)
-    assert.deepEqual(session.errors, [])
-  })
-})
+}
