@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { once } from 'node:events'
-import { availableParallelism } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { shareCpuQuota } from '../../lab/cpu-quota.js'
 import { printLogs, tasks } from '../../lab/swarm.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import type { Lab } from '../../lab/lab.js'
@@ -10,8 +10,9 @@ import { spreadWeb, startWebSwarm } from '../../support/hosts/host-loss.js'
 
 /** One minute is four times the silence after which a node is down, and twenty times the probing of a silent host. */
 const troubleMs = Number(process.env['TROUBLE_MINUTES'] ?? 10) * 60_000
-/** 0 suits a machine that is saturated already. */
-const busyProcesses = Number(process.env['TROUBLE_BUSY_PROCESSES'] ?? 12 * availableParallelism())
+/** The daemons share this part of one CPU with the busy processes. Each then gets as much as beside twelve on a whole CPU. */
+const sharedCpus = 0.3
+const busyProcesses = Number(process.env['TROUBLE_BUSY_PROCESSES'] ?? 4)
 /** `RestartSec` of skepd's unit. */
 const restartDelayMs = 2_000
 
@@ -78,11 +79,18 @@ describe('hosts that are in trouble but alive', function () {
     assert.doesNotMatch(await lab.host(1).skep('service', 'inspect', 'web'), /its host is unreachable/)
   })
 
-  // Its busy processes would starve every test beside it.
-  it('keep their tasks with saturated CPUs @alone', async () => {
+  it('keep their tasks with saturated CPUs', async () => {
     const busy = Array.from({ length: busyProcesses }, () => lab.host(1).spawn('sh', ['-c', 'while :; do :; done']))
-    await sleep(troubleMs)
-    for (const child of busy) if (child.kill('SIGKILL')) await once(child, 'exit')
+    try {
+      const pids = [...busy, ...lab.hosts.map(({ daemon }) => daemon)].map(
+        (one) => one?.pid ?? assert.fail('no process'),
+      )
+      using quota = shareCpuQuota(lab, pids, sharedCpus)
+      await sleep(troubleMs)
+      assert.ok(busyProcesses === 0 || quota.wasUsedUp(), 'the busy processes have saturated the CPU')
+    } finally {
+      for (const child of busy) if (child.kill('SIGKILL')) await once(child, 'exit')
+    }
     assert.equal(await countMoves(), 0)
   })
 
