@@ -11,8 +11,9 @@ const rows = breaks.filter(({ what }) => new RegExp(process.env['BREAKS'] ?? '')
 
 /**
  * A client uses nginx by a published port and an HTTPS route, and must see each break. Then it must be served again
- * within 30 s, or ntfy, Alertmanager and a mail server must hear the cause, and later its end. The hidden
- * `skepd --alert-delay` shortens the minute before an alert. Deadlines grow with the load: read the printed times.
+ * within 30 s, or a problem must name the cause for as long as an alert takes, and later end. If the break hits managers,
+ * ntfy, Alertmanager and a mail server must hear both. The hidden `skepd --alert-delay` shortens the minute before an
+ * alert. Deadlines grow with the load: read the printed times.
  */
 describe('a swarm that is broken from outside', function () {
   this.timeout(900_000)

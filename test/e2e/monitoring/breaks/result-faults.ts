@@ -2,7 +2,6 @@ import { strict as assert } from 'node:assert'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { mountDisk } from '../../../lab/lab-disk.js'
-import { askProxy } from '../../../support/http/http-lab.js'
 import { mountConfig, onHost } from './faults.js'
 import type { Site, SiteOptions } from './site.js'
 import { nginxConfig, page } from './swarm.js'
@@ -18,10 +17,14 @@ export function mountBreakableConfig(site: Site): SiteOptions {
 }
 
 /** A visitor keeps coming meanwhile. */
-export function failRequests({ lab, host, name, folder, remedies }: Site): void {
+export function failRequests(site: Site): void {
+  const { host, name, folder, remedies } = site
   const marker = join(folder, 'etc/broken')
   writeFileSync(marker, '')
-  const timer = setInterval(() => void askProxy(lab, host, `https://${name}.test/`).catch(() => undefined), 2_000)
+  const timer = setInterval(
+    () => void site.request(host, new URL(`https://${name}.test/`)).catch(() => undefined),
+    2_000,
+  )
   remedies.defer(() => {
     clearInterval(timer)
     rmSync(marker)

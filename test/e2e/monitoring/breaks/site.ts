@@ -1,15 +1,21 @@
 import { strict as assert } from 'node:assert'
+import { once } from 'node:events'
 import { mkdirSync, readFileSync } from 'node:fs'
+import { request, type IncomingMessage } from 'node:http'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { connect } from 'node:tls'
 import { messageOf } from '#base/errors.js'
 import { Scope } from '#base/scope.js'
 import { converged } from '../../../lab/swarm.js'
 import type { Lab } from '../../../lab/lab.js'
 import type { LabHost } from '../../../lab/lab-host.js'
 import { signal } from '../../../lab/lab-paths.js'
+import { connectFrom } from '../../../lab/underlay.js'
 import { eventually } from '../../../support/eventually.js'
-import { askProxy } from '../../../support/http/http-lab.js'
 import { page } from './swarm.js'
+
+const answerTimeoutMs = 3_000
 
 export interface SiteOptions {
   flags?: string[]
@@ -90,7 +96,7 @@ export class Site {
     for (const entry of this.entries)
       for (const url of [`http://${this.name}.test:${this.port}/`, `https://${this.name}.test/`]) {
         const failure = await this.use(entry, url).then(() => undefined, messageOf)
-        if (failure !== undefined) return `${url} at ${entry.name}: ${/curl: .*/.exec(failure)?.[0] ?? failure}`
+        if (failure !== undefined) return `${url} at ${entry.name}: ${failure}`
       }
     return undefined
   }
@@ -104,15 +110,32 @@ export class Site {
   }
 
   private async use(entry: LabHost, url: string): Promise<void> {
-    const ask = (path: string, ...args: string[]): ReturnType<typeof askProxy> =>
-      askProxy(this.lab, entry, url + path, {
-        curlArgs: ['--max-time', '3', ...args],
-        ...(this.caFile && { caFile: this.caFile }),
-      })
-    const { status, body } = await ask('')
+    const { status, body } = await this.request(entry, new URL(url))
     assert.ok(body === page, `another page, with status ${status}`)
-    const upload = await ask('upload', '--request', 'PUT', '--data', page)
+    const upload = await this.request(entry, new URL('upload', url), page)
     assert.ok(upload.status < 300, `the upload gets status ${upload.status}`)
+  }
+
+  /** Sends a GET, or a PUT of `upload`, on a new connection. The rows send thousands, too many to start curl for each. */
+  async request(entry: LabHost, url: URL, upload?: string): Promise<{ status: number; body: string }> {
+    const isSecure = url.protocol === 'https:'
+    const socket = connectFrom(this.lab.outside.netns, entry.ipv4, isSecure ? 443 : Number(url.port))
+    const trust = this.caFile === undefined ? { rejectUnauthorized: false } : { ca: readFileSync(this.caFile) }
+    const connection = isSecure ? connect({ socket, servername: url.hostname, ...trust }) : socket
+    const outgoing = request({
+      method: upload === undefined ? 'GET' : 'PUT',
+      path: url.pathname,
+      headers: { host: url.host, connection: 'close' },
+      createConnection: () => connection,
+      signal: AbortSignal.timeout(answerTimeoutMs),
+    })
+    try {
+      const [response] = (await once(outgoing.end(upload), 'response')) as [IncomingMessage]
+      outgoing.on('error', (error) => response.destroy(error))
+      return { status: response.statusCode ?? 0, body: await text(response) }
+    } finally {
+      connection.destroy()
+    }
   }
 
   private get constraint(): string {

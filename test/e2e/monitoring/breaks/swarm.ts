@@ -12,12 +12,15 @@ import { nginxImage } from '../../../support/images/nginx-image.js'
 
 export interface SwarmShape extends Pick<LabOptions, 'hosts' | 'disks'> {
   managers: number
+  /** Its rows follow their alerts to the receivers. Those of other swarms end at the problem that an alert is made of. */
+  hasReceivers?: true
 }
 
 export const smallDisk: LabDisk = { fileSystem: 'ext4', bytes: 512 * 2 ** 20 }
 
 export interface WatchedSwarm {
   lab: Lab
+  /** Empty unless its shape has receivers. */
   receivers: AlertReceiver[]
 }
 
@@ -44,14 +47,14 @@ http {
 
 export const siteConfig = nginxConfig('/tmp', 'listen 80; root /www; dav_methods PUT;')
 
-/** Starts a swarm with default settings but for the alerts' delay, which alerts receivers on the lab's outside machine. `scope` removes both. */
+/** Starts a swarm with default settings but for the alerts' delay, and its receivers on the lab's outside machine. `scope` removes both. */
 export async function startWatchedSwarm(
   context: Mocha.Context,
   scope: Scope,
   shape: SwarmShape,
 ): Promise<WatchedSwarm> {
   const lab = scope.use(await Lab.create(shape))
-  const { all: receivers } = scope.use(await startAlertReceivers(context, lab.outside))
+  const receivers = shape.hasReceivers ? scope.use(await startAlertReceivers(context, lab.outside)).all : []
   const archive = join(lab.folder, 'site.tar')
   const files = {
     ...(await nginxImage('site', '1')).files,

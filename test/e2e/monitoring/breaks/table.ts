@@ -39,7 +39,7 @@ import { managers, type Break, type Lane } from './trial.js'
 const fleet: SwarmShape = { hosts: 7, managers: 1, disks: [undefined, undefined, smallDisk] }
 
 const pair: Lane = { swarm: { hosts: 2, managers: 1 }, host: 2 }
-const single: Lane = { swarm: { hosts: 1, managers: 1, disks: [smallDisk] }, host: 1 }
+const single: Lane = { swarm: { hosts: 1, managers: 1, disks: [smallDisk], hasReceivers: true }, host: 1 }
 const disks: Lane = { swarm: fleet, host: 3 }
 const firewalls: Lane = { swarm: fleet, host: 4 }
 const tunnels: Lane = { swarm: fleet, host: 5 }

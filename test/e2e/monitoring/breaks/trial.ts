@@ -5,6 +5,7 @@ import type { LabHost } from '../../../lab/lab-host.js'
 import type { AlertReceiver } from '../../../support/alerts/alert-receivers.js'
 import { eventually } from '../../../support/eventually.js'
 import { reboot } from './faults.js'
+import { openInbox, watchProblems, type Inbox } from './inboxes.js'
 import { Site, type SiteOptions } from './site.js'
 import { smallDisk, type SwarmShape, type WatchedSwarm } from './swarm.js'
 
@@ -21,7 +22,9 @@ export interface Lane {
 }
 
 /** Its rows affect the whole swarm, so they share one lane. */
-export const managers: Lane = { swarm: { hosts: 3, managers: 3, disks: [undefined, undefined, smallDisk] } }
+export const managers: Lane = {
+  swarm: { hosts: 3, managers: 3, disks: [undefined, undefined, smallDisk], hasReceivers: true },
+}
 
 export interface Break {
   what: string
@@ -32,9 +35,9 @@ export interface Break {
   /** In a row with alerts, what has to happen before the break. The time limit for the alerts begins after it. */
   settle?: (site: Site) => unknown
   cause: (site: Site) => unknown
-  /** The alerts that each receiver must hear, as patterns with HOST and SITE for the names. Without any, skep must repair. */
+  /** The alerts that must be due, as patterns with HOST and SITE for the names. Without any, skep must repair. */
   alerts?: string[]
-  /** The receivers may hear nothing but one message and its end. */
+  /** In a swarm with receivers, they may hear nothing but one message and its end. */
   isOneMessage?: boolean
   /** The client notices nothing, so `cause` itself asserts that the break took effect. */
   sparesClient?: boolean
@@ -90,7 +93,7 @@ async function expectRepair(row: Break, site: Site): Promise<string> {
 }
 
 async function expectAlerts(row: Break, site: Site, receivers: AlertReceiver[]): Promise<string> {
-  const inboxes = await Promise.all(receivers.map(openInbox))
+  const inboxes = receivers.length > 0 ? await Promise.all(receivers.map(openInbox)) : [watchProblems(site.manager)]
   await row.settle?.(site)
   const patterns = (row.alerts ?? []).map((alert) =>
     alert.replaceAll('HOST', site.host.name).replaceAll('SITE', site.name),
@@ -131,19 +134,6 @@ async function expectAlerts(row: Break, site: Site, receivers: AlertReceiver[]):
 async function waitForEffect({ sparesClient }: Break, site: Site): Promise<string> {
   if (sparesClient) return 'no request has to fail'
   return eventually('the client notices the break', () => site.findFailure(), { timeoutMs: 30_000, everyMs: 1_000 })
-}
-
-interface Inbox {
-  name: string
-  /** The alerts since it was opened. One message may have several. */
-  read(): Promise<string[]>
-}
-
-async function openInbox(receiver: AlertReceiver): Promise<Inbox> {
-  const { length } = await receiver.messages()
-  const read = async (): Promise<string[]> =>
-    (await receiver.messages()).slice(length).flatMap((text) => text.split('\n\n'))
-  return { name: receiver.name, read }
 }
 
 function waitToHear(
