@@ -51,7 +51,7 @@ class Command {
   }
 }
 
-const clients = { docker: ['docker'], skep: [process.execPath, join(programsFolder, 'skep')] }
+const [docker, skep] = [['docker'], [process.execPath, join(programsFolder, 'skep')]]
 const port = 2376
 /** More than the buffers of a connection hold. */
 const payload = randomBytes(1024 * 1024).toString('latin1')
@@ -114,8 +114,11 @@ describe('commands that stream', function () {
     await lab?.close()
   })
 
+  // The tests of the engine use docker over a unix socket.
   for (const way of ['a unix socket', 'TCP', 'TLS', 'SSH'])
-    for (const [client, [program = '', ...first]] of Object.entries(clients))
+    for (const [client, [program = '', ...first]] of Object.entries(
+      way === 'a unix socket' ? { skep } : { docker, skep },
+    ))
       describe(`with ${client} over ${way}`, () => {
         const name = `${client}-${way.replaceAll(' ', '-').toLowerCase()}`
         const transport = (): Transport => transports.get(way) as Transport

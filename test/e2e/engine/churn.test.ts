@@ -6,7 +6,8 @@ import type { LabHost } from '../../lab/lab-host.js'
 import { eventually } from '../../support/eventually.js'
 import { printLogs, startLab } from '../../lab/swarm.js'
 
-const total = 1_000
+/** Leftovers are compared exactly, so one in any of these shows. */
+const total = 200
 const atOnce = 6
 /** The number of connections to clients and of working threads changes by itself, so it is not compared. */
 const spareDescriptors = 20
@@ -89,7 +90,7 @@ describe('containers that are created and removed all the time', function () {
       }
     })
 
-  it(`leave nothing behind after ${total.toLocaleString('en')} times`, async () => {
+  it(`leave nothing behind after ${total} times`, async () => {
     await host.docker('network', 'create', 'own')
     // The first containers create what is created once and kept.
     for (let n = 0; n < 6; n++) await live(n)

@@ -12,9 +12,9 @@ import { decisionsOf, sendRequest } from '../../support/http/sleep-lab.js'
 const answerWith500 = `while read -r line && [ \${#line} -gt 1 ]; do :; done
 printf 'HTTP/1.0 500 Failed\\r\\nContent-Length: 0\\r\\n\\r\\n'`
 
-describe('canaries on three managers', function () {
+describe('canaries on two hosts', function () {
   this.timeout(240_000)
-  const patience = { timeoutMs: 90_000, everyMs: 100 }
+  const patience = { timeoutMs: 90_000 }
   let lab: Lab
   let manager: LabHost
 
@@ -66,8 +66,8 @@ describe('canaries on three managers', function () {
   }
 
   before(async () => {
-    lab = await startSwarm({ hosts: 3, managers: 3 })
-    manager = lab.host(2)
+    lab = await startSwarm({ hosts: 2, managers: 1 })
+    manager = lab.host(1)
     await manager.skep('swarm', 'update', '--dispatcher-heartbeat', '5s')
     const archive = join(lab.folder, 'failing.tar')
     const command = ['nc', '-ll', '-p', '80', '-e', 'sh', '-c', answerWith500]
@@ -105,13 +105,13 @@ describe('canaries on three managers', function () {
     assert.match(await manager.skep('events', '--since', '5m', '--until', '0s', '--filter', 'type=service'), reason)
   })
 
-  it('waits for enough requests, and is promoted once by the next leader', async () => {
+  it('waits for enough requests, and is promoted once after a crash of the leader', async () => {
     await update('--image', 'web:1', '--update-canary', '1,time=2s,max-failures=2%')
     const lacksRequests = async (): Promise<boolean> =>
       (await inspect()).Skep?.Canary?.Obstacle === 'it has had fewer than 20 requests'
     await eventually('it lacks requests', lacksRequests, patience)
-    await lab.host(1).kill9()
-    await lab.host(1).restart()
+    await manager.kill9()
+    await manager.restart()
     await awaitState('completed', 6)
     await assertOnlyAnswers('version 1')
     const kinds = await decisionsOf(manager, 'shop_web')

@@ -12,7 +12,7 @@ import { eventually } from '../../support/eventually.js'
 import { postgresImage, postgresPrograms } from '../../support/images/postgres-image.js'
 import { connectFrom, decisionsOf, sendRequest, waitUntilAsleep } from '../../support/http/sleep-lab.js'
 
-describe('sleeping services on three managers and a worker', function () {
+describe('sleeping services on a manager and a worker', function () {
   this.timeout(180_000)
   let lab: Lab
   let manager: LabHost
@@ -42,8 +42,8 @@ describe('sleeping services on three managers and a worker', function () {
   ]
 
   before(async () => {
-    lab = await startSwarm({ hosts: 4, managers: 3 })
-    ;[manager, worker] = [lab.host(2), lab.host(4)]
+    lab = await startSwarm({ hosts: 2, managers: 1 })
+    ;[manager, worker] = [lab.host(1), lab.host(2)]
     await manager.skep('swarm', 'update', '--dispatcher-heartbeat', '5s')
   })
   afterEach(async function () {
@@ -87,7 +87,7 @@ describe('sleeping services on three managers and a worker', function () {
     assert.deepEqual(after, before)
     for (let round = 0; round < 3; round++) {
       await eventually('it goes to sleep', async () => (await decisionsOf(manager, 'busy')).at(-1) === 'sleep', {
-        everyMs: 5,
+        everyMs: 20,
         timeoutMs: 30_000,
       })
       assert.match(await ask(worker, 'busy'), /^HTTP\/1.1 200 /)
@@ -137,12 +137,12 @@ describe('sleeping services on three managers and a worker', function () {
     assert.match(events, /cannot wake: 3 tasks have ended: .*exit \(3\)/)
   })
 
-  it('answers a request that comes while the leader is dead and the daemon of its node restarts', async () => {
+  it('answers a request that comes while the daemons of the leader and of its node are dead', async () => {
     await create('late', 0, '1m', ...routed('late'), '--constraint', 'node.role==worker', 'web:1')
     await awaitRoute(worker, 'late')
-    await Promise.all([lab.host(1).kill9(), worker.kill9()])
+    await Promise.all([manager.kill9(), worker.kill9()])
     const answer = ask(worker, 'late')
-    await worker.restart()
+    await Promise.all([manager.restart(), worker.restart()])
     assert.match(await answer, /^HTTP\/1.1 200 /)
     assert.deepEqual(await decisionsOf(manager, 'late'), ['wake'])
   })

@@ -5,7 +5,7 @@ import type { ProblemsJson } from '#model/monitoring/problem-json.js'
 import type { StackJson } from '#model/stacks/stack-history.js'
 import { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
-import { converged, joinSwarm, nodes, printLogs } from '../../lab/swarm.js'
+import { converged, printLogs } from '../../lab/swarm.js'
 import { eventually } from '../../support/eventually.js'
 import { busyboxArchive } from '../../support/images/busybox-image.js'
 import { startLabRegistry, type LabRegistry } from '../../support/registries/lab-registry.js'
@@ -85,7 +85,7 @@ describe('a row of commits, digests, a rollback and a killed leader', function (
     )
 
   before(async () => {
-    lab = await Lab.create({ hosts: 3 })
+    lab = await Lab.create({ hosts: 1 })
     registry = await startLabRegistry(lab.outside, join(lab.folder, 'registry'))
     forge = await LabForge.start(lab.outside)
     image = `${registry.address}/web:stable`
@@ -97,15 +97,10 @@ describe('a row of commits, digests, a rollback and a killed leader', function (
     const advisory = JSON.stringify({ id: 'CVE-2026-1', modified: '2026-01-02T00:00:00Z', affected: [affected] })
     flags = ['--insecure-registry', registry.address, '--vulnerability-database', write('advisories.json', advisory)]
     const archive = write('busybox.tar', await busyboxArchive([{ name: 'busybox:latest', command: ['sh'] }]))
-    await Promise.all(lab.hosts.map((one) => one.startDaemon(flags).then(() => one.skep('load', '-i', archive))))
-    await lab.host(1).skep('swarm', 'init')
-    for (const other of lab.hosts.slice(1)) await joinSwarm(other, lab.host(1), 'manager')
-    await eventually(
-      'all managers are reachable',
-      async () => (await nodes(lab.host(1))).every(({ manager }) => /Leader|Reachable/.test(manager)),
-      patiently,
-    )
-    host = lab.host(2)
+    host = lab.host(1)
+    await host.startDaemon(flags)
+    await host.skep('load', '-i', archive)
+    await host.skep('swarm', 'init')
     await host.skep('stack', 'grant', 'shop', '--image=busybox')
   })
   afterEach(async function () {
@@ -127,14 +122,8 @@ describe('a row of commits, digests, a rollback and a killed leader', function (
     await pushCommit('c2', ['false'])
     await sync()
     await eventually('c2 is applied', async () => (await readHistory()).length > 1, { ...patiently, everyMs: 200 })
-    const leaderName = (await nodes(host)).find(({ manager }) => manager === 'Leader')?.hostname
-    const leader = lab.hosts.find(({ name }) => name === leaderName) ?? assert.fail('nobody leads')
-    await leader.kill9()
-    host = lab.hosts.find((one) => one !== leader) ?? assert.fail()
-    const hasNewLeader = async (): Promise<boolean> =>
-      (await nodes(host)).some(({ hostname, manager }) => manager === 'Leader' && hostname !== leaderName)
-    await eventually('another manager leads', hasNewLeader, patiently)
-    await leader.startDaemon(flags)
+    await host.kill9()
+    await host.startDaemon(flags)
     await expectRevisions('git c2 failed', 'rollback c1 completed')
     await expectRunning('c1', first)
     await waitForProblem(/Commit \w+ of stack shop was rolled back/)

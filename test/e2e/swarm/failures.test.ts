@@ -3,7 +3,7 @@ import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { eventually } from '../../support/eventually.js'
 import { allWell, leaderOf, noStrays, powerCut, powerOff, runningContainers, printDuration } from '../../lab/faults.js'
-import { converged, hostnames, nodes, printLogs, spread, startSwarm, tasks } from '../../lab/swarm.js'
+import { converged, hostnames, printLogs, startSwarm, tasks } from '../../lab/swarm.js'
 
 /** Waits until `count` tasks run, none of them on that host. */
 async function runElsewhere(manager: LabHost, service: string, count: number, away: LabHost): Promise<void> {
@@ -17,104 +17,11 @@ async function runElsewhere(manager: LabHost, service: string, count: number, aw
         wanted.every((task) => task.Status.State === 'running' && names.get(task.NodeID ?? '') !== away.name)
       )
     },
-    { timeoutMs: 30_000, everyMs: 50 },
+    { timeoutMs: 30_000 },
   )
 }
 
-describe('a worker that fails', function () {
-  this.timeout(180_000)
-  let lab: Lab
-  let manager: LabHost
-  let worker: LabHost
-
-  before(async () => {
-    lab = await startSwarm({ hosts: 3, managers: 1 })
-    manager = lab.host(1)
-    worker = lab.host(3)
-    await manager.docker(
-      'service',
-      'create',
-      '-d',
-      '--name',
-      'web',
-      '--replicas',
-      '6',
-      '--stop-grace-period',
-      '2s',
-      'web:1',
-    )
-  })
-  beforeEach(async () => {
-    // Tasks do not move back to a node by themselves, so start all of them again.
-    await allWell(manager)
-    await manager.docker(
-      'service',
-      'update',
-      '-d',
-      '--force',
-      '--update-parallelism',
-      '0',
-      '--update-monitor',
-      '0s',
-      'web',
-    )
-    await eventually(
-      'the tasks are spread',
-      async () => (await spread(manager, await converged(manager, 'web', 6)))[worker.name] === 2,
-    )
-    await noStrays(lab, manager, 'web', 6)
-  })
-  afterEach(async function () {
-    if (this.currentTest?.state === 'failed') await printLogs(lab)
-  })
-  after(async () => {
-    await lab?.close()
-  })
-
-  const isDown = () =>
-    eventually(
-      `${worker.name} is down`,
-      async () => (await nodes(manager)).find(({ hostname }) => hostname === worker.name)?.status === 'Down',
-    )
-
-  it('loses its tasks to other nodes when it dies, and is empty after its return', async () => {
-    const since = performance.now()
-    await powerOff(lab, worker)
-    await runElsewhere(manager, 'web', 6, worker)
-    printDuration('after the death of a worker its tasks ran elsewhere within', since)
-    await isDown()
-    await worker.startDaemon()
-    await allWell(manager)
-    await noStrays(lab, manager, 'web', 6)
-    assert.deepEqual(await runningContainers(worker), [], 'nothing is moved back')
-  })
-
-  it('loses its tasks while it is frozen, and removes them when it continues', async () => {
-    const before = await runningContainers(worker)
-    const since = performance.now()
-    worker.freeze()
-    await runElsewhere(manager, 'web', 6, worker)
-    printDuration('after a worker froze its tasks ran elsewhere within', since)
-    worker.thaw()
-    await allWell(manager)
-    await noStrays(lab, manager, 'web', 6)
-    for (const id of await runningContainers(worker)) assert.ok(!before.includes(id))
-  })
-
-  it('loses its tasks while it is disconnected, and removes them after its return', async () => {
-    const before = await runningContainers(worker)
-    const since = performance.now()
-    worker.cutOff()
-    await runElsewhere(manager, 'web', 6, worker)
-    printDuration('after a worker was cut off its tasks ran elsewhere within', since)
-    assert.deepEqual(await runningContainers(worker), before, 'what runs there runs on while nobody tells it otherwise')
-    worker.heal()
-    await allWell(manager)
-    await noStrays(lab, manager, 'web', 6)
-    for (const id of await runningContainers(worker)) assert.ok(!before.includes(id))
-  })
-})
-
+/** Its host also runs a task, so these are the failures of a worker too. */
 describe('a leader that fails', function () {
   this.timeout(180_000)
   let lab: Lab
@@ -142,6 +49,21 @@ describe('a leader that fails', function () {
     await through.docker('service', 'scale', '-d', `web=${++replicas}`)
     printDuration(what, since)
   }
+  /** The leader with its containers. Tasks do not move back by themselves, so an empty host gets a new one first. */
+  async function findLeaderWithTask(): Promise<{ leader: LabHost; containers: string[] }> {
+    return eventually(
+      'the leader runs a task',
+      async () => {
+        const leader = await leaderOf(lab, lab.host(1))
+        const containers = await runningContainers(leader)
+        if (containers.length > 0) return { leader, containers }
+        await leader.docker('service', 'scale', '-d', `web=${++replicas}`)
+        await converged(leader, 'web', replicas)
+        return undefined
+      },
+      { timeoutMs: 60_000 },
+    )
+  }
   /** Waits until all managers return the same services. */
   async function agree(): Promise<void> {
     await eventually('all managers agree', async () => {
@@ -163,8 +85,8 @@ describe('a leader that fails', function () {
     await noStrays(lab, other, 'web', replicas)
   })
 
-  it('is followed by another when its host dies, also in its tasks', async () => {
-    const leader = await leaderOf(lab, lab.host(1))
+  it('is followed by another when its host dies, also in its tasks, and is empty after its return', async () => {
+    const { leader } = await findLeaderWithTask()
     const other = lab.hosts.find((host) => host !== leader) as LabHost
     const since = performance.now()
     await powerOff(lab, leader)
@@ -175,13 +97,14 @@ describe('a leader that fails', function () {
     await allWell(other)
     await agree()
     await noStrays(lab, other, 'web', replicas)
+    assert.deepEqual(await runningContainers(leader), [], 'nothing is moved back')
   })
 
   const create = (through: LabHost, name: string) =>
     through.tryDocker('service', 'create', '-d', '--no-resolve-image', '--name', name, '--replicas', '0', 'web:1')
 
-  it('is followed by another while it is frozen, and follows when it thaws', async () => {
-    const leader = await leaderOf(lab, lab.host(1))
+  it('is followed by another while it is frozen, and follows and removes its tasks when it thaws', async () => {
+    const { leader } = await findLeaderWithTask()
     const other = lab.hosts.find((host) => host !== leader) as LabHost
     const since = performance.now()
     leader.freeze()
@@ -198,7 +121,7 @@ describe('a leader that fails', function () {
   })
 
   it('takes no writes while it is cut off, and none that was acknowledged is lost', async () => {
-    const leader = await leaderOf(lab, lab.host(1))
+    const { leader, containers } = await findLeaderWithTask()
     const [one, two] = lab.hosts.filter((host) => host !== leader) as [LabHost, LabHost]
     await leader.docker('service', 'create', '-d', '--name', 'before', '--replicas', '0', 'web:1')
     const since = performance.now()
@@ -217,6 +140,7 @@ describe('a leader that fails', function () {
     }
     printDuration('the leader that was cut off had refused writes within', since)
     await runElsewhere(one, 'web', replicas, leader)
+    assert.deepEqual(await runningContainers(leader), containers, 'its tasks run on while nobody tells it otherwise')
     leader.heal()
     await allWell(one)
     await agree()
