@@ -16,6 +16,7 @@ export async function benchHttpChanges(context: BenchContext, daemon: string): P
     const { answered, failures, slowestMs, webSocketsCut } = await sendRequestsThroughChanges(lab, {
       requests: repetitions(context, usualRequests),
       connectionsPerHost: repetitions(context, usualConnectionsPerHost),
+      answerMs: 10,
       webSockets,
       say: (line) => context.say(`http-changes: ${line}`),
     })

@@ -20,7 +20,7 @@ services:
     labels: { tier: front }
     healthcheck:
       test: [CMD, wget, -q, -O, '-', 'http://127.0.0.1/']
-      interval: 200ms
+      interval: 1s
       timeout: 10s
       retries: 100
   asker:

@@ -11,7 +11,9 @@ import { programsFolder } from '../../lab/lab-paths.js'
 import { eventually } from '../../support/eventually.js'
 import { rebootingDaemon, RebootingHosts } from '../../support/hosts/rebooting-hosts.js'
 
-const waiting = { timeoutMs: 90_000, everyMs: 100 }
+const waiting = { timeoutMs: 90_000 }
+/** For the moments at which the command is to be interrupted. Their checks ask no daemon. */
+const promptly = { ...waiting, everyMs: 100 }
 
 describe('node reboot, on three managers', function () {
   this.timeout(400_000)
@@ -69,11 +71,11 @@ describe('node reboot, on three managers', function () {
     }
   }
   const waitForOutput = (pattern: RegExp): Promise<RegExpExecArray> =>
-    eventually(`it prints ${pattern}`, () => pattern.exec(output) ?? undefined, waiting)
+    eventually(`it prints ${pattern}`, () => pattern.exec(output) ?? undefined, promptly)
 
   /** Waits for the next reboot, checks that the swarm is prepared for it, and turns the host off. */
   async function shutDownNext(): Promise<LabHost> {
-    const host = await eventually('a host reboots', () => hosts.ordered[0], waiting)
+    const host = await eventually('a host reboots', () => hosts.ordered[0], promptly)
     assert.equal(hosts.ordered.length, 1)
     const running = (await tasks(host, 'web')).filter(({ Status }) => Status.State === 'running')
     assert.equal(running.length, 3)
@@ -150,7 +152,7 @@ describe('node reboot, on three managers', function () {
     )
     await converged(own, 'agent', 3)
     const command = startOn(own, 'h1')
-    await eventually('h1 reboots', () => hosts.ordered[0], waiting)
+    await eventually('h1 reboots', () => hosts.ordered[0], promptly)
     // systemd ends the users' sessions first.
     await command.kill('SIGTERM')
     assert.match(output, /h1: rebooting, which ends this command[^]*h1 is shutting down/)

@@ -5,7 +5,7 @@ import { joinSwarm, nodes, printLogs, startLab } from '../../lab/swarm.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { eventually } from '../../support/eventually.js'
-import { createRoutedService, waitForRoute } from '../../support/http/http-lab.js'
+import { createRoutedService, readSerial, waitForRoute } from '../../support/http/http-lab.js'
 import { NameServer } from '../../support/networks/name-server.js'
 import { isCurrentPebble, Pebble } from '../../support/http/pebble.js'
 import { skipWithout } from '../../support/skip.js'
@@ -30,16 +30,6 @@ describe('a wildcard from pebble, which resolves with unbound', function () {
     Promise.all(hosts.map((host) => waitForRoute(lab, host, `https://${name}/`, { caFile })))
   const isListening = async (host: LabHost): Promise<boolean> =>
     (await host.runOk('ss', ['-Hlntu', 'src', `${host.ipv4}:53`])).trim() !== ''
-  const readSerial = async (): Promise<string> => {
-    const input = await lab.outside.runOk('openssl', [
-      's_client',
-      '-connect',
-      `${h1.ipv4}:443`,
-      '-servername',
-      'a.shop.test',
-    ])
-    return lab.outside.runOk('openssl', ['x509', '-noout', '-serial'], { input })
-  }
 
   before(async function () {
     if (!existsSync('/usr/sbin/unbound')) skipWithout(this, 'unbound', 'run scripts/setup.sh --long')
@@ -115,8 +105,12 @@ describe('a wildcard from pebble, which resolves with unbound', function () {
     const caFile = await pebble.saveIssuingRoot()
     await h1.skep('swarm', 'update', ...pebble.swarmFlags)
     await waitForHttps('a.shop.test', caFile, [h1])
-    const first = await readSerial()
-    await eventually('h1 serves a renewed certificate', async () => (await readSerial()) !== first, slowly)
+    const first = await readSerial(lab, h1, 'a.shop.test')
+    await eventually(
+      'h1 serves a renewed certificate',
+      async () => (await readSerial(lab, h1, 'a.shop.test')) !== first,
+      slowly,
+    )
     await waitForHttps('a.shop.test', caFile)
     assert.match(pebble.log, /is a replacement of/)
   })

@@ -5,12 +5,12 @@ import { joinSwarm, nodes, printLogs, startLab } from '../../lab/swarm.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { eventually } from '../../support/eventually.js'
-import { createRoutedService, waitForRoute } from '../../support/http/http-lab.js'
+import { createRoutedService, readSerial, waitForRoute } from '../../support/http/http-lab.js'
 import { NameServer } from '../../support/networks/name-server.js'
 import { isCurrentPebble, Pebble } from '../../support/http/pebble.js'
 import { skipWithout } from '../../support/skip.js'
 
-const slowly = { timeoutMs: 90_000, everyMs: 250 }
+const slowly = { timeoutMs: 90_000, everyMs: 1_000 }
 
 describe('certificates by ACME on three hosts', function () {
   this.timeout(240_000)
@@ -40,11 +40,7 @@ describe('certificates by ACME on three hosts', function () {
       slowly,
     )
 
-  /** The serial number of the certificate that a host serves. */
-  async function serialAt(host: LabHost, name: string): Promise<string> {
-    const shown = await lab.outside.runOk('openssl', ['s_client', '-connect', `${host.ipv4}:443`, '-servername', name])
-    return lab.outside.runOk('openssl', ['x509', '-noout', '-serial'], { input: shown })
-  }
+  const serialAt = (host: LabHost, name: string): Promise<string> => readSerial(lab, host, name)
 
   before(async () => {
     lab = await startLab(3)

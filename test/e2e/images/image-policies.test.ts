@@ -138,7 +138,7 @@ describe('the policies for images, on every way to use one', function () {
         (await read<TaskJson[]>(`/tasks?filters=${filters}`)).find((task) =>
           ['complete', 'rejected', 'failed'].includes(task.Status.State),
         ),
-      { timeoutMs: 90_000, everyMs: 200 },
+      { timeoutMs: 90_000 },
     )
     if (Status.State !== 'complete') throw new Error(Status.Err)
   }
@@ -310,7 +310,7 @@ describe('the policies for images, on every way to use one', function () {
           // An image that is accepted now was refused until its proof came.
           return (state?.Status === 'running' || (refusal !== undefined && state?.Error !== '')) && state
         },
-        { timeoutMs: 90_000, everyMs: 200 },
+        { timeoutMs: 90_000 },
       )
       if (error || !Running) throw new Error(error)
     },

@@ -9,7 +9,7 @@ import { nginxImage } from '../../support/images/nginx-image.js'
 import { ask, Load, netnsOf, virtualIp } from './network-support.js'
 import { converged, nodes, printLogs, running, startSwarm } from '../../lab/swarm.js'
 
-const leastAnswers = 20_000
+const leastAnswers = 5_000
 /** Longer than the managers need to give up a host's tasks. */
 const cutOffMs = 30_000
 

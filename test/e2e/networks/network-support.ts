@@ -2,12 +2,12 @@ import { createSocket } from 'node:dgram'
 import { writeFileSync } from 'node:fs'
 import { Socket } from 'node:net'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { inNetns } from '#engine/kernel/netns.js'
 import { openSocket } from '#engine/kernel/socket.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
-import { busyboxArchive } from '../../support/images/busybox-image.js'
-import type { ImageRecipe } from '../../support/images/busybox-image.js'
+import { busyboxArchive, listensOnPort80, type ImageRecipe } from '../../support/images/busybox-image.js'
 import { webImage } from '../../support/images/web-image.js'
 
 /** A web server that answers with the client's address. Its task counts as running only once it listens. */
@@ -22,12 +22,7 @@ function askedBy(version: string): ImageRecipe {
         content: '#!/bin/sh\necho\necho "version $VERSION on $(hostname) asked by $REMOTE_ADDR"\n',
       },
     },
-    healthcheck: {
-      Test: ['CMD-SHELL', "grep -q ':0050 .* 0A ' /proc/net/tcp /proc/net/tcp6"],
-      Interval: 100_000_000,
-      Timeout: 2_000_000_000,
-      Retries: 50,
-    },
+    healthcheck: listensOnPort80,
   }
 }
 
@@ -105,6 +100,9 @@ export function serveUdp(netns: string, port: number, family: 4 | 6 = 4, name = 
   return socket
 }
 
+/** Without a pause, the load would take a whole CPU. A path that is broken for longer than this loses a request. */
+const requestPauseMs = 40
+
 /** Sends requests one after another until it is stopped, on several connections in parallel. */
 export class Load {
   readonly failures: string[] = []
@@ -128,9 +126,10 @@ export class Load {
         const answer = await ask(netns, address, port, '/')
         if (answer.startsWith('version')) this.answers++
         else this.failures.push(`${what}: ${answer}`)
+        await sleep(requestPauseMs)
       }
     } catch (thrown) {
-      // The namespace is gone. Asking again would fail without waiting, and so block the event loop for good.
+      // The namespace is gone, so every further request would fail too.
       this.failures.push(`${what}: ${String(thrown)}`)
     }
   }

@@ -180,7 +180,7 @@ describe('networks of a swarm', function () {
       )
       await first.docker('node', 'update', '--availability', 'active', name)
       await converged(first, 'web', 2)
-      await eventually('there were enough', () => load.answers > 2_000 || load.failures.length > 0, {
+      await eventually('there were enough', () => load.answers > 1_000 || load.failures.length > 0, {
         timeoutMs: 60_000,
       })
     } finally {

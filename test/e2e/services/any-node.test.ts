@@ -60,7 +60,17 @@ describe('tasks on other nodes, through a manager', function () {
     const archive = join(lab.folder, 'postgres.tar')
     writeFileSync(archive, await busyboxArchive([postgresImage('postgres')]))
     await worker.docker('load', '-q', '-i', archive)
-    await createService('db', worker, '--stop-signal', 'INT', '-e', 'PGHOST=/tmp', 'postgres')
+    await createService(
+      'db',
+      worker,
+      '--stop-signal',
+      'INT',
+      '--health-interval',
+      '5s',
+      '-e',
+      'PGHOST=/tmp',
+      'postgres',
+    )
     const script = 'trap "echo signalled" USR1; echo ready; while :; do sleep 0.1; done'
     await createService('box', worker, '-p', 'mode=host,published=8080,target=80', 'busybox', 'sh', '-c', script)
     await createService('near', follower, 'busybox', 'sleep', '1000')

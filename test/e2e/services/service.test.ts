@@ -2,6 +2,7 @@ import { strict as assert } from 'node:assert'
 import { existsSync } from 'node:fs'
 import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { mountsBelow } from '#engine/kernel/mount.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
@@ -9,6 +10,7 @@ import { dockerIsAtLeast } from '../../support/hosts/docker-client.js'
 import { CsiDriverServer, SharedStorage } from '../../support/data/csi-driver.js'
 import { eventually } from '../../support/eventually.js'
 import {
+  containerIds,
   converged,
   endpointOf,
   nodes,
@@ -31,12 +33,10 @@ describe('a service on three hosts', function () {
   })
   afterEach(async function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab)
-    const services = await manager.docker('service', 'ls', '-q')
-    for (const id of services.split('\n').filter((line) => line !== '')) await manager.docker('service', 'rm', id)
+    for (const { ID } of await manager.getJson<{ ID: string }[]>('/services')) await manager.docker('service', 'rm', ID)
     for (const host of lab.hosts) {
-      await eventually(`no container is left on ${host.name}`, async () => (await host.docker('ps', '-aq')) === '', {
-        timeoutMs: 30_000,
-      })
+      const isEmpty = async (): Promise<boolean> => (await containerIds(host, { all: true })).length === 0
+      await eventually(`no container is left on ${host.name}`, isEmpty, { timeoutMs: 30_000 })
     }
   })
   after(async () => {
@@ -230,9 +230,9 @@ describe('a service on three hosts', function () {
       '--health-cmd',
       "grep -q ':0050 .* 0A ' /proc/net/tcp /proc/net/tcp6",
       '--health-interval',
-      '100ms',
+      '500ms',
       '--health-retries',
-      '50',
+      '20',
       '--update-monitor',
       '500ms',
       '-p',
@@ -533,13 +533,13 @@ describe('a service on three hosts', function () {
   it('runs an application whose file was written for one host, and removes all of it', async () => {
     const file = join(lab.folder, 'shop.yml')
     const write = (level: string): void => {
-      const sleep = { image: 'busybox:latest', command: 'sleep 1000', stop_signal: 'KILL', networks: ['back'] }
+      const idle = { image: 'busybox:latest', command: 'sleep 1000', stop_signal: 'KILL', networks: ['back'] }
       const healthcheck = { test: ['CMD', 'true'], interval: '200ms' }
       const services = {
-        db: { ...sleep, container_name: 'shop-database', healthcheck, secrets: ['key'], volumes: ['data:/data'] },
-        queue: sleep,
+        db: { ...idle, container_name: 'shop-database', healthcheck, secrets: ['key'], volumes: ['data:/data'] },
+        queue: idle,
         web: {
-          ...sleep,
+          ...idle,
           depends_on: { db: { condition: 'service_healthy' }, queue: {} },
           links: ['db:mysql'],
           environment: { LEVEL: level },
@@ -625,11 +625,11 @@ function startLoad(lab: Lab, manager: LabHost, service: string) {
     if (found.length > 0) [addresses, knownMs] = [found, nowMs]
   }
   const watch = (async () => {
-    while (!stopping) await refresh()
+    for (; !stopping; await sleep(100)) await refresh()
   })()
   const work = (async () => {
     await refresh()
-    while (!stopping) {
+    for (; !stopping; await sleep(20)) {
       // On a busy machine, the client must not hear of a task's end later than allowed.
       while (performance.now() - knownMs > drainMs / 2) await refresh()
       const address = addresses[sent % addresses.length] as string

@@ -25,7 +25,7 @@ const seeds = Array.from({ length: Number(process.env['VERDICT_SEEDS'] ?? 1) }, 
 describe('the verdict on a deployment, as a client outside sees it', function () {
   this.bail(true)
   this.timeout(240_000)
-  const patience = { timeoutMs: 90_000, everyMs: 250 }
+  const patience = { timeoutMs: 90_000 }
   let lab: Lab
   let host: LabHost
   let versions = 0

@@ -32,7 +32,7 @@ async function nodesAt(manager: LabHost, addresses: readonly string[]): Promise<
     assert.deepEqual(new Set(nodes.map((node) => (isThere(node) ? node.Status.Addr : node))), new Set(addresses))
     return nodes.length === addresses.length
   }
-  await eventually('all nodes are back', check, { timeoutMs: 60_000, everyMs: 200 })
+  await eventually('all nodes are back', check, { timeoutMs: 60_000 })
 }
 
 /** A plain and an encrypted network, each with a client on the manager and a published service on the worker. */
@@ -72,7 +72,6 @@ async function allAnswer(lab: Lab, manager: LabHost, addresses: readonly string[
   const answers = (what: string, from: () => Promise<string | undefined>, address: string, port: number) =>
     eventually(what, async () => (await ask((await from()) ?? '', address, port, '/', 1_000)).startsWith('version'), {
       timeoutMs: 60_000,
-      everyMs: 200,
     })
   for (const i of [0, 1])
     await answers(`network ${i} reaches the worker`, () => netnsOf(manager, `client${i}`), `10.60.${i}.2`, 80)

@@ -30,7 +30,12 @@ describe('a worker that is cut off', function () {
     (await worker.docker('ps', '-q', '--filter', `label=com.docker.swarm.service.name=${service}`)).trim()
 
   it('lets members of a service find each other before they are healthy', async () => {
-    const check = ['--health-cmd', 'ping -c 1 tasks.members', '--health-interval', '200ms', '--health-retries', '100']
+    const check = [
+      '--health-cmd',
+      'ping -c 1 tasks.members',
+      '--health-start-interval=200ms',
+      '--health-start-period=1m',
+    ]
     await create('members', ['--dns-starting-tasks', ...check], 'sleep 1d')
   })
 

@@ -21,7 +21,6 @@ async function stateOf(asked: LabHost, host: LabHost): Promise<string> {
 const becomes = (asked: LabHost, host: LabHost, state: string) =>
   eventually(`${host.name} is "${state}"`, async () => (await stateOf(asked, host)) === state, {
     timeoutMs: 30_000,
-    everyMs: 100,
   })
 
 describe('joining a swarm', function () {

@@ -1,9 +1,12 @@
+import { once } from 'node:events'
 import { proxyUid } from '#agent/http/proxy-user.js'
+import { must } from '#base/assert.js'
 import { readIfPresent } from '#sys/files.js'
 import type { Lab } from '../../lab/lab.js'
 import type { HttpAnswer, LabHost } from '../../lab/lab-host.js'
 import { processesOf } from '../../lab/lab-paths.js'
 import { eventually } from '../eventually.js'
+import { connectByTls } from './http-load.js'
 
 /** Helpers for labs with HTTP routes. Any swarm of `startSwarm` serves them. */
 
@@ -61,6 +64,17 @@ export function waitForRoute(lab: Lab, host: LabHost, url: string, request: Rout
     return answer
   }
   return eventually(`${host.name} serves ${url}`, ask, { timeoutMs: 60_000 })
+}
+
+/** The serial number of the certificate that a host serves for a name. */
+export async function readSerial(lab: Lab, host: LabHost, name: string): Promise<string> {
+  const socket = connectByTls(lab.outside, host, name)
+  try {
+    await once(socket, 'secureConnect', { signal: AbortSignal.timeout(30_000) })
+    return must(socket.getPeerX509Certificate(), `${host.name} has a certificate for ${name}`).serialNumber
+  } finally {
+    socket.destroy()
+  }
 }
 
 /** The processes of a host's proxy: the master first, then its workers. */

@@ -13,7 +13,7 @@ import type { LabHost } from '../../lab/lab-host.js'
 const answerTimeoutMs = 60_000
 
 /** Opens a connection to the HTTPS port of a host. Whoever cares checks the certificate. */
-function connectByTls(from: LabHost, to: LabHost, name: string): TLSSocket {
+export function connectByTls(from: LabHost, to: LabHost, name: string): TLSSocket {
   const fd = inNetns(from.netns, () => openSocket({ protocol: 'tcp', family: 4 }))
   const socket = new Socket({ fd }).connect(443, to.ipv4).setNoDelay()
   return connect({ socket, servername: name, rejectUnauthorized: false })
@@ -54,7 +54,10 @@ export class KeptConnection implements Disposable {
   }
 }
 
-/** Requests without a pause on each connection, every second one a POST, to the program of `echoService`. */
+/**
+ * Requests without a pause on each connection, every second one a POST, to the program of `createEchoService`. It answers
+ * after `answerMs`, which sets the pace and still keeps a request under way at every moment.
+ */
 export class HttpLoad {
   answered = 0
   slowestMs = 0
@@ -64,7 +67,10 @@ export class HttpLoad {
   private isStopped = false
   private readonly running: Promise<unknown>
 
-  constructor(connections: readonly KeptConnection[]) {
+  constructor(
+    connections: readonly KeptConnection[],
+    private readonly answerMs = 50,
+  ) {
     this.running = Promise.all(connections.map((connection, n) => this.keepSending(connection, n)))
   }
 
@@ -75,10 +81,12 @@ export class HttpLoad {
 
   private async keepSending(kept: KeptConnection, client: number): Promise<void> {
     using connection = kept
+    // About one a second. The number is odd, so that slow requests are GETs and POSTs in turn.
+    const slowEvery = 2 * Math.ceil(500 / this.answerMs) + 1
     for (let n = client; !this.isStopped; n++) {
       const body = n % 2 === 0 ? undefined : `request ${n} of client ${client}`
       // Some outlast the time that a task without routes gets before its stop signal.
-      const path = `/?ms=${n % 101 === 0 ? 700 : 10}`
+      const path = `/?ms=${n % slowEvery === 0 ? 700 : this.answerMs}`
       const fromMs = performance.now()
       try {
         const answer = await connection.send(path, body)

@@ -30,6 +30,8 @@ export interface ChangesOptions {
   /** The load goes on after the changes until it has sent this many. */
   requests: number
   connectionsPerHost: number
+  /** How long the services take for most requests. */
+  answerMs?: number
   webSockets: number
   say?: (line: string) => void
 }
@@ -69,6 +71,7 @@ export async function sendRequestsThroughChanges(lab: Lab, options: ChangesOptio
       ...Array.from({ length: options.connectionsPerHost }, () => new KeptConnection(lab.outside, host, name)),
       new KeptConnection(lab.outside, host, singleName),
     ]),
+    options.answerMs,
   )
   try {
     for (const [phase, change] of changesOf(lab)) {
@@ -117,7 +120,7 @@ function changesOf(lab: Lab): [phase: string, change: () => Promise<unknown>][] 
         const isWanted = running.every(({ ID, DesiredState }) => DesiredState === 'running' && !gone.includes(ID))
         return isWanted && running.length === count
       },
-      { timeoutMs: slowMs, everyMs: 100 },
+      { timeoutMs: slowMs },
     )
   const replace = async (service: string, count: number, flags: string[] = [], meanwhile?: () => Promise<void>) => {
     const old = (await tasks(first, service)).map(({ ID }) => ID)
@@ -163,7 +166,7 @@ function changesOf(lab: Lab): [phase: string, change: () => Promise<unknown>][] 
         })
         const haveEnded = async (): Promise<boolean> =>
           (await tasks(first, 'app')).every(({ ID, Status }) => !there.includes(ID) || Status.State !== 'running')
-        await eventually('the tasks of h3 have ended', haveEnded, { timeoutMs: slowMs, everyMs: 100 })
+        await eventually('the tasks of h3 have ended', haveEnded, { timeoutMs: slowMs })
         await second.restart()
         await scale(3)
       },

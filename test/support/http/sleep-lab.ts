@@ -37,5 +37,5 @@ export async function waitUntilAsleep(manager: LabHost, name: string): Promise<v
   const isAsleep = async (): Promise<boolean> =>
     (await inspectService(manager, name)).Spec?.Mode?.Replicated?.Replicas === 0 &&
     (await manager.api('GET', `/v1.45/tasks?filters=${filters}`)).body.trim() === '[]'
-  await eventually(`${name} sleeps`, isAsleep, { timeoutMs: 60_000, everyMs: 100 })
+  await eventually(`${name} sleeps`, isAsleep, { timeoutMs: 60_000 })
 }

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
 import { readFile, realpath, stat } from 'node:fs/promises'
+import type { HealthConfig } from '#model/engine-api/container.js'
 import { execOk } from '#sys/exec.js'
 import { entryName, tarOf, type TarFile } from '#base/tar/writer.js'
 
@@ -18,7 +19,19 @@ export interface ImageRecipe {
   workingDir?: string
   volumes?: string[]
   exposedPorts?: string[]
-  healthcheck?: { Test: string[]; Interval?: number; Timeout?: number; Retries?: number; StartPeriod?: number }
+  healthcheck?: HealthConfig
+}
+
+/**
+ * A health check that passes once a server listens on port 80. It is frequent only until then, because each check starts
+ * a process in the container.
+ */
+export const listensOnPort80: HealthConfig = {
+  Test: ['CMD-SHELL', "grep -q ':0050 .* 0A ' /proc/net/tcp /proc/net/tcp6"],
+  StartPeriod: 60e9,
+  StartInterval: 100e6,
+  Interval: 10e9,
+  Timeout: 5e9,
 }
 
 /**

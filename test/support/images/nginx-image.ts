@@ -1,6 +1,6 @@
 import { readFile, realpath } from 'node:fs/promises'
 import { execOk } from '#sys/exec.js'
-import type { ImageRecipe } from './busybox-image.js'
+import { listensOnPort80, type ImageRecipe } from './busybox-image.js'
 
 /** A separate process answers every path with its version, its host and the client's address. */
 const configuration = (version: string): string => `worker_processes 1;
@@ -46,11 +46,6 @@ export async function nginxImage(name: string, version: string): Promise<ImageRe
       '/etc/nginx/nginx.conf': { content: configuration(version) },
       '/usr/share/nginx/large': { content: Buffer.alloc(1_000_000, 'nginx ') },
     },
-    healthcheck: {
-      Test: ['CMD-SHELL', "grep -q ':0050 .* 0A ' /proc/net/tcp"],
-      Interval: 200_000_000,
-      Timeout: 2_000_000_000,
-      Retries: 50,
-    },
+    healthcheck: listensOnPort80,
   }
 }
