@@ -18,6 +18,7 @@ import type { VolumeStandby } from '#model/data/volume-standby.js'
 import { withoutOutput } from '#model/monitoring/failure.js'
 import { failureMessage } from '#model/monitoring/failure-message.js'
 import { publicText } from '#model/monitoring/public-text.js'
+import { failureOfDecision } from '#model/monitoring/failure-of.js'
 import { actorAttribute, deploymentEvents } from './deployment-events.js'
 import { moveEvents } from './move-events.js'
 import { problemEvents } from './problem-events.js'
@@ -121,14 +122,11 @@ function clusterEvent(event: StoreEvent, nowMs: number): ClusterEvent | undefine
 
 /** The event of a service's update, once for each decision that the update recorded. */
 function withDecisions(update: ClusterEvent, old: Service, next: Service): ClusterEvent[] {
-  const events = decisionsSince(old.decisions, next.decisions).map(({ kind, reason, failure }) => ({
-    ...update,
-    attributes: {
-      ...update.attributes,
-      decision: kind,
-      reason: publicText(failure ? failureMessage(withoutOutput(failure)) : reason),
-    },
-  }))
+  const events = decisionsSince(old.decisions, next.decisions).map((decision) => {
+    const failure = failureOfDecision(decision)
+    const reason = publicText(failure ? failureMessage(withoutOutput(failure)) : decision.reason)
+    return { ...update, attributes: { ...update.attributes, decision: decision.kind, reason } }
+  })
   return events.length > 0 ? events : [update]
 }
 

@@ -110,6 +110,15 @@ describe("the filters of users' answers", () => {
     )
   })
 
+  it('cut a template from the failure of a problem', () => {
+    const Failure = { Kind: 'update-paused', Refusal: 'invalid template in Env: hunter2' } as const
+    const Problems = [problemOf('update-failed', 'service', 'web', { Failure })]
+    assert.equal(
+      filterProblems(viewerOf(['web']), { Problems, Restarts: [] }).Problems[0]?.Failure?.Refusal,
+      'invalid template',
+    )
+  })
+
   it('hide other stacks in a failure', () => {
     const Cause = { Kind: 'waiting', Detail: 'waits for blog_db', Remedy: 'Remove blog_db' } as const
     const UpdateFailure = { Kind: 'dependency-failed', Name: 'blog_db', Refusal: 'blog_db has it', Cause } as const

@@ -55,7 +55,8 @@ export function filterProblems(scope: Scope, all: ProblemsJson): ProblemsJson {
   const seen = all.Problems.flatMap((problem): ProblemJson[] => {
     const { ID, Code, Subject } = problem
     const visibility = visibilityOf(scope, Code, Subject)
-    if (visibility !== 'general') return visibility === 'whole' ? [filterMessages(scope, problem)] : []
+    if (visibility !== 'general')
+      return visibility === 'whole' ? [filterTexts(scope, filterMessages(scope, problem))] : []
     // An id may end with the name of a network or container.
     const digest = createHash('sha256').update(ID).digest('hex').slice(0, 12)
     return [{ ...problem, ...generalTexts(Code, Subject), ID: `${Code}/${digest}` }]

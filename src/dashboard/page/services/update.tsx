@@ -3,6 +3,7 @@ import { describeCanaryFigures } from '#model/services/canary-text.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import { describeFailure } from '#model/monitoring/failure-text.js'
 import { failureOfUpdateJson } from '#model/monitoring/failure-of-json.js'
+import { outputOf } from '#model/monitoring/failure.js'
 import type { SpecChange } from '../../server/spec-changes.js'
 import { ErrorNote, Section } from '../components/layout.js'
 import { Badge } from '../components/status.js'
@@ -22,6 +23,7 @@ export function OpenUpdate({ service, tasks, children }: ServiceProps & { childr
   const message = (tone === 'bad' && service.UpdateStatus?.Message) || ''
   const failure = message === '' ? undefined : failureOfUpdateJson(service)
   const detail = describeCanaryFigures(service) || (failure ? describeFailure(failure, 'A new task') : message)
+  const output = outputOf(failure)
   return (
     <section class="card service-update" aria-label="Update" data-tone={tone}>
       <div class="padded">
@@ -48,6 +50,7 @@ export function OpenUpdate({ service, tasks, children }: ServiceProps & { childr
           {starting > 0 && ` · ${starting} starting`} · started <Time at={service.UpdateStatus?.StartedAt} />
         </p>
         {detail && <p>{detail}</p>}
+        {output && <p class="muted">Output: {output}</p>}
       </div>
       <Changes service={service} />
     </section>

@@ -8,8 +8,9 @@ import {
   withoutStack,
 } from '#model/stacks/revision-text.js'
 import type { RevisionJson, RevisionOutcome } from '#model/stacks/stack-history.js'
-import { describeRevisionMessage } from '#model/monitoring/failure-of-json.js'
+import { describeRevisionMessage, failureOfRevisionJson } from '#model/monitoring/failure-of-json.js'
 import type { Tone } from '#model/monitoring/health.js'
+import { outputOf } from '#model/monitoring/failure.js'
 import { ErrorNote, Facts, Loading, Section } from '../components/layout.js'
 import { Badge } from '../components/status.js'
 import { Table, type Column } from '../components/table.js'
@@ -65,6 +66,7 @@ export function Revision({ stack, revision, children }: RevisionProps): VNode {
     By: revision.Actor.Text,
     Commit: revision.Commit && <code>{revision.Commit}</code>,
     Outcome: `${describeOutcome(revision)}${revision.Message && `: ${describeRevisionMessage(revision)}`}`,
+    Output: outputOf(failureOfRevisionJson(revision)),
     Changes: listLines(details ? describeChanges(stack, details) : []),
     Images: listLines(images.map(([name, image]) => `${withoutStack(stack, name)}: ${formatImage(image)}`)),
   }
