@@ -21,8 +21,10 @@ describe('a node that is too old for the swarm', () => {
       faults.map(({ code, level }) => `${level} ${code}`),
       ['problem node-outdated'],
     )
+    const readCause = (): string | undefined => store.view().get('node', 'n1')?.status.cause
+    assert.equal(readCause(), 'outdated')
     await clock.advance(35_000)
-    assert.equal(readState(), 'down')
+    assert.deepEqual([readState(), readCause()], ['down', undefined])
     await agent('n1').register()
     assert.equal(readState(), 'ready')
     await dispatcher.stop()
