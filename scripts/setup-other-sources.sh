@@ -22,6 +22,8 @@ if command -v apt-get >/dev/null 2>&1 && [ "$(id -u)" = 0 ]; then
     say "unpacking programs of Debian 11 into .cache/debian-11"
     bash scripts/fetch-debian-11.sh .cache/debian-11 || say "they could not be unpacked"
   fi
+  # The images on which examples/shop and examples/wordpress run in the lab.
+  bash scripts/fetch-application-images.sh .cache/application-images || say "they could not be unpacked"
 fi
 
 # from_conda_forge DIRECTORY PROGRAM PACKAGE...

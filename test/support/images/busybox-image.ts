@@ -39,7 +39,6 @@ export const listensOnPort80: HealthConfig = {
  * the demo need no registry. The same recipe always gives the same bytes.
  */
 export async function busyboxArchive(recipes: ImageRecipe[]): Promise<Buffer> {
-  const base = await busyboxLayer()
   const archive: TarFile[] = []
   const manifest: { Config: string; RepoTags: string[]; Layers: string[] }[] = []
   const written = new Set<string>()
@@ -49,34 +48,7 @@ export async function busyboxArchive(recipes: ImageRecipe[]): Promise<Buffer> {
     archive.push({ name, mtimeSeconds, content })
   }
   for (const recipe of recipes) {
-    const layers = [base]
-    if (recipe.files) layers.push(filesLayer(recipe.files))
-    const config = Buffer.from(
-      JSON.stringify({
-        architecture: process.arch === 'x64' ? 'amd64' : process.arch,
-        os: 'linux',
-        created: epoch.toISOString(),
-        config: {
-          Env: ['PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', ...(recipe.env ?? [])],
-          Entrypoint: recipe.entrypoint,
-          Cmd: recipe.command,
-          StopSignal: recipe.stopSignal,
-          Labels: recipe.labels ?? {},
-          User: recipe.user ?? '',
-          WorkingDir: recipe.workingDir ?? '/',
-          ...(recipe.volumes && { Volumes: Object.fromEntries(recipe.volumes.map((path) => [path, {}])) }),
-          ...(recipe.exposedPorts && {
-            ExposedPorts: Object.fromEntries(recipe.exposedPorts.map((port) => [port, {}])),
-          }),
-          ...(recipe.healthcheck && { Healthcheck: recipe.healthcheck }),
-        },
-        rootfs: { type: 'layers', diff_ids: layers.map((layer) => `sha256:${sha256(layer)}`) },
-        history: layers.map((_, index) => ({
-          created: epoch.toISOString(),
-          created_by: index === 0 ? 'busybox' : 'files',
-        })),
-      }),
-    )
+    const { config, layers } = await assembleImage(recipe)
     for (const layer of layers) put(`${sha256(layer)}/layer.tar`, layer)
     put(`${sha256(config)}.json`, config)
     manifest.push({
@@ -87,6 +59,39 @@ export async function busyboxArchive(recipes: ImageRecipe[]): Promise<Buffer> {
   }
   put('manifest.json', Buffer.from(JSON.stringify(manifest)))
   return tarOf(...archive)
+}
+
+/** The JSON configuration of a recipe's image, and its layers as tar archives. */
+export async function assembleImage(recipe: ImageRecipe): Promise<{ config: Buffer; layers: Buffer[] }> {
+  const layers = [await busyboxLayer()]
+  if (recipe.files) layers.push(filesLayer(recipe.files))
+  const config = Buffer.from(
+    JSON.stringify({
+      architecture: process.arch === 'x64' ? 'amd64' : process.arch,
+      os: 'linux',
+      created: epoch.toISOString(),
+      config: {
+        Env: ['PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', ...(recipe.env ?? [])],
+        Entrypoint: recipe.entrypoint,
+        Cmd: recipe.command,
+        StopSignal: recipe.stopSignal,
+        Labels: recipe.labels ?? {},
+        User: recipe.user ?? '',
+        WorkingDir: recipe.workingDir ?? '/',
+        ...(recipe.volumes && { Volumes: Object.fromEntries(recipe.volumes.map((path) => [path, {}])) }),
+        ...(recipe.exposedPorts && {
+          ExposedPorts: Object.fromEntries(recipe.exposedPorts.map((port) => [port, {}])),
+        }),
+        ...(recipe.healthcheck && { Healthcheck: recipe.healthcheck }),
+      },
+      rootfs: { type: 'layers', diff_ids: layers.map((layer) => `sha256:${sha256(layer)}`) },
+      history: layers.map((_, index) => ({
+        created: epoch.toISOString(),
+        created_by: index === 0 ? 'busybox' : 'files',
+      })),
+    }),
+  )
+  return { config, layers }
 }
 
 /**

@@ -52,19 +52,20 @@ export function mirrorFlags(lab: Lab): string[] {
   return ['--registry-mirror', `http://${mirrorOf(lab)}`, '--insecure-registry', mirrorOf(lab)]
 }
 
-/**
- * Starts the lab's daemons with a mirror of Docker Hub that has the images that `text` names. The mirror runs on the
- * lab's outside machine, and ends with the lab. No host has an image afterwards.
- */
-export async function startWithPublicImages(lab: Lab, text: string): Promise<void> {
+/** Starts an empty mirror of Docker Hub on the lab's outside machine, and returns its address. It ends with the lab. */
+export async function startMirror(lab: Lab): Promise<string> {
   const mirror = mirrorOf(lab)
   const settings = join(lab.outside.folder, 'registry.yml')
   const storage = { filesystem: { rootdirectory: join(lab.outside.folder, 'registry') } }
   writeFileSync(settings, JSON.stringify({ version: '0.1', storage, http: { addr: mirror } }))
   lab.outside.spawn(registryProgram ?? 'docker-registry', ['serve', settings], { stdio: 'ignore' }).unref()
-
-  await Promise.all(lab.hosts.map((host) => host.startDaemon(mirrorFlags(lab))))
   await eventually('the mirror answers', () => lab.outside.http(`http://${mirror}/v2/`))
+  return mirror
+}
+
+/** Starts the lab's daemons with a mirror that has the images that `text` names. No host has an image afterwards. */
+export async function startWithPublicImages(lab: Lab, text: string): Promise<void> {
+  const [mirror] = await Promise.all([startMirror(lab), ...lab.hosts.map((host) => host.startDaemon(mirrorFlags(lab)))])
 
   const images: ImageRecipe[] = []
   for (const [name, recipe] of Object.entries(publicImages)) {

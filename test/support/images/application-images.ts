@@ -1,0 +1,186 @@
+/**
+ * The images of Docker Hub that examples/shop and examples/wordpress name, made of Debian's packages. Like the public
+ * ones, they start as root, take over their data directory, and then drop their rights. None has a health check.
+ */
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { rootCertificates } from 'node:tls'
+import { repositoryRoot } from '../../lab/lab-paths.js'
+import { skipWithout } from '../skip.js'
+import type { ImageRecipe } from './busybox-image.js'
+import { publicRedis } from './public-images.js'
+import { publicPostgres } from './public-postgres.js'
+
+type Files = NonNullable<ImageRecipe['files']>
+
+/** scripts/fetch-application-images.sh describes its contents. */
+const unpacked = join(repositoryRoot, '.cache/application-images')
+
+export function skipWithoutApplicationImages(context: Mocha.Context): void {
+  if (!existsSync(unpacked)) skipWithout(context, '.cache/application-images', 'run scripts/setup.sh --long')
+}
+
+/** Each makes its image only when it is called, because an image takes up to 100 MB of memory. */
+export const applicationImages: readonly (() => ImageRecipe)[] = [
+  pythonWithDjango,
+  () => publicPostgres('postgres:17'),
+  redis,
+  wordpress,
+  mariadb,
+]
+
+function readUnpacked(name: string): Files {
+  const directory = join(unpacked, name)
+  const files: Files = {}
+  for (const path of readdirSync(directory, { recursive: true, encoding: 'utf8' }).sort()) {
+    const stat = statSync(join(directory, path))
+    if (stat.isFile()) files[`/${path}`] = { content: readFileSync(join(directory, path)), mode: stat.mode & 0o777 }
+  }
+  return files
+}
+
+const script = (text: string): Files[string] => ({ content: `#!/bin/sh\nset -e\n${text}\n`, mode: 0o755 })
+
+const withUser = (name: string): Files => ({
+  '/etc/passwd': { content: `root:x:0:0::/root:/bin/sh\n${name}:x:999:999::/:/bin/sh\n` },
+  '/etc/group': { content: `root:x:0:\n${name}:x:999:\n` },
+})
+
+/** The lines with which an entrypoint that runs as root gives directories to a user, and starts again as that user. */
+const dropRights = (user: string, directories: string): string => `if [ "$(id -u)" = 0 ]; then
+  mkdir -p ${directories}
+  find ${directories} ! -user ${user} -exec chown ${user}:${user} {} +
+  exec start-stop-daemon -S -c ${user}:${user} -p /none -x "$0" -- "$@"
+fi`
+
+/** The lab reaches no PyPI, so the image has the shop's requirements, and pip finds them satisfied. */
+function pythonWithDjango(): ImageRecipe {
+  const files = {
+    ...readUnpacked('python'),
+    '/usr/bin/python': script('exec python3 "$@"'),
+    // pip does not start without this file.
+    '/etc/ssl/certs/ca-certificates.crt': { content: rootCertificates.join('\n') },
+  }
+  return { name: 'python:3.13-slim', command: ['python3'], env: ['PIP_NO_INDEX=1'], files }
+}
+
+function redis(): ImageRecipe {
+  const recipe = publicRedis('redis:7')
+  const entrypoint = script(`[ "$1" = redis-server ] || exec "$@"\n${dropRights('redis', '/data')}\nexec "$@"`)
+  const files = { ...recipe.files, ...withUser('redis'), '/entrypoint.sh': entrypoint }
+  return { ...recipe, entrypoint: ['/entrypoint.sh'], exposedPorts: ['6379/tcp'], files }
+}
+
+const mariadbEntrypoint = `case $1 in -*) set -- mariadbd "$@" ;; mariadbd) ;; *) exec "$@" ;; esac
+${dropRights('mysql', '/var/lib/mysql /run/mysqld')}
+if [ ! -d /var/lib/mysql/mysql ]; then
+  [ -z "$MARIADB_RANDOM_ROOT_PASSWORD" ] || MARIADB_ROOT_PASSWORD=$(head -c 18 /dev/urandom | base64)
+  cat >/tmp/first.sql <<END
+FLUSH PRIVILEGES;
+ALTER USER root@localhost IDENTIFIED BY '\${MARIADB_ROOT_PASSWORD:?a new database needs a password}';
+\${MARIADB_DATABASE:+CREATE DATABASE $MARIADB_DATABASE;}
+END
+  [ -z "$MARIADB_USER" ] ||
+    echo "GRANT ALL ON $MARIADB_DATABASE.* TO $MARIADB_USER IDENTIFIED BY '$MARIADB_PASSWORD';" >>/tmp/first.sql
+  mariadb-install-db --force --skip-test-db --auth-root-authentication-method=normal --extra-file=/tmp/first.sql
+  rm /tmp/first.sql
+fi
+exec "$@"`
+
+/** The small buffers and log make the first start cheap. */
+const mariadbSettings = `[client-server]
+socket = /run/mysqld/mysqld.sock
+[mariadbd]
+datadir = /var/lib/mysql
+skip-name-resolve
+skip-ssl
+innodb-buffer-pool-size = 16M
+innodb-log-file-size = 8M
+`
+
+function mariadb(): ImageRecipe {
+  return {
+    name: 'mariadb:11',
+    entrypoint: ['/entrypoint.sh'],
+    command: ['mariadbd'],
+    volumes: ['/var/lib/mysql'],
+    exposedPorts: ['3306/tcp'],
+    files: {
+      ...readUnpacked('mariadb'),
+      ...withUser('mysql'),
+      '/entrypoint.sh': script(mariadbEntrypoint),
+      '/etc/mysql/my.cnf': { content: mariadbSettings },
+    },
+  }
+}
+
+/** An empty directory gets a copy of WordPress, and salts of its own. Apache drops the rights of its workers. */
+const wordpressEntrypoint = `[ "$1" = apache2-foreground ] || exec "$@"
+if [ ! -e index.php ]; then
+  cp -a /usr/share/wordpress/. .
+  chown -R www-data:www-data .
+fi
+if [ ! -s wp-config.php ]; then
+  sed "s/RANDOM/$(head -c 32 /dev/urandom | sha256sum | cut -c-64)/" wp-config-template.php >wp-config.php
+  chown www-data:www-data wp-config.php
+fi
+exec "$@"`
+
+const wordpressSettings = `<?php
+foreach (['HOST' => 'mysql', 'NAME' => 'wordpress', 'USER' => '', 'PASSWORD' => ''] as $name => $default)
+  define("DB_$name", getenv("WORDPRESS_DB_$name") ?: $default);
+foreach (['AUTH', 'SECURE_AUTH', 'LOGGED_IN', 'NONCE'] as $use)
+  foreach (["{$use}_KEY", "{$use}_SALT"] as $name) define($name, getenv("WORDPRESS_$name") ?: "$name-RANDOM");
+$table_prefix = getenv('WORDPRESS_TABLE_PREFIX') ?: 'wp_';
+if (($_SERVER['HTTP_X_FORWARDED_PROTO'] ?? '') === 'https') $_SERVER['HTTPS'] = 'on';
+// The lab has no internet, and Debian's WordPress looks for its content elsewhere.
+define('WP_HTTP_BLOCK_EXTERNAL', true);
+define('DISABLE_WP_CRON', true);
+define('WP_CONTENT_DIR', __DIR__ . '/wp-content');
+eval(getenv('WORDPRESS_CONFIG_EXTRA') ?: '');
+require_once ABSPATH . 'wp-settings.php';
+`
+
+const apacheSettings = `${['mpm_prefork', 'authz_core', 'dir', 'mime']
+  .map((name) => `LoadModule ${name}_module /usr/lib/apache2/modules/mod_${name}.so`)
+  .join('\n')}
+LoadModule php_module /usr/lib/apache2/modules/libphp8.4.so
+ServerName localhost
+Listen 80
+User www-data
+Group www-data
+DefaultRuntimeDir /tmp
+PidFile /tmp/apache2.pid
+ErrorLog /dev/stderr
+TypesConfig /etc/mime.types
+DocumentRoot /var/www/html
+DirectoryIndex index.php
+AddHandler application/x-httpd-php .php
+`
+
+const phpSettings = `${['ctype', 'fileinfo', 'mysqlnd', 'mysqli'].map((name) => `extension = ${name}`).join('\n')}
+zend_extension = opcache
+display_errors = off
+log_errors = on
+`
+
+function wordpress(): ImageRecipe {
+  return {
+    name: 'wordpress:6',
+    entrypoint: ['/entrypoint.sh'],
+    command: ['apache2-foreground'],
+    stopSignal: 'SIGWINCH',
+    env: ['PHP_INI_SCAN_DIR=/usr/local/etc/php/conf.d'],
+    workingDir: '/var/www/html',
+    volumes: ['/var/www/html'],
+    exposedPorts: ['80/tcp'],
+    files: {
+      ...readUnpacked('wordpress'),
+      '/entrypoint.sh': script(wordpressEntrypoint),
+      '/usr/bin/apache2-foreground': script('rm -f /tmp/apache2.pid\nexec apache2 -DFOREGROUND "$@"'),
+      '/etc/apache2/apache2.conf': { content: apacheSettings },
+      '/usr/local/etc/php/conf.d/lab.ini': { content: phpSettings },
+      '/usr/share/wordpress/wp-config-template.php': { content: wordpressSettings },
+    },
+  }
+}

@@ -1,0 +1,27 @@
+import { createHash } from 'node:crypto'
+import type { LabClient } from '../http/lab-client.js'
+import { assembleImage, type ImageRecipe } from '../images/busybox-image.js'
+
+/**
+ * Puts an image into a mirror of Docker Hub. Its layers are not compressed, which saves most of the CPU time of a push
+ * and of each pull.
+ */
+export async function uploadImage(mirror: LabClient, recipe: ImageRecipe): Promise<void> {
+  const [repository, tag] = recipe.name.split(':')
+  const path = `/v2/library/${repository}`
+  const uploadBlob = async (mediaType: string, body: Buffer): Promise<object> => {
+    const digest = `sha256:${createHash('sha256').update(body).digest('hex')}`
+    const { headers } = await mirror.expect(202, `${path}/blobs/uploads/`, { method: 'POST' })
+    await mirror.expect(201, `${headers.location}&digest=${digest}`, { method: 'PUT', body })
+    return { mediaType, digest, size: body.length }
+  }
+  const { config, layers } = await assembleImage(recipe)
+  const manifest = {
+    schemaVersion: 2,
+    mediaType: 'application/vnd.oci.image.manifest.v1+json',
+    config: await uploadBlob('application/vnd.oci.image.config.v1+json', config),
+    layers: await Promise.all(layers.map((layer) => uploadBlob('application/vnd.oci.image.layer.v1.tar', layer))),
+  }
+  const headers = { 'content-type': manifest.mediaType }
+  await mirror.expect(201, `${path}/manifests/${tag}`, { method: 'PUT', headers, body: JSON.stringify(manifest) })
+}
