@@ -1,0 +1,89 @@
+import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { must } from '#base/assert.js'
+import type { Outcome } from '../../../lab/lab-host.js'
+import { repositoryRoot } from '../../../lab/lab-paths.js'
+import type { LabClient } from '../../../support/http/lab-client.js'
+import type { Servers } from './servers.js'
+
+export interface Version {
+  number: number
+  /** How many schema changes it needs. */
+  schema: number
+  flaw?: 'crashes' | 'migration fails'
+}
+
+/** A file that was uploaded, and the path at which the site serves it. */
+export interface Upload {
+  path: string
+  content: string
+}
+
+/** A copy of an example, as its owner changes and deploys it, and as its visitors see it. */
+export abstract class Application {
+  /** The version that should serve. */
+  serving: Version = { number: 1, schema: 0 }
+  /** Where a rollback should lead. Undefined if the last change was no good deployment or rollback. */
+  previous: Version | undefined
+  readonly directory: string
+  private newest: Version = this.serving
+  private openedBrowser: LabClient | undefined
+
+  constructor(
+    protected readonly servers: Servers,
+    /** The name of the stack, and the first part of the site's name. */
+    readonly name: string,
+    private readonly example: string,
+  ) {
+    this.directory = join(servers.projects, name)
+    cpSync(this.examplePath('.'), this.directory, { recursive: true })
+  }
+
+  /** Changes the project's files to this version. */
+  abstract writeFiles(version: Version): void
+  /** Does what the owner does in the browser after the first deployment. */
+  abstract setUp(): Promise<void>
+  /** Requests a page that needs the database. */
+  abstract visit(): Promise<void>
+  /** Resolves once the site has acknowledged the row. */
+  abstract addRow(text: string): Promise<void>
+  abstract addUpload(name: string, content: string): Promise<Upload>
+  abstract listRows(): Promise<string[]>
+  /** What the processes say about themselves, by the keys of `expectedReport`. */
+  abstract fetchReport(): Promise<Record<string, unknown>>
+  abstract expectedReport(): Record<string, unknown>
+
+  get browser(): LabClient {
+    return must(this.openedBrowser, `${this.name} is open in a browser`)
+  }
+
+  openBrowser(): void {
+    this.openedBrowser = this.servers.openBrowser(`https://${this.name}.localhost`)
+  }
+
+  /** Writes the next version. It keeps the schema changes of all earlier ones, as a project's history does. */
+  writeNextVersion({ changesSchema = false, flaw }: { changesSchema?: boolean; flaw?: Version['flaw'] } = {}): Version {
+    this.newest = { number: this.newest.number + 1, schema: this.newest.schema + Number(changesSchema), flaw }
+    this.writeFiles(this.newest)
+    return this.newest
+  }
+
+  /** Deploys the files as they are, and waits for the verdict. */
+  deploy(): Promise<Outcome> {
+    const files = this.composeFiles().flatMap((file) => ['-c', join(this.directory, file)])
+    return this.servers.trySkep('stack', 'deploy', '--build', '--detach=false', ...files, this.name)
+  }
+
+  protected composeFiles(): string[] {
+    return ['compose.yml']
+  }
+
+  /** Writes a file of the project. `edit` gets the example's text. */
+  protected editFile(path: string, edit: (original: string) => string): void {
+    writeFileSync(join(this.directory, path), edit(readFileSync(this.examplePath(path), 'utf8')))
+  }
+
+  private examplePath(path: string): string {
+    return join(repositoryRoot, 'examples', this.example, path)
+  }
+}

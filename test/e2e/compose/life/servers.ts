@@ -1,0 +1,94 @@
+import { randomUUID } from 'node:crypto'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { allWell, powerCut } from '../../../lab/faults.js'
+import type { LabHost, Outcome } from '../../../lab/lab-host.js'
+import { Lab } from '../../../lab/lab.js'
+import { joinSwarm } from '../../../lab/swarm.js'
+import { eventually, stretchByLoad } from '../../../support/eventually.js'
+import { rebootingDaemon } from '../../../support/hosts/rebooting-hosts.js'
+import { LabClient } from '../../../support/http/lab-client.js'
+import { applicationImages } from '../../../support/images/application-images.js'
+import { mirrorFlags, startMirror } from '../../../support/images/public-images.js'
+import { uploadImage } from '../../../support/registries/upload-image.js'
+
+/** Lab hosts share the machine's files. This gives each but the first its own, empty directory in place of the projects. */
+const hideProjects = `[ "\${PWD##*/}" != h1 ] || exec "$@"
+mkdir -p projects
+exec unshare --mount sh -ec 'mount --bind projects ../projects; exec "$@"' sh "$@"`
+
+/** An owner's servers: one with the projects' files, and a second one that may join. Both have skep's default settings. */
+export class Servers {
+  /** The commands so far, with their output. */
+  readonly transcript: string[] = []
+  readonly first: LabHost
+  readonly projects: string
+  /** The hosts that are in the swarm. */
+  readonly hosts: LabHost[]
+  private rootCertificate = ''
+
+  private constructor(readonly lab: Lab) {
+    this.first = lab.host(1)
+    this.hosts = [this.first]
+    this.projects = join(lab.folder, 'projects')
+    mkdirSync(this.projects)
+  }
+
+  static async create(): Promise<Servers> {
+    return new Servers(await Lab.create({ hosts: 2, daemon: ['sh', '-c', hideProjects, 'sh', ...rebootingDaemon] }))
+  }
+
+  /** Starts a swarm of one host, beside a mirror with the public images. */
+  async start(): Promise<void> {
+    const { outside } = this.lab
+    using mirror = new LabClient(outside, `http://${await startMirror(this.lab)}`, { address: outside.ipv4 })
+    for (const makeRecipe of applicationImages) await uploadImage(mirror, makeRecipe())
+    await this.boot(this.first)
+    await this.skep('swarm', 'init')
+  }
+
+  async addSecondHost(): Promise<void> {
+    const second = this.lab.host(2)
+    if (this.hosts.includes(second)) return
+    await this.boot(second)
+    await joinSwarm(second, this.first)
+    this.hosts.push(second)
+    await allWell(this.first)
+  }
+
+  /** Cuts the power of all hosts, and turns them on again. */
+  async cutPower(): Promise<void> {
+    await Promise.all(this.hosts.map((host) => powerCut(this.lab, host)))
+    await Promise.all(this.hosts.map((host) => this.boot(host)))
+    await allWell(this.first, 90_000)
+  }
+
+  /** A visitor's browser. The site's name points at the first host. */
+  openBrowser(origin: string): LabClient {
+    return new LabClient(this.lab.outside, origin, { address: this.first.ipv4, ca: this.rootCertificate })
+  }
+
+  /** The swarm has its certificate authority once it has a route. */
+  async trustRoot(): Promise<void> {
+    this.rootCertificate = await eventually('the swarm has its authority', () => this.first.skep('http', 'ca'))
+  }
+
+  async trySkep(...args: string[]): Promise<Outcome> {
+    const { first, transcript } = this
+    const outcome = await first.runSkep(['-H', `unix://${first.socketPath}`, ...args], {
+      timeoutMs: stretchByLoad(300_000),
+    })
+    transcript.push(`# skep ${args.join(' ')}\n${outcome.stdout}${outcome.stderr}(exit code ${outcome.code})`)
+    return outcome
+  }
+
+  /** Throws unless the command exits with 0. */
+  async skep(...args: string[]): Promise<void> {
+    if ((await this.trySkep(...args)).code !== 0) throw new Error(this.transcript.at(-1))
+  }
+
+  private async boot(host: LabHost): Promise<void> {
+    writeFileSync(join(host.folder, 'boot_id'), `${randomUUID()}\n`)
+    await host.startDaemon(mirrorFlags(this.lab))
+  }
+}

@@ -1,0 +1,106 @@
+import { randomUUID } from 'node:crypto'
+import { rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { eventually } from '../../../support/eventually.js'
+import { Application, type Upload, type Version } from './application.js'
+import type { Servers } from './servers.js'
+
+interface Orders {
+  version: number
+  orders: { item: string; confirmed_by: number | null }[]
+}
+
+/** Each schema change adds an optional column, so that older code still works after it. */
+const columnsOf = ({ schema }: Version): string[] => Array.from({ length: schema }, (_, at) => `note_${at + 1}`)
+const columnType = 'models.TextField(null=True)'
+
+const migration = (after: string, operation: string): string => `from django.db import migrations, models
+
+
+class Migration(migrations.Migration):
+    dependencies = [("shop", "${after}")]
+    operations = [migrations.${operation}]
+`
+
+/** examples/shop. */
+export class Shop extends Application {
+  constructor(servers: Servers) {
+    super(servers, 'shop', 'shop')
+  }
+
+  writeFiles(version: Version): void {
+    const { number, flaw } = version
+    const columns = columnsOf(version)
+    const migrationPath = (name: string): string => join(this.directory, 'shop/migrations', `${name}.py`)
+    this.editFile('shop/__init__.py', () => `VERSION = ${number}\n`)
+    this.editFile('shop/wsgi.py', (text) => (flaw === 'crashes' ? `import missing_module\n${text}` : text))
+    this.editFile('shop/models.py', (text) => text + columns.map((name) => `    ${name} = ${columnType}\n`).join(''))
+    let last = '0001_initial'
+    for (const name of columns) {
+      writeFileSync(migrationPath(name), migration(last, `AddField("order", "${name}", ${columnType})`))
+      last = name
+    }
+    if (flaw === 'migration fails')
+      writeFileSync(migrationPath('flawed'), migration(last, 'RunSQL("ALTER TABLE missing_table ADD note text")'))
+    else rmSync(migrationPath('flawed'), { force: true })
+  }
+
+  /** The first page gives the browser its CSRF cookie. */
+  setUp(): Promise<void> {
+    return this.visit()
+  }
+
+  async visit(): Promise<void> {
+    await this.browser.expect(200, '/')
+  }
+
+  addRow(text: string): Promise<void> {
+    return this.order([['name="item"', text]])
+  }
+
+  async addUpload(name: string, content: string): Promise<Upload> {
+    await this.order([
+      ['name="item"', name],
+      [`name="attachment"; filename="${name}"`, content],
+    ])
+    return { path: `/uploads/${name}`, content }
+  }
+
+  async listRows(): Promise<string[]> {
+    return (await this.fetchOrders()).orders.map(({ item }) => item)
+  }
+
+  /** The worker writes its version into each order that it confirms. */
+  async fetchReport(): Promise<Record<string, unknown>> {
+    const probe = randomUUID()
+    await this.addRow(probe)
+    const findConfirmed = async (): Promise<Record<string, unknown> | undefined> => {
+      const { version, orders } = await this.fetchOrders()
+      const order = orders.find(({ item }) => item === probe)
+      if (!order?.confirmed_by) return undefined
+      const columns = Object.keys(order).filter((name) => name.startsWith('note_'))
+      return { web: version, worker: order.confirmed_by, columns }
+    }
+    return eventually('the worker confirms an order', findConfirmed, { everyMs: 500 })
+  }
+
+  expectedReport(): Record<string, unknown> {
+    return { web: this.serving.number, worker: this.serving.number, columns: columnsOf(this.serving) }
+  }
+
+  private async fetchOrders(): Promise<Orders> {
+    return JSON.parse((await this.browser.expect(200, '/orders.json')).body) as Orders
+  }
+
+  private async order(fields: [disposition: string, value: string][]): Promise<void> {
+    const parts = fields.map(
+      ([field, value]) => `--part\r\nContent-Disposition: form-data; ${field}\r\n\r\n${value}\r\n`,
+    )
+    const headers = {
+      'content-type': 'multipart/form-data; boundary=part',
+      origin: this.browser.origin,
+      'x-csrftoken': this.browser.cookies.get('csrftoken') ?? '',
+    }
+    await this.browser.expect(302, '/', { method: 'POST', headers, body: `${parts.join('')}--part--\r\n` })
+  }
+}
