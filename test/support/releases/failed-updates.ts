@@ -60,14 +60,22 @@ export class FailedUpdates {
       assert.match(error, faults[kind].error)
       if (kind === 'health') assert.match(error, privateOutput)
       const { Problems } = await read<{ Problems: Problem[] }>('/skep/v1/problems')
-      const open = Problems.filter(({ Code, Message, EndedAt }) => Code === 'update-failed' && Message.includes(name) && !EndedAt)
+      const open = Problems.filter(
+        ({ Code, Message, EndedAt }) => Code === 'update-failed' && Message.includes(name) && !EndedAt,
+      )
       assert.equal(open.length, 1, JSON.stringify(Problems))
       assert.match(open[0]?.Message ?? '', faults[kind].fact)
       assert.doesNotMatch(JSON.stringify(open), privateOutput)
     }
     const names = [...this.failed.keys()].join(' ')
     const ids = tasks.flatMap(({ ID, Status }) => (Status?.Err ? (ID ?? []) : [])).join(' ')
-    for (const line of [`service ps --no-trunc ${names}`, `service inspect ${names}`, `inspect --type task ${ids}`, 'doctor', 'events --since 1h --until 0s']) {
+    for (const line of [
+      `service ps --no-trunc ${names}`,
+      `service inspect ${names}`,
+      `inspect --type task ${ids}`,
+      'doctor',
+      'events --since 1h --until 0s',
+    ]) {
       const { stdout, stderr } = await manager.runSkep(line.split(' '), { env: this.viewer.env(manager) })
       assert.match(stdout, /unhealthy|health check/, `${line}: ${stderr}`)
       assert.doesNotMatch(stdout + stderr, privateOutput, line)
@@ -87,6 +95,10 @@ export class FailedUpdates {
       (await this.receiver.messages())
         .flatMap((text) => text.split(/^(?=PROBLEM|WARNING|RESOLVED)/m))
         .findLast((text) => text.startsWith(`${state} [update-failed] service ${name}`))
-    return eventually(`an alert says ${state} of ${name}`, async () => (await find()) ?? assert.fail((await this.receiver.messages()).join('\n')), { timeoutMs: 90_000, everyMs: 250 })
+    return eventually(
+      `an alert says ${state} of ${name}`,
+      async () => (await find()) ?? assert.fail((await this.receiver.messages()).join('\n')),
+      { timeoutMs: 90_000, everyMs: 250 },
+    )
   }
 }
