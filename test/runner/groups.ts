@@ -1,6 +1,6 @@
 // The groups of jobs that span suites.
 import { basename } from 'node:path'
-import { knownNames, listJobs, runsAlone, type Job } from './suites.js'
+import { knownNames, listJobs, type Job } from './suites.js'
 import { expectedCpuSeconds, expectedSeconds } from './times.js'
 
 /** Each feature in `test/e2e` has a file of this name, which is never long. */
@@ -61,7 +61,7 @@ function isShort(job: Job): boolean {
   return everydaySuites.includes(job.suite.name) && !job.files.some((file) => longFiles.includes(file))
 }
 
-const isLight = (job: Job): boolean => expectedSeconds(job) <= 8 && expectedCpuSeconds(job) <= 3 && !runsAlone(job)
+const isLight = (job: Job): boolean => expectedSeconds(job) <= 8 && expectedCpuSeconds(job) <= 3
 
 const isQuick = (job: Job): boolean =>
   isShort(job) && (!('suite' in job) || (job.suite.name === 'unit' && isLight(job)))

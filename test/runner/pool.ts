@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { anySignal } from '#base/abort.js'
 import { skipPrefix } from '../support/skip.js'
 import { emptyResult, type Result } from './result.js'
-import { runsAlone, type Job, type Suite } from './suites.js'
+import type { Job, Suite } from './suites.js'
 import { Worker } from './worker.js'
 
 export interface PoolOptions {
@@ -34,20 +34,12 @@ export class Pool {
 
   constructor(private readonly options: PoolOptions) {}
 
-  /** Starts the jobs in their order. Those that need the machine to themselves come first. */
+  /** Starts the jobs in their order. Ends all its workers, because a process can load a test file only once. */
   async run(jobs: Job[]): Promise<void> {
-    await this.runQueue(jobs.filter(runsAlone), 1)
-    await this.runQueue(
-      jobs.filter((job) => !runsAlone(job)),
-      this.options.size,
-    )
-  }
-
-  /** Ends all its workers, because a process can load a test file only once. */
-  private async runQueue(queue: Job[], size: number): Promise<void> {
+    const queue = [...jobs]
     const active = new Set<Promise<unknown>>()
     while (queue.length > 0 || active.size > 0) {
-      const job = active.size < size ? this.takeNext(queue) : undefined
+      const job = active.size < this.options.size ? this.takeNext(queue) : undefined
       if (!job) await Promise.race(active)
       else if (this.options.stop.aborted) this.options.onResult({ ...emptyResult(job.name), isLeftOut: true }, '')
       else {

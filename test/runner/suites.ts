@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { existsSync, readdirSync, statSync } from 'node:fs'
 import { delimiter, join, relative, resolve } from 'node:path'
 import { pathWithDebian11 } from '../support/hosts/debian-11.js'
 import { haproxyDirectory, otherHaproxys } from '../support/http/haproxy.js'
@@ -34,18 +34,11 @@ export interface TestJob {
   name: string
   suite: Suite
   files: string[]
-  /** Whether only the tests with `aloneMark` run, or only the others. Undefined for all. */
-  marked?: boolean
 }
 
 export type Job = CheckJob | TestJob
 
-/** In the title of a test or group that needs the CPUs to itself. */
-export const aloneMark = '@alone'
-
 export const needsRoot = (job: Job): boolean => 'suite' in job && job.suite.needsRoot === true
-
-export const runsAlone = (job: Job): boolean => 'suite' in job && job.marked === true
 
 /** Prefers the current docker client that `setup.sh` installs. The other suites use the machine's, which is often older. */
 const withCurrentDocker = { PATH: [join(root, '.cache/docker-29/bin'), process.env['PATH']].join(delimiter) }
@@ -116,7 +109,7 @@ export function listJobs(wanted: string): Job[] {
   const named = suites.find(({ name }) => name === wanted)
   const files = (named?.paths ?? [findPath(wanted)]).flatMap(listTestFiles)
   if (named?.isOneJob) return [{ name: named.name, suite: named, files }]
-  return files.flatMap((file) => listJobsOfFile(file, named ?? findSuite(file)))
+  return files.map((file) => jobOfFile(file, named ?? findSuite(file)))
 }
 
 /** npm runs scripts in the root, and tells them where it was called. A path may be meant from either. */
@@ -130,13 +123,8 @@ const otherFiles: Suite = { name: 'other', paths: [], timeoutMs: 60_000, usualSe
 const findSuite = (file: string): Suite =>
   suites.find(({ paths }) => paths.some((path) => file.startsWith(`${path}/`))) ?? otherFiles
 
-function listJobsOfFile(file: string, suite: Suite): TestJob[] {
-  const job = { name: suite === findSuite(file) ? file : `${file} (${suite.name})`, suite, files: [file] }
-  if (!readFileSync(resolve(root, file), 'utf8').includes(aloneMark)) return [job]
-  return [
-    { ...job, marked: false },
-    { ...job, name: `${job.name} ${aloneMark}`, marked: true },
-  ]
+function jobOfFile(file: string, suite: Suite): TestJob {
+  return { name: suite === findSuite(file) ? file : `${file} (${suite.name})`, suite, files: [file] }
 }
 
 function listTestFiles(path: string): string[] {

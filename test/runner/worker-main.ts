@@ -6,7 +6,7 @@ import { createRequire } from 'node:module'
 import { setImmediate } from 'node:timers/promises'
 import Mocha from 'mocha'
 import { noCounts, type Counts } from './result.js'
-import { aloneMark, type CheckJob, type Job, type TestJob } from './suites.js'
+import type { CheckJob, Job, TestJob } from './suites.js'
 
 export type Order = { run: Job } | { abort: true } | { endWithinMs: number }
 /** Sent before each test and hook too, so that a crash loses no failure and the runner can say where it happened. */
@@ -59,8 +59,6 @@ function runCheck({ command: [program = '', ...args] }: CheckJob, counts: Counts
 
 async function runTests(job: TestJob, counts: Counts, report: (current: string) => void): Promise<void> {
   const mocha = new Mocha({ timeout: job.suite.timeoutMs, forbidOnly: true })
-  if (job.marked !== undefined) mocha.fgrep(aloneMark)
-  if (job.marked === false) mocha.invert()
   for (const file of job.files) mocha.addFile(file)
   await mocha.loadFilesAsync()
   if (mocha.suite.total() === 0) counts.failures.push('defines no test')

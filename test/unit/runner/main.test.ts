@@ -5,7 +5,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { exec } from '#sys/exec.js'
-import { aloneMark, root } from '#test/runner/suites.js'
+import { root } from '#test/runner/suites.js'
 import { eventually } from '#test/support/eventually.js'
 
 describe('the test runner', function () {
@@ -144,12 +144,10 @@ describe('the test runner', function () {
     assert.ok(summary.length < 4_000, summary)
   })
 
-  it('runs files side by side, but a marked test by itself, and records their times', async () => {
-    const text = (own: string, other: string): string => `${meets(own, other)}
-      it('meets nobody ${aloneMark}', () => { if (existsSync('${folder}/${other}')) throw new Error('not alone') })`
-    const { output, code } = await run(['--parallel=2', file('a', text('a', 'b')), file('b', text('b', 'a'))])
+  it('runs files side by side, and records their times', async () => {
+    const { output, code } = await run(['--parallel=2', file('a', meets('a', 'b')), file('b', meets('b', 'a'))])
     assert.equal(code, 0, output)
-    assert.match(output, /\n4 passed, 0 failed, 0 skipped\n$/)
+    assert.match(output, /\n2 passed, 0 failed, 0 skipped\n$/)
     assert.match(
       readFileSync(join(folder, 'results/times.txt'), 'utf8'),
       /^ +\d+\.\d +\d+\.\d \w{4} \S+\/a\.test\.ts$/m,
