@@ -98,12 +98,12 @@ async function nameOf(context: Context, task: SwarmTask): Promise<string> {
   return `${service}${task.Slot ? `.${task.Slot}` : ''}${node === '' ? '' : ` on ${node}`}`
 }
 
-/** Docker's engine and a leader of 0.4.0 may name a task without its error. */
+/** Docker's engine and a leader of 0.4.0 may name a task without its error, and only the task has the whole output. */
 function withCauseOf(task: SwarmTask, failure: Failure): Failure {
   if (failure.cause) return { ...failure, cause: withCauseOf(task, failure.cause) }
   const own = task.Status?.State === 'complete' ? ({ kind: 'exited', exitCode: 0 } as const) : failureOfTaskJson(task)
   if (!own) return failure
-  if (failure.kind === 'stopped') return own
+  if (failure.kind === 'stopped' || (failure.kind === own.kind && own.output)) return own
   return isUpdateFailure(failure) || isAboutTasks(failure) ? { ...failure, cause: own } : failure
 }
 

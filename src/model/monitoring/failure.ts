@@ -107,6 +107,8 @@ export interface Failure {
 
 /** Records that outlive a task keep this much of its texts. */
 const keptLengthMax = 500
+/** The start of an output names a hook and its command. */
+const keptStartLength = 100
 
 /** The failure and its causes, the outermost first. */
 export function chainOf(failure: Failure | undefined): Failure[] {
@@ -149,7 +151,14 @@ export function shortened({ awaits: _, alternatives: _ways, ...failure }: Failur
     ...failure,
     // A quoted command that is cut would hide whatever follows it in a message.
     ...(detail && { detail: detail.length > keptLengthMax ? cut(withoutSecrets(detail)) : detail }),
-    ...(output && { output: cut(output) }),
+    ...(output && { output: cutMiddle(output) }),
     ...(cause && { cause: shortened(cause) }),
   }
+}
+
+/** Keeps the end of a long output, where programs say why they give up. */
+function cutMiddle(output: string): string {
+  const characters = [...output]
+  if (characters.length <= keptLengthMax) return output
+  return characters.toSpliced(keptStartLength, characters.length - keptLengthMax + 1, '…').join('')
 }

@@ -25,6 +25,8 @@ const failedTask = {
   Spec: { ContainerSpec: { TTY: true } },
   Status: { State: 'failed', Err: 'task: non-zero exit (1)', ContainerStatus: { ContainerID: 'c1' } },
 }
+const hookError = `post_start hook "migrate" exited with 1: ${'step\n'.repeat(150)}no database`
+const hookTask = { ...failedTask, ID: 'hook', Status: { State: 'failed', Err: hookError } }
 const failedStep = { state: 'failed', desired: 'shutdown', err: 'task: non-zero exit (1)' }
 const because = `due to failure or early termination of task ${failedTask.ID}`
 
@@ -43,6 +45,7 @@ function daemonOf(mode: object, steps: readonly Step[], monitorNs = 0, condition
     'POST /services/svc1/update': {},
     [`GET /tasks/${failedTask.ID}`]: failedTask,
     [`GET /tasks/${failedTask.ID}/logs`]: 'no database',
+    'GET /tasks/hook': hookTask,
     'GET /services/svc1': () => {
       inspected++
       const { update, stopWait } = step()
@@ -199,6 +202,12 @@ describe('convergence of a service on a daemon that gives no verdicts', function
       'The output of its health check:',
       '  old schema',
     ])
+  })
+
+  it('shows the whole output of a hook, of which the message has only the start', async () => {
+    const Message = `update paused due to failure or early termination of task hook: ${hookError.slice(0, 299)}…`
+    const { stderr } = await follow(replicated(1), [{ tasks: [], update: { State: 'paused', Message } }])
+    assert.ok(stderr.includes(`The whole error:\n${hookError.replaceAll(/^/gm, '  ')}\n`), stderr)
   })
 
   it('fails if the update was rolled back, but not if a rollback was requested', async () => {

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { waitForHome, type VolumeHome } from '#manager/data/rules/volume-homes.js'
 import type { VolumeUser } from '#model/data/local-volumes.js'
-import { outputOf, taskIdOf, withoutOutput, type Failure } from '#model/monitoring/failure.js'
+import { outputOf, shortened, taskIdOf, withoutOutput, type Failure } from '#model/monitoring/failure.js'
 import { decodeFailure, encodeFailure } from '#model/monitoring/failure-json.js'
 import { failureMessage, revisionMessage } from '#model/monitoring/failure-message.js'
 import { failureOfStatus } from '#model/monitoring/failure-of.js'
@@ -174,6 +174,13 @@ describe('a failure', () => {
         if (errors.includes(error)) assert.match(outputOf(whole) ?? '', /hunter2/, 'an admin gets it')
       }
     }
+  })
+
+  it("keeps the end of a long output in a service's record", () => {
+    const whole = `post_start hook "migrate" exited with 1: ${'✅🎉 step\n'.repeat(100)}no database`
+    const { output = '' } = shortened(parseTaskError(whole))
+    assert.match(output, /^post_start hook "migrate" exited with 1: .*….*no database$/s)
+    assert.equal([...output].length, 500)
   })
 
   it('is taken out of a problem that 0.4.0 has made', () => {
