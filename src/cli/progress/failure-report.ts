@@ -103,7 +103,7 @@ function withCauseOf(task: SwarmTask, failure: Failure): Failure {
   if (failure.cause) return { ...failure, cause: withCauseOf(task, failure.cause) }
   const own = task.Status?.State === 'complete' ? ({ kind: 'exited', exitCode: 0 } as const) : failureOfTaskJson(task)
   if (!own) return failure
-  if (failure.kind === 'stopped' || (failure.kind === own.kind && own.output)) return own
+  if (failure.kind === 'stopped' || (failure.kind === own.kind && outputOf(own))) return own
   return isUpdateFailure(failure) || isAboutTasks(failure) ? { ...failure, cause: own } : failure
 }
 
