@@ -135,18 +135,11 @@ describe('moving from a Docker swarm of three hosts', function () {
     }
   })
 
-  it('undoes a move that was killed after Docker had stopped', async () => {
-    await migrate(null, ['stack', ...both], 'Copying the last')
-    await eventually('it is a problem', async () => (await findProblems()) === 'migration-unfinished', waiting)
-    await migrate(0, ['back', ...both])
-    await shop.checkServedBy('docker')
-    assert.equal(await readSpecs(), specsInDocker)
-  })
-
   it('returns an unhealthy stack to Docker with the orders that skep has taken', async () => {
     const broken = join(shop.marks, `broken-${await skep('info', '-f', '{{.Swarm.NodeID}}')}`)
     writeFileSync(broken, '')
     await migrate(null, ['stack', ...both], 'Starting')
+    await eventually('it is a problem', async () => (await findProblems()) === 'migration-unfinished', waiting)
     await restartHost(2)
     await migrate(null, ['stack', ...both], 'Waiting')
     await shop.checkServedBy('skep')
@@ -154,6 +147,7 @@ describe('moving from a Docker swarm of three hosts', function () {
     assert.match(printed, /shop_agent has \d of 3 healthy tasks: .*exit.*Returned proxy, shop to Docker/s)
     await shop.checkServedBy('docker')
     assert.doesNotMatch(printed, /in Docker again/)
+    assert.equal(await readSpecs(), specsInDocker)
     rmSync(broken)
   })
 

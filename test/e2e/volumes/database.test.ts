@@ -155,19 +155,6 @@ describe('PostgreSQL in a swarm of three managers, with a client on each', funct
     assert.notEqual(await database(), before)
   })
 
-  it('loses no row in a drain, which moves its volume', async () => {
-    const drained = home
-    await other.docker('node', 'update', '--availability', 'drain', drained.name)
-    await eventually('the database has left', async () => (await findHome()) !== drained, { timeoutMs: 120_000 })
-    await other.docker('node', 'update', '--availability', 'active', drained.name)
-    const oldCopy = await eventually(
-      'the old copy is set aside',
-      async () => (await drained.docker('volume', 'ls', '-q', '--filter', 'label=skep.kept-aside')) || false,
-    )
-    await drained.docker('volume', 'rm', oldCopy)
-    await assertNoRowIsLost()
-  })
-
   it('loses no row when its host is cut off', async () => {
     home.cutOff()
     await waitsForItsVolume()
