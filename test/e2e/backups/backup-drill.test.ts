@@ -6,7 +6,7 @@ import type { VolumeStatusJson } from '#model/data/volume-status.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { processesOf } from '../../lab/lab-paths.js'
-import { s3Credentials } from '../../support/data/backup-tools.js'
+import { createCheapRepository, s3Credentials } from '../../support/data/backup-tools.js'
 import { eventually } from '../../support/eventually.js'
 import { converged, printLogs, startSwarm } from '../../lab/swarm.js'
 
@@ -48,6 +48,7 @@ describe('the backup of a running service with a standby copy', function () {
     writeFileSync(fileOf('data'), 'good')
     await manager.docker('node', 'update', '--availability', 'active', 'h1')
     await waitForCopy(0)
+    await createCheapRepository(join(lab.folder, 'repository'))
     await manager.skep('volume', 'backup', 'data', '--to', join(lab.folder, 'repository'), '--secret', 'restic')
     writeFileSync(fileOf('data'), 'damaged')
   })

@@ -5,6 +5,7 @@ import { backupSeriesLabel } from '#model/data/volume-backup.js'
 import { converged, printLogs, startSwarm } from '../../lab/swarm.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
+import { createCheapRepository } from '../../support/data/backup-tools.js'
 import { busyboxArchive } from '../../support/images/busybox-image.js'
 import { eventually } from '../../support/eventually.js'
 
@@ -37,6 +38,7 @@ describe('the backup of a service at 0 replicas', function () {
     await eventually('the container is gone', async () => (await first.docker('ps', '-aq')) === '', {
       timeoutMs: 60_000,
     })
+    await createCheapRepository(join(lab.folder, 'repo'))
     const made = await manager.skep('volume', 'backup', 'data', '--to', join(lab.folder, 'repo'), '--secret', 'restic')
     assert.match(made, /Backed up data, wal on h2/)
 

@@ -2,13 +2,29 @@ import { strict as assert } from 'node:assert'
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { createServer, type AddressInfo } from 'node:net'
 import { delimiter, join } from 'node:path'
 import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
 import { backupSeriesLabel, type BackupCall } from '#model/data/volume-backup.js'
 import { BackupHost } from '../../support/data/backup-host.js'
-import { backupToolOrSkip, resticScript, s3Credentials, s3ServerArguments } from '../../support/data/backup-tools.js'
+import {
+  backupToolOrSkip,
+  createCheapRepository,
+  resticScript,
+  s3Credentials,
+  s3ServerArguments,
+} from '../../support/data/backup-tools.js'
 import { eventually } from '../../support/eventually.js'
 import { ManualClock } from '../../support/clocks/manual-clock.js'
 
@@ -18,14 +34,19 @@ for (const version of ["the machine's", 'a current'])
   describe(`backups of volumes with ${version} restic`, function () {
     this.timeout(180_000)
     let restic: string
+    /** An empty repository. Each test gets a copy, because creating one takes seconds. */
+    let template: string | undefined
     let root: string
     let host: BackupHost
     let call: BackupCall
     let servers: ChildProcess[]
 
-    before(function () {
+    before(async function () {
       restic = version === 'a current' ? backupToolOrSkip(this, 'restic') : shell('command -v restic', '/').trim()
+      template = mkdtempSync('/tmp/skep-backups-')
+      await createCheapRepository(template, { password, restic })
     })
+    after(() => template && rmSync(template, { recursive: true }))
     beforeEach(async () => {
       root = mkdtempSync('/tmp/skep-backups-')
       servers = []
@@ -39,6 +60,7 @@ for (const version of ["the machine's", 'a current'])
         credentials: `RESTIC_PASSWORD=${password}`,
         signal,
       }
+      cpSync(template ?? '', call.repository, { recursive: true })
       for (const name of ['data', 'wal']) await host.write(name, `first ${name}`)
     })
     afterEach(async () => {
@@ -135,6 +157,7 @@ for (const version of ["the machine's", 'a current'])
     it('creates a repository only where there surely is none', async () => {
       const backUpTo = (path: string): Promise<unknown> =>
         host.backups.backUp({ ...call, repository: join(root, path) })
+      rmSync(call.repository, { recursive: true })
       await assert.rejects(host.backups.list(call), /there is no repository at/)
       await assert.rejects(backUpTo('disk/backups'), /there is no directory .*disk: mount its disk/)
       await assert.rejects(backUpTo('bin'), /has files, but is no repository/)

@@ -1,13 +1,18 @@
 import { strict as assert } from 'node:assert'
 import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { powerCut } from '../../lab/faults.js'
 import { converged, hostnames, printLogs, startLab, tasks } from '../../lab/swarm.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
-import { backupToolOrSkip, s3Credentials, s3ServerArguments } from '../../support/data/backup-tools.js'
+import {
+  backupToolOrSkip,
+  createCheapRepository,
+  s3Credentials,
+  s3ServerArguments,
+} from '../../support/data/backup-tools.js'
 import { busyboxArchive } from '../../support/images/busybox-image.js'
 import { eventually } from '../../support/eventually.js'
 import { Pgbench } from '../../support/data/pgbench.js'
@@ -59,7 +64,7 @@ describe('a swarm of 50 services that is backed up under load and restored on ne
     const rclone = backupToolOrSkip(this, 'rclone')
     lab = await startLab(4)
     const [manager, worker] = [lab.host(1), lab.host(2)]
-    mkdirSync(pathOf('s3'))
+    await createCheapRepository(pathOf('s3/backups'))
     const address = `${lab.outside.ipv4}:9000`
     server = lab.outside.spawn(rclone, s3ServerArguments(pathOf('s3'), address), { stdio: 'ignore' })
     writeFileSync(pathOf('postgres.tar'), await busyboxArchive([postgresImage('postgres')]))

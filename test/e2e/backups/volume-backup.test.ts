@@ -4,6 +4,7 @@ import { readFileSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
+import { createCheapRepository } from '../../support/data/backup-tools.js'
 import { busyboxArchive } from '../../support/images/busybox-image.js'
 import { eventually } from '../../support/eventually.js'
 import { powerCut } from '../../lab/faults.js'
@@ -23,6 +24,7 @@ describe('backups of volumes, from a manager', function () {
     manager = lab.host(1)
     worker = lab.host(2)
     repository = join(lab.folder, 'repository')
+    await createCheapRepository(repository)
     writeFileSync(join(lab.folder, 'credentials'), 'RESTIC_PASSWORD=correct horse\n')
     await manager.docker('secret', 'create', 'restic', join(lab.folder, 'credentials'))
   })

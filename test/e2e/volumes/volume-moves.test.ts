@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { MovePhase } from '#model/data/volume-move.js'
 import type { VolumeMoveJson } from '#model/data/volume-move-json.js'
@@ -10,7 +10,12 @@ import { allWell, powerCut } from '../../lab/faults.js'
 import { printLogs, running } from '../../lab/swarm.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { programsFolder } from '../../lab/lab-paths.js'
-import { backupToolOrSkip, s3Credentials, s3ServerArguments } from '../../support/data/backup-tools.js'
+import {
+  backupToolOrSkip,
+  createCheapRepository,
+  s3Credentials,
+  s3ServerArguments,
+} from '../../support/data/backup-tools.js'
 import { DatabaseLab } from '../../support/data/database-lab.js'
 import { promoteTo, waitForCopy, waitUntilDown, waitUntilSetAside } from '../../support/data/promotions.js'
 import { eventually } from '../../support/eventually.js'
@@ -216,7 +221,7 @@ describe('a volume that changes its host between ext4 and xfs, with PostgreSQL u
     const rclone = backupToolOrSkip(this, 'rclone')
     const { lab, load } = database
     const [address, folder] = [`${lab.outside.ipv4}:9000`, join(lab.folder, 's3')]
-    mkdirSync(folder)
+    await createCheapRepository(join(folder, 'backups'))
     const server = lab.outside.spawn(rclone, s3ServerArguments(folder, address), { stdio: 'ignore' })
     using _server = { [Symbol.dispose]: () => void server.kill('SIGKILL') }
     await eventually('S3 answers', () => manager.runOk('curl', ['-s', '--noproxy', '*', `http://${address}`]), {

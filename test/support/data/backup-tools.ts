@@ -1,5 +1,7 @@
+import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { promisify } from 'node:util'
 import { fromCondaForge, skipWithout } from '../skip.js'
 
 /** Has rclone, sshd and a current restic: `scripts/setup.sh --long` installs them where micromamba exists. */
@@ -41,4 +43,13 @@ case "$1 $RESTIC_REPOSITORY" in 'init /'*) ;; *) exec ${restic} "$@" ;; esac
 ${restic} "$@" || exit
 ${restic} cat masterkey --quiet --no-lock --no-cache | '${process.execPath}' '${join(import.meta.dirname, 'cheap-restic-key.mjs')}'
 `
+}
+
+/** Creates a repository in a directory, with such a key. The usual password is that of `s3Credentials`. */
+export async function createCheapRepository(
+  path: string,
+  { password = 'correct horse', restic = 'restic' } = {},
+): Promise<void> {
+  const env = { PATH: process.env['PATH'], RESTIC_REPOSITORY: path, RESTIC_PASSWORD: password }
+  await promisify(execFile)('sh', ['-c', resticScript(restic), 'restic', 'init', '--no-cache'], { env })
 }

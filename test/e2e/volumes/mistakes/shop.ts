@@ -10,7 +10,7 @@ import { Ledger, readRows, writerScript } from './ledger.js'
 import { hostnames } from '../../../lab/swarm.js'
 import type { Lab } from '../../../lab/lab.js'
 import type { LabHost } from '../../../lab/lab-host.js'
-import { resticScript } from '../../../support/data/backup-tools.js'
+import { createCheapRepository } from '../../../support/data/backup-tools.js'
 import { eventually } from '../../../support/eventually.js'
 
 /** A line of `skep volume copies --format json`. */
@@ -46,8 +46,7 @@ export class Shop implements Disposable {
     const credentials = join(this.lab.folder, 'credentials')
     writeFileSync(credentials, `RESTIC_PASSWORD=${password}\n`)
     // Each check lists the repository, and restic's own key would cost half a second of CPU each time.
-    const env = { RESTIC_REPOSITORY: this.repository, RESTIC_PASSWORD: password }
-    await this.manager.runOk('sh', ['-c', resticScript('restic'), 'restic', 'init', '--no-cache'], { env })
+    await createCheapRepository(this.repository, { password })
     await this.run(`secret create restic ${credentials}`)
     await this.ensureRunning()
   }
