@@ -1,5 +1,6 @@
 import { messageOf } from '#base/errors.js'
 import { TemplateError } from '#base/template/parse.js'
+import { findMissingProgram } from '#engine/containers/missing-program.js'
 import type { Failure } from '#model/monitoring/failure.js'
 import { failureMessage } from '#model/monitoring/failure-message.js'
 import type { Task, TaskStatus } from '#model/task.js'
@@ -46,7 +47,8 @@ export function failureOfThrown(thrown: unknown, kind: 'error' | 'obstacle'): Fa
   // The error quotes the template, which may be the value of a variable or the content of a secret.
   if (thrown instanceof Error && thrown.cause instanceof TemplateError)
     return { kind: 'error', detail: 'invalid template', output: thrown.message }
-  return { kind, detail: messageOf(thrown) }
+  const name = findMissingProgram(thrown)
+  return name ? { kind: 'no-program', name, detail: messageOf(thrown) } : { kind, detail: messageOf(thrown) }
 }
 
 /** The observed state of a task's container. */

@@ -74,7 +74,7 @@ export class TaskPuller implements ImagePuller {
       if (thrown instanceof TemporaryError) throw thrown
       // The image exists, and the signature policy says why it may not run.
       if (kindOf(thrown) === 'forbidden' && !isFromRegistry(thrown)) throw new TaskError(messageOf(thrown))
-      throw new TaskError(`No such image: ${pull.name}: ${messageOf(thrown)}`)
+      throw new TaskError({ kind: 'no-image', name: pull.name, detail: messageOf(thrown) })
     } finally {
       shared.waiting.delete(waiter)
       if (shared.waiting.size === 0) shared.controller.abort(new Error('no task waits for this image any more'))

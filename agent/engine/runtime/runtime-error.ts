@@ -11,6 +11,8 @@ export class RuntimeError extends Error {
     message: string,
     /** The shell's exit codes: 127 for a missing program, 126 for one that cannot be run, 128 otherwise. */
     readonly exitCode: number,
+    /** The program that the container lacks, if that is the error. */
+    readonly missingProgram?: string,
   ) {
     super(message)
   }
@@ -53,10 +55,10 @@ export function runtimeError(
     /executable file [`'"]([^`'"]*)[`'"] not found/.exec(text)?.[1] ?? /exec: "([^"]*)"/.exec(text)?.[1] ?? program
   const subject = `exec: ${JSON.stringify(named ?? '')}`
   if (/not found in \$PATH/i.test(text) && !named?.includes('/')) {
-    return new RuntimeError(`${prefix}: ${subject}: executable file not found in $PATH: unknown`, 127)
+    return new RuntimeError(`${prefix}: ${subject}: executable file not found in $PATH: unknown`, 127, named)
   }
   if (/No such file or directory|not found/i.test(text) && /exec|stat/i.test(text) && named?.includes('/')) {
-    return new RuntimeError(`${prefix}: ${subject}: stat ${named}: no such file or directory: unknown`, 127)
+    return new RuntimeError(`${prefix}: ${subject}: stat ${named}: no such file or directory: unknown`, 127, named)
   }
   // crun reports directories in the same way.
   if (/permission denied|open executable: Operation not permitted/i.test(text) && /exec|open executable/i.test(text)) {

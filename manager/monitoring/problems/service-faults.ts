@@ -20,7 +20,7 @@ import {
   failureOfUpdate,
 } from '#model/monitoring/failure-of.js'
 import type { ReadTx } from '../../store/store.js'
-import { logsRemedy, taskFaults, turnWaitMaxMs, type ServiceFacts, type ServiceFault } from './task-faults.js'
+import { searchRemedy, taskFaults, turnWaitMaxMs, type ServiceFacts, type ServiceFault } from './task-faults.js'
 
 /** The earlier version serves after an automatic rollback, so nothing but time would end that problem. */
 const rollbackShownMs = 3600_000
@@ -64,7 +64,7 @@ export function deploymentFaults(tx: ReadTx, nowMs: number): Fault[] {
     const { service: name = '' } = failure
     const message = `The deployment of ${id} ${isRolledBack ? 'was rolled back' : 'failed'}: ${describeRevisionFailure(failure)}`
     const service = tx.byName('service', `${id}_${name}`) ?? tx.byName('service', name)
-    const remedy = service ? logsRemedy(nameOfFailed(service, failure)) : `See "skep stack history ${id}".`
+    const remedy = service ? searchRemedy(nameOfFailed(service, failure), failure) : `See "skep stack history ${id}".`
     return [
       {
         code: 'deployment-failed',
@@ -160,6 +160,6 @@ function updateFaults({ service, nowMs }: ServiceFacts): ServiceFault[] {
   const isPaused = hasActivity(service, 'failed')
   if (!failure || (!isPaused && nowMs - (status?.completedAtMs ?? nowMs) >= rollbackShownMs)) return []
   const retry = isPaused ? ` After a fix, "skep service update ${name}" tries again.` : ''
-  const remedy = logsRemedy(nameOfFailed(service, failure)) + retry
+  const remedy = searchRemedy(nameOfFailed(service, failure), failure) + retry
   return [{ code: 'update-failed', level: 'problem', message: describeUpdateFailure(failure, name), remedy, failure }]
 }

@@ -7,7 +7,7 @@ import { describeFailure, describeRemedy } from '#model/monitoring/failure-text.
 import { hasCrashed, restartOf } from '../../orchestrator/rules/restart-count.js'
 import { isCrashLoop } from '#model/monitoring/crash-loop.js'
 import { getsTraffic, isBack, lacksPrimary, whyNoTraffic } from '#model/services/traffic.js'
-import { isUnschedulable, type Failure } from '#model/monitoring/failure.js'
+import { hasKind, isUnschedulable, type Failure } from '#model/monitoring/failure.js'
 import { failureOfRestart, failureOfStatus, failureOfTask } from '#model/monitoring/failure-of.js'
 import { rivalPrimaryFaults } from './traffic-faults.js'
 
@@ -144,7 +144,9 @@ function loopFaults(facts: ServiceFacts, slots: readonly Slot[]): ServiceFault[]
   const failure = failureOfRestart(last)
   const message = `${name} keeps failing${isOnOneNode ? placeOf(facts, last.nodeId) : ''}. ${describeFailure(failure, 'A task')}`
   const place = isOnOneNode && { taskNodeId: last.nodeId }
-  return [{ code: 'service-restarting', level: 'problem', message, remedy: logsRemedy(name), failure, ...place }]
+  return [
+    { code: 'service-restarting', level: 'problem', message, remedy: searchRemedy(name, failure), failure, ...place },
+  ]
 }
 
 /** Empty unless the slot is in a crash loop. The crashes of an earlier version do not count. */
@@ -177,8 +179,9 @@ function troubleOf(facts: ServiceFacts, slot: Slot, isServing: boolean): Trouble
   const current = slot.find(isWanted)
   if (isDone(service, current ?? slot[0])) return undefined
   if (!current) {
-    const cause = explain(facts, slot[0], failureOfTask(slot[0]), isJob(service) ? '' : ' was not restarted after it')
-    const remedy = `${logsRemedy(name)} After a fix, "skep service update --force ${name}" starts it again.`
+    const failure = failureOfTask(slot[0])
+    const cause = explain(facts, slot[0], failure, isJob(service) ? '' : ' was not restarted after it')
+    const remedy = `${searchRemedy(name, failure)} After a fix, "skep service update --force ${name}" starts it again.`
     return { kind: 'ended', ...cause, remedy, isPassing: false }
   }
   if (runs(facts, current)) return isBack(current) ? undefined : trafficTrouble(facts, current, isServing)
@@ -198,8 +201,9 @@ function troubleOf(facts: ServiceFacts, slot: Slot, isServing: boolean): Trouble
   }
   const last = slot.find((task) => hasEndedByItself(task) && task.specVersion === current.specVersion)
   if (last && slot.indexOf(last) <= slot.indexOf(current) + 1) {
-    const cause = explain(facts, last, failureOfTask(last))
-    return { kind: 'crashing', ...cause, remedy: logsRemedy(name), isPassing: !wasDown && ageMs < startMaxMs }
+    const failure = failureOfTask(last)
+    const remedy = searchRemedy(name, failure)
+    return { kind: 'crashing', ...explain(facts, last, failure), remedy, isPassing: !wasDown && ageMs < startMaxMs }
   }
   if (isSlotServing) return undefined
   const reason = isDown(facts, current.nodeId)
@@ -210,7 +214,15 @@ function troubleOf(facts: ServiceFacts, slot: Slot, isServing: boolean): Trouble
   return { kind: 'starting', reason, taskNodeId: current.nodeId, remedy, isPassing }
 }
 
-export const logsRemedy = (name: string): string => `See "skep service logs ${name}".`
+/** Where to look for the cause of a failure of the service. A task that has never run has no log. */
+export function searchRemedy(name: string, failure: Failure): string {
+  if (isUnschedulable(failure)) return placementRemedy(name)
+  if (hasKind(failure, 'no-image')) return 'Check the name of the image, and the login for its registry.'
+  if (hasKind(failure, 'no-program')) return `Check the command and the entrypoint of ${name}.`
+  return logsRemedy(name)
+}
+
+const logsRemedy = (name: string): string => `See "skep service logs ${name}".`
 const placementRemedy = (name: string): string =>
   `Compare "skep node ls" with the constraints and reservations in "skep service inspect --pretty ${name}".`
 const byNewest = (a: Task, b: Task): number => b.meta.createdAtMs - a.meta.createdAtMs

@@ -32,6 +32,10 @@ export function failureMessage(failure: Failure): string {
       return `task: non-zero exit (${exitCode}): out of memory`
     case 'unhealthy':
       return withColon('unhealthy container', output)
+    case 'no-image':
+      return `No such image: ${name}: ${detail}`
+    case 'no-program':
+      return detail
     case 'host-shut-down':
       return hostShutDown
     case 'cut-off':

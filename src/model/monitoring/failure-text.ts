@@ -19,6 +19,10 @@ export function describeFailure(failure: Failure, who: string, task?: string): s
       return `${subject} ran out of memory and exited with code ${exitCode}.`
     case 'unhealthy':
       return `${subject} failed its health check.`
+    case 'no-image':
+      return join(`${subject} failed. No such image: ${name}.`, asSentence(detail))
+    case 'no-program':
+      return `${subject} failed. Its container has no program "${name}".`
     case 'host-shut-down':
     case 'cut-off':
       return `${subject} failed. ${asSentence(failureMessage(failure))}`

@@ -14,6 +14,10 @@ export const failureKinds = [
   'out-of-memory',
   /** `output` is what the health check has printed. */
   'unhealthy',
+  /** The image `name` cannot be pulled. `detail` says why. */
+  'no-image',
+  /** Its container lacks the program `name`. `detail` is Docker's text. */
+  'no-program',
   'host-shut-down',
   /** Its node has stopped it, because of `--stop-on-disconnect`. */
   'cut-off',

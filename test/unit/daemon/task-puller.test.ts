@@ -1,4 +1,6 @@
 import { strict as assert } from 'node:assert'
+import { failureOfThrown } from '#agent/executor/controller.js'
+import { describeFailure } from '#model/monitoring/failure-text.js'
 import { TaskPuller } from '#node/task-puller.js'
 import { nullLogger } from '#base/log.js'
 import { ManualClock } from '#test/support/clocks/manual-clock.js'
@@ -95,5 +97,7 @@ describe('image pulls for tasks', () => {
       (thrown: Error) =>
         thrown.name === 'TaskError' && /^No such image: gone:latest: pull access denied for gone/.test(thrown.message),
     )
+    const failure = failureOfThrown(await failing.catch((thrown: unknown) => thrown), 'error')
+    assert.match(describeFailure(failure, 'web'), /^web failed\. No such image: gone:latest\. Pull access denied for/)
   })
 })

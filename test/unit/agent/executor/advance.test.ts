@@ -2,6 +2,9 @@ import { strict as assert } from 'node:assert'
 import fc from 'fast-check'
 import { statusAfterFailure, statusAfterStep, nextStep, statusWhileRetrying } from '#agent/executor/advance.js'
 import { ExitError, TaskError } from '#agent/executor/controller.js'
+import { runtimeError, toStatusError } from '#engine/runtime/runtime-error.js'
+import { withoutOutput } from '#model/monitoring/failure.js'
+import { describeFailure } from '#model/monitoring/failure-text.js'
 import { isTerminal, TaskState, taskStateName } from '#model/task-state.js'
 import { taskOf } from '#test/support/cluster/agent-task.js'
 
@@ -60,6 +63,17 @@ describe('the next step of a task', () => {
       [TaskState.running, container, 5, ''],
     )
     assert.throws(() => statusAfterStep(running, TaskState.starting, 'starting', 6), /never goes back/)
+  })
+
+  it("names a missing program without its arguments, and keeps Docker's text", () => {
+    const names = { slepe: 'slepe', '/bin/slepe': '/bin/slepe', 'redis -a hunter2': 'redis …', 'PW=hunter2': 'PW=…' }
+    for (const [program, name] of Object.entries(names)) {
+      const error = runtimeError(`executable file \`${program}\` not found in $PATH: No such file or directory`)
+      const { err, failure = assert.fail() } = statusAfterFailure(taskOf('t').status, toStatusError(error), 1)
+      assert.equal(err, error.message)
+      assert.equal(describeFailure(failure, 'web'), `web failed. Its container has no program "${name}".`)
+      assert.doesNotMatch(JSON.stringify(withoutOutput(failure)), /hunter2/)
+    }
   })
 
   it('records a failure as rejected before the start, and as failed afterwards', () => {

@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { unlessAborted } from '#base/abort.js'
 import { must } from '#base/assert.js'
+import { messageFields } from '#model/monitoring/failure-message.js'
 import { isCrashLoop } from '#model/monitoring/crash-loop.js'
 import { listProblems } from '#manager/monitoring/problems/list.js'
 import { StoreLoop } from '#manager/store/store-loop.js'
@@ -319,6 +320,21 @@ describe('the set of problems', function () {
       swarm.row('update-failed/web').remedy,
       'See "skep service logs web_pre-start". After a fix, "skep service update web" tries again.',
     )
+  })
+
+  it('does not refer to the log of a task that has never run', async () => {
+    await manager.create('web', replicas(1))
+    const causes = [
+      [{ kind: 'unscheduled', cause: { kind: 'unschedulable' } }, /^Compare "skep node ls" with the constraints/],
+      [{ kind: 'no-image', name: 'web:typo' }, /^Check the name of the image/],
+      [{ kind: 'no-program', name: 'slepe' }, /^Check the command and the entrypoint of web\./],
+    ] as const
+    for (const [cause, remedy] of causes) {
+      const updateStatus = { state: 'paused', ...messageFields({ kind: 'update-paused', cause }) } as const
+      await manager.store.update((tx) => tx.update('service', { ...manager.service('web'), updateStatus }))
+      await swarm.pass(20)
+      assert.match(swarm.row('update-failed/web').remedy, remedy)
+    }
   })
 
   it('has an automatic rollback and its deployment for an hour', async () => {
