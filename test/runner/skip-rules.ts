@@ -56,6 +56,9 @@ export const skipRules: SkipRule[] = [
       'src/cli/migrate',
       'src/cli/commands/migrate',
       'src/cli/stack/takeover',
+      'src/cli/progress',
+      'src/model/services/lasting.ts',
+      'manager/stacks',
       'src/daemon/migration',
       'src/node/beside-docker',
       'src/node/migration-record.ts',
@@ -66,7 +69,7 @@ export const skipRules: SkipRule[] = [
   {
     subject: 'the dashboard',
     tests: ['test/e2e/dashboard/'],
-    inputs: ['src/dashboard', 'src/model/monitoring', 'scripts/build-dashboard.mjs'],
+    inputs: ['src/dashboard', 'src/api/access/filters', 'src/model/monitoring', 'scripts/build-dashboard.mjs'],
   },
   {
     subject: 'the commands over ssh',
@@ -87,6 +90,9 @@ export const skipRules: SkipRule[] = [
       'src/wire',
       'src/model/release.ts',
       'src/model/questions',
+      'src/model/monitoring',
+      'src/api/access/filters',
+      'manager/monitoring',
       'src/node/lifecycle',
       'src/node/release-check.ts',
       'src/node/state-file.ts',
