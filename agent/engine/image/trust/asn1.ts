@@ -1,4 +1,5 @@
 import loadAsn1Libraries from './asn1-libraries.cjs'
+import { SignatureFault } from './signature-fault.js'
 
 let libraries: ReturnType<typeof loadAsn1Libraries> | undefined
 
@@ -8,7 +9,8 @@ export const asn1 = (): ReturnType<typeof loadAsn1Libraries> => (libraries ??= l
 /** Reads a value of one of the libraries' types. Throws if the data is not exactly one such value. */
 export function parseDer<T>(data: ArrayBuffer | Uint8Array, type: new () => T): T {
   const { offset, result } = asn1().ber.fromBER(data)
-  if (offset !== data.byteLength) throw new Error(result.error || 'it is not one value in DER')
+  if (offset !== data.byteLength)
+    throw result.error ? new Error(result.error) : new SignatureFault('is not one value in DER')
   return asn1().schema.AsnParser.fromASN(result, type)
 }
 
@@ -18,14 +20,14 @@ export function splitFirst(data: Buffer): { content: Buffer; rest: Buffer } {
   const lengthAt = idBlock.fromBER(data, 0, data.length)
   const start = lengthAt < 0 ? -1 : lenBlock.fromBER(data, lengthAt, data.length - lengthAt)
   const end = start + lenBlock.length
-  if (start < 0 || lenBlock.isIndefiniteForm || end > data.length) throw new Error('it is not DER')
+  if (start < 0 || lenBlock.isIndefiniteForm || end > data.length) throw new SignatureFault('is not DER')
   return { content: data.subarray(start, end), rest: data.subarray(end) }
 }
 
 /** A value without its tag and length. Throws if the data is not exactly one value. */
 export function contentOf(der: Buffer = Buffer.alloc(0)): Buffer {
   const { content, rest } = splitFirst(der)
-  if (rest.length > 0) throw new Error('it is not one value in DER')
+  if (rest.length > 0) throw new SignatureFault('is not one value in DER')
   return content
 }
 

@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto'
 import { asn1, encodedItems, parseDer, Tag } from './asn1.js'
+import { SignatureFault } from './signature-fault.js'
 
 const certificatesMax = 100
 
@@ -56,10 +57,10 @@ function readFields(der: Buffer): CertificateFields {
   const extensions = new Map(
     listed.map((one) => [one.extnID, { isCritical: one.critical, value: Buffer.from(one.extnValue.buffer) }]),
   )
-  if (extensions.size !== listed.length) throw new Error('it has an extension twice')
+  if (extensions.size !== listed.length) throw new SignatureFault('has an extension twice')
   // The body's sequences are the algorithm, the issuer, the validity, the subject and the key.
   const [, issuerName, , subjectName] = encodedItems(encodedItems(der)[0]).filter(([tag]) => tag === Tag.sequence)
-  if (!issuerName || !subjectName) throw new Error('it has another structure')
+  if (!issuerName || !subjectName) throw new SignatureFault('has another structure')
   return {
     extensions,
     serial: Buffer.from(body.serialNumber).toString('hex'),

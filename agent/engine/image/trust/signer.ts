@@ -7,6 +7,7 @@ import type { ImageSignature } from './signature.js'
 import { requireTimestamp } from './timestamp.js'
 import { requireLogged } from './transparency-log.js'
 import { isSigned, spkiOf, type TrustedKey } from './trusted-key.js'
+import { SignatureFault } from './signature-fault.js'
 
 /** The issuer of an identity, in certificates by Fulcio (github.com/sigstore/fulcio, docs/oid-info.md). */
 const issuerNumbers = ['1.3.6.1.4.1.57264.1.8', '1.3.6.1.4.1.57264.1.1'] as const
@@ -49,14 +50,14 @@ export function requireSigner(signature: ImageSignature, rule: SignerRule, nowMs
   const { signer, logs } = rule
   if (signer.type === 'keys') {
     const found = signer.keys.find(({ key }) => isSigned(key, signature.signed, signature.signature))
-    if (!found) throw new Error('it is not by a key of the signature policy')
+    if (!found) throw new SignatureFault('is not by a key of the signature policy')
     if (logs) requireLogged(signature, spkiOf(found.key), logs)
     return { mark: markOf(found.fingerprint, rule), name: found.fingerprint }
   }
   const [first, ...others] = signature.certificates.map((der) => Certificate.read(der))
-  if (!first) throw new Error('it has no certificate, and the signature policy asks for one')
+  if (!first) throw new SignatureFault('has no certificate, and the signature policy asks for one')
   if (!isSigned(first.x509.publicKey, signature.signed, signature.signature))
-    throw new Error(`it is not by the key of its certificate, ${first.title}`)
+    throw new SignatureFault(`is not by the key of its certificate, ${first.title}`)
   const logged = logs && requireLogged(signature, first.x509.raw, logs)
   const atMs = signer.type === 'pki' ? nowMs : (logged?.atMs ?? timestampOf(signature, rule.timestamps))
   if (!isWithin(logged?.period, atMs)) throw new Error('its transparency log was not in use when it was made')
@@ -87,7 +88,7 @@ function requireIdentity(certificate: Certificate, { issuer, subject }: FulcioRu
   const found = issuerOf(certificate)
   if (found !== issuer) throw new Error(`the identity of its signer is by ${found ?? 'nobody'}, not by ${issuer}`)
   const names = [...certificate.names('email'), ...certificate.names('uri')]
-  if (!names.includes(subject)) throw new Error(`it is by ${certificate.title}, not by ${subject}`)
+  if (!names.includes(subject)) throw new SignatureFault(`is by ${certificate.title}, not by ${subject}`)
 }
 
 function issuerOf(certificate: Certificate): string | undefined {
@@ -100,9 +101,9 @@ function issuerOf(certificate: Certificate): string | undefined {
 
 function requireOwner(certificate: Certificate, { email, host }: PkiRule): void {
   if (email !== undefined && !certificate.names('email').includes(email))
-    throw new Error(`it is by ${certificate.title}, not by ${email}`)
+    throw new SignatureFault(`is by ${certificate.title}, not by ${email}`)
   if (host !== undefined && certificate.x509.checkHost(host, { subject: 'never' }) === undefined)
-    throw new Error(`it is by ${certificate.title}, not by ${host}`)
+    throw new SignatureFault(`is by ${certificate.title}, not by ${host}`)
 }
 
 /** Identifies a rule in a stored `Proof`, also after a restart. For a key without a log, it is its fingerprint. */

@@ -4,6 +4,7 @@ import { asn1, contentOf, encodedItems, parseDer, Tag } from './asn1.js'
 import { rootsAt, type Authorities, type Period } from './authorities.js'
 import { Certificate, Purpose } from './certificate.js'
 import { requireChain } from './certificate-chain.js'
+import { SignatureFault } from './signature-fault.js'
 
 const Type = {
   signedData: '1.2.840.113549.1.7.2',
@@ -28,9 +29,9 @@ export function requireTimestamp(data: Buffer, stamped: Buffer, trust: Authoriti
   const [first, second] = encodedItems(data)
   const token = first?.[0] === Tag.sequence && second ? second : data
   const { contentType, content } = parseDer(token, cms.ContentInfo)
-  if (contentType !== Type.signedData) throw new Error('it is not a signed timestamp')
+  if (contentType !== Type.signedData) throw new SignatureFault('is not a signed timestamp')
   const { eContentType, eContent } = parseDer(content, cms.SignedData).encapContentInfo
-  if (eContentType !== Type.timestamp || !eContent?.single) throw new Error('it is not a timestamp')
+  if (eContentType !== Type.timestamp || !eContent?.single) throw new SignatureFault('is not a timestamp')
   const text = Buffer.from(eContent.single.buffer)
   const parts = encodedItems(Buffer.from(content))
   const certificates = parts.find(([tag]) => tag === Tag.context0)

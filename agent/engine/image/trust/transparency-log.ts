@@ -3,6 +3,7 @@ import { isWithin, type Period } from './authorities.js'
 import { entryDescribes } from './log-entry-body.js'
 import type { InclusionProof, ImageSignature, LogEntry } from './signature.js'
 import type { TrustedKey } from './trusted-key.js'
+import { SignatureFault } from './signature-fault.js'
 
 /**
  * Checks that one of these logs has a signature. `signer` is the certificate or public key in DER. Returns the time that
@@ -13,19 +14,19 @@ export function requireLogged(
   signer: Buffer,
   logs: readonly TrustedKey[],
 ): { atMs?: number; period?: Period } {
-  let failure = 'it has no entry of a transparency log'
+  let failure: Error = new SignatureFault('has no entry of a transparency log')
   for (const entry of signature.entries) {
     if (!entryDescribes(entry.body, signature, signer)) {
-      failure = 'the entry of its transparency log is for another signature'
+      failure = new Error('the entry of its transparency log is for another signature')
       continue
     }
     if (entry.promise !== undefined && isPromised(entry, entry.promise, logs))
       return { atMs: entry.integratedSeconds * 1000 }
     const log = entry.proof && logWith(entry.body, entry.proof, logs)
     if (log) return log.period ? { period: log.period } : {}
-    failure = 'no trusted transparency log signed its entry'
+    failure = new Error('no trusted transparency log signed its entry')
   }
-  throw new Error(failure)
+  throw failure
 }
 
 /** The promise signs this JSON, whose fields are sorted (RFC 8785). */

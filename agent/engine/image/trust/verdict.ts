@@ -5,6 +5,7 @@ import { matchesIdentity, type SignatureRequirement } from './policy.js'
 import type { ImageSignature } from './signature.js'
 import { signedImage } from './signatures.js'
 import { requireSigner, type Signer } from './signer.js'
+import { SignatureFault } from './signature-fault.js'
 
 /** The image whose signatures are checked. */
 export interface AskedImage {
@@ -22,29 +23,28 @@ export function requireAccepted(
 ): Signer {
   const signer = requireSigner(signature, rule, nowMs)
   const image = signedImage(signature)
-  if (!image || !digests.includes(image.digest)) throw new Error('it is for another image')
+  if (!image || !digests.includes(image.digest)) throw new SignatureFault('is for another image')
   if (matchesIdentity(identity, reference, image.name)) return signer
-  throw new Error(
+  throw new SignatureFault(
     image.name
-      ? `it is for ${canonicalName(image.name)}: with "signedIdentity": {"type": "matchRepository"}, the policy accepts all tags of a repository`
-      : 'it names no image, as those of cosign 3: with "signedIdentity": {"type": "matchDigest"}, the policy accepts it',
+      ? `is for ${canonicalName(image.name)}: with "signedIdentity": {"type": "matchRepository"}, the policy accepts all tags of a repository`
+      : 'names no image, as those of cosign 3: with "signedIdentity": {"type": "matchDigest"}, the policy accepts it',
   )
 }
 
 /** The first result of `accept`. Throws with all reasons if none is accepted. */
 export function firstAccepted<S, T>(signatures: readonly S[], accept: (signature: S) => T): T {
-  const reasons = new Set<string>()
+  const faults: unknown[] = []
   for (const signature of signatures) {
     try {
       return accept(signature)
     } catch (thrown) {
-      reasons.add(messageOf(thrown))
+      faults.push(thrown)
     }
   }
-  const [first = '', ...others] = reasons
-  throw new Error(
-    others.length === 0
-      ? first.replace(/^it /, 'its signature ')
-      : `none of its ${signatures.length} signatures is accepted: ${[...reasons].join('; ')}`,
-  )
+  const reasons = [...new Set(faults.map(messageOf))]
+  if (reasons.length > 1)
+    throw new Error(`none of its ${signatures.length} signatures is accepted: ${reasons.join('; ')}`)
+  const [fault] = faults
+  throw new Error(fault instanceof SignatureFault ? `its signature ${fault.predicate}` : reasons[0])
 }

@@ -10,6 +10,7 @@ import type { Envelope } from './envelope.js'
 import { isIdentity } from './identity.js'
 import { requireUnrevoked } from './revocation.js'
 import type { Check, NotationRule } from './trust-policy.js'
+import { SignatureFault } from '../signature-fault.js'
 
 const understood = ['signingScheme', 'authenticSigningTime', 'expiry'].map((name) => `io.cncf.notary.${name}`)
 const authorityScheme = 'notary.x509.signingAuthority'
@@ -38,7 +39,7 @@ export function requireNotation(
 ): NotationSigner {
   const chain = envelope.certificates.map((der) => Certificate.read(der))
   const [first] = chain
-  if (!first) throw new Error('it has no certificate')
+  if (!first) throw new SignatureFault('has no certificate')
   requireIntegrity(envelope, first, digests)
   const check = (name: Check, act: () => void): void => {
     if (rule.level[name] === 'skip') return
@@ -55,7 +56,7 @@ export function requireNotation(
   })
   check('expiry', () => {
     if (envelope.expiresAtMs !== undefined && nowMs >= envelope.expiresAtMs)
-      throw new Error(`it expired on ${rfc3339(envelope.expiresAtMs)}`)
+      throw new SignatureFault(`expired on ${rfc3339(envelope.expiresAtMs)}`)
   })
   check('authenticTimestamp', () => requireValidity(envelope, chain, rule, nowMs))
   check('revocation', () => requireUnrevoked(chain, rule.revocations, nowMs))
@@ -68,12 +69,13 @@ function requireIntegrity(envelope: Envelope, { x509, title }: Certificate, dige
   const { algorithm, plugin, scheme, critical } = envelope
   if (algorithm !== algorithmOf(x509.publicKey))
     throw new Error(`its algorithm ${algorithm} is not that of its certificate`)
-  if (!isSignedBy(x509.publicKey, envelope)) throw new Error(`it is not by the key of its certificate, ${title}`)
-  if (!digests.some((digest) => digest === envelope.digest)) throw new Error('it is for another image')
-  if (plugin !== undefined) throw new Error(`it needs the Notation plugin ${plugin}, which skep does not run`)
+  if (!isSignedBy(x509.publicKey, envelope)) throw new SignatureFault(`is not by the key of its certificate, ${title}`)
+  if (!digests.some((digest) => digest === envelope.digest)) throw new SignatureFault('is for another image')
+  if (plugin !== undefined) throw new SignatureFault(`needs the Notation plugin ${plugin}, which skep does not run`)
   const unknown = critical.find((name) => !understood.includes(name))
-  if (unknown !== undefined) throw new Error(`it has the unknown attribute ${unknown}`)
-  if (scheme !== 'notary.x509' && scheme !== authorityScheme) throw new Error(`it has the unknown scheme ${scheme}`)
+  if (unknown !== undefined) throw new SignatureFault(`has the unknown attribute ${unknown}`)
+  if (scheme !== 'notary.x509' && scheme !== authorityScheme)
+    throw new SignatureFault(`has the unknown scheme ${scheme}`)
 }
 
 /** The algorithm depends on the key alone, so that nobody can choose a weaker one. */
@@ -126,7 +128,7 @@ function requireTrust(chain: readonly Certificate[], scheme: string, { stores, i
   if (!first || !chain.some((one) => trusted.some(({ x509 }) => x509.raw.equals(one.x509.raw))))
     throw new Error(`the certificate of ${first?.title ?? ''} does not lead to a trust store of the policy "${name}"`)
   if (identities && !identities.some((identity) => isIdentity(first, identity)))
-    throw new Error(`it is by ${first.title}, who is not a trusted identity of the policy "${name}"`)
+    throw new SignatureFault(`is by ${first.title}, who is not a trusted identity of the policy "${name}"`)
 }
 
 /** Checks that the certificates were valid when it was signed, or are now if no one vouches for that time. */
@@ -142,7 +144,7 @@ function requireValidity(
     if (authenticTimeMs === undefined) throw new Error('its authority does not say when it was made')
     times.push(authenticTimeMs)
   } else if (stores.tsa.length > 0 && (!stampAfterExpiry || expired !== undefined)) {
-    if (!timestamp) throw new Error('it has no timestamp, and the trust policy asks for one')
+    if (!timestamp) throw new SignatureFault('has no timestamp, and the trust policy asks for one')
     const { fromMs, toMs } = requireTimestamp(timestamp, signature, { roots: stores.tsa, intermediates: [] })
     times.push(fromMs, toMs)
   } else times.push(nowMs)
