@@ -56,7 +56,7 @@ export function valueWord({ valueName, kind }: Flag): string {
 
 /** A flag's default as users write it. Empty if there is none to show. */
 export function formatDefault(spec: Flag): string {
-  if (!('default' in spec) || !spec.default) return ''
+  if (!('default' in spec) || !spec.default) return spec.shownDefault ?? ''
   if (typeof spec.default === 'string') return `"${spec.default}"`
   return spec.kind === 'duration' ? shortDuration(Number(spec.default)) : String(spec.default)
 }

@@ -13,6 +13,8 @@ interface FlagBase {
   /** The name of the value in the help. By default, the name of the kind. */
   readonly valueName?: string
   readonly hidden?: boolean
+  /** For the help: what the daemon takes if the flag is not given, such as `5s`. The flag's value stays undefined. */
+  readonly shownDefault?: string | undefined
   /** Throws for an invalid value. Its message becomes the message of the `UsageError`. */
   readonly check?: (text: string) => unknown
 }

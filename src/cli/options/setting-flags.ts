@@ -16,9 +16,11 @@ export function settingFlags(...carriers: Carrier[]): FlagTable {
   return Object.fromEntries(
     carriers
       .flatMap(flagsOf)
-      .map(({ name, help, valueName, sets }) => [
+      .map(({ name, help, valueName, shownDefault, sets }) => [
         name,
-        sets === undefined ? flag.string(help, valueName === undefined ? {} : { valueName }) : flag.bool(help),
+        sets === undefined
+          ? flag.string(help, { shownDefault, ...(valueName !== undefined && { valueName }) })
+          : flag.bool(help),
       ]),
   )
 }

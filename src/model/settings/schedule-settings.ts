@@ -43,7 +43,8 @@ export const scheduleSettings = {
     respell: lowerCase,
     flag: {
       name: 'schedule-overlap',
-      help: 'Action when the previous run is still running ("skip", "queue", "replace", "allow") (default "skip")',
+      help: 'Action when the previous run is still running ("skip", "queue", "replace", "allow")',
+      shownDefault: '"skip"',
     },
     lost: (old, next, labels) =>
       scheduleLabel in labels && old !== 'allow' && next === 'allow' ? ['the rule that its runs do not overlap'] : [],
@@ -67,7 +68,8 @@ export const scheduleSettings = {
     respell: respellDuration,
     flag: {
       name: 'schedule-window',
-      help: 'How late a missed run may still start (s|m|h|d) (default 1h)',
+      help: 'How late a missed run may still start (s|m|h|d)',
+      shownDefault: '1h',
       valueName: 'duration',
     },
   }),
@@ -80,7 +82,7 @@ export const scheduleSettings = {
       checkZone(text)
       return text
     },
-    flag: { name: 'schedule-zone', help: 'Time zone of the schedule, such as Europe/Berlin (default "UTC")' },
+    flag: { name: 'schedule-zone', help: 'Time zone of the schedule, such as Europe/Berlin', shownDefault: '"UTC"' },
     warn(zone, { labels }) {
       const zones = (labels[scheduleLabel] ?? '').split(';').map(zoneOf)
       if (zones.includes(undefined) || zones.includes(zone)) return explainZone(zone)

@@ -148,7 +148,8 @@ export const serviceSettings = {
     parse: (text, label) => parseWord(text, label, 'volume policy', ['stay', 'fresh']),
     flag: {
       name: 'volume-policy',
-      help: 'Wait for the node that holds a local volume, or start anywhere ("stay", "fresh") (default "stay")',
+      help: 'Wait for the node that holds a local volume, or start anywhere ("stay", "fresh")',
+      shownDefault: '"stay"',
     },
     feature: { name: '--volume-policy stay', isUsed: (text) => /^\s*stay\s*$/i.test(text) },
     lost: (old, next) =>

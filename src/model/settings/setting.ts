@@ -59,6 +59,8 @@ export interface SettingFlag {
   /** Absent if the command line has code of its own for the flag. */
   help?: string
   valueName?: string
+  /** For the help: the value that applies without the label, such as `1h`. */
+  shownDefault?: string
   /** The flag is a switch. It sets the label to this value, and with `=false` it removes the label. */
   sets?: string
 }

@@ -111,7 +111,8 @@ export const volumeSettings = {
     respell: respellDuration,
     flag: {
       name: 'copy-every',
-      help: 'Interval between updates of the standby copy (default 1m)',
+      help: 'Interval between updates of the standby copy',
+      shownDefault: '1m',
       valueName: 'duration',
     },
     warn: (_everyMs, _spec, labels) => (copyEveryMsOf(labels) === undefined ? needsCopy : undefined),

@@ -57,39 +57,49 @@ const commonFlags = {
   'replicas-max-per-node': flag.int('Maximum number of tasks per node (default 0 = unlimited)', { valueName: 'uint' }),
   'reserve-cpu': flag.string('Reserve CPUs', { valueName: 'decimal', check: parseCpus }),
   'reserve-memory': flag.bytes('Reserve Memory'),
-  'restart-condition': flag.string('Restart when condition is met ("none", "on-failure", "any") (default "any")'),
-  'restart-delay': flag.duration('Delay between restart attempts (ns|us|ms|s|m|h) (default 5s)'),
+  'restart-condition': flag.string('Restart when condition is met ("none", "on-failure", "any")', {
+    shownDefault: '"any"',
+  }),
+  'restart-delay': flag.duration('Delay between restart attempts (ns|us|ms|s|m|h)', { shownDefault: '5s' }),
   'restart-max-attempts': flag.int('Maximum number of restarts before giving up', { valueName: 'uint' }),
   'restart-window': flag.duration('Window used to evaluate the restart policy (ns|us|ms|s|m|h)'),
-  'rollback-delay': flag.duration('Delay between task rollbacks (ns|us|ms|s|m|h) (default 0s)'),
-  'rollback-failure-action': flag.string('Action on rollback failure ("pause", "continue") (default "pause")'),
-  'rollback-max-failure-ratio': flag.float('Failure rate to tolerate during a rollback (default 0)', {
-    valueName: 'float',
+  'rollback-delay': flag.duration('Delay between task rollbacks (ns|us|ms|s|m|h)', { shownDefault: '0s' }),
+  'rollback-failure-action': flag.string('Action on rollback failure ("pause", "continue")', {
+    shownDefault: '"pause"',
   }),
-  'rollback-monitor': flag.duration(
-    'Duration after each task rollback to monitor for failure (ns|us|ms|s|m|h) (default 5s)',
-  ),
-  'rollback-order': flag.string('Rollback order ("start-first", "stop-first") (default "stop-first")'),
-  'rollback-parallelism': flag.int(
-    'Maximum number of tasks rolled back simultaneously (0 to roll back all at once) (default 1)',
-    { valueName: 'uint' },
-  ),
-  'stop-grace-period': flag.duration('Time to wait before force killing a container (ns|us|ms|s|m|h) (default 10s)'),
+  'rollback-max-failure-ratio': flag.float('Failure rate to tolerate during a rollback', {
+    valueName: 'float',
+    shownDefault: '0',
+  }),
+  'rollback-monitor': flag.duration('Duration after each task rollback to monitor for failure (ns|us|ms|s|m|h)', {
+    shownDefault: '5s',
+  }),
+  'rollback-order': flag.string('Rollback order ("start-first", "stop-first")', { shownDefault: '"stop-first"' }),
+  'rollback-parallelism': flag.int('Maximum number of tasks rolled back simultaneously (0 to roll back all at once)', {
+    valueName: 'uint',
+    shownDefault: '1',
+  }),
+  'stop-grace-period': flag.duration('Time to wait before force killing a container (ns|us|ms|s|m|h)', {
+    shownDefault: '10s',
+  }),
   'stop-signal': flag.string('Signal to stop the container'),
   tty: flag.bool('Allocate a pseudo-TTY', { short: 't' }),
-  'update-delay': flag.duration('Delay between updates (ns|us|ms|s|m|h) (default 0s)'),
-  'update-failure-action': flag.string('Action on update failure ("pause", "continue", "rollback") (default "pause")'),
-  'update-max-failure-ratio': flag.float('Failure rate to tolerate during an update (default 0)', {
-    valueName: 'float',
+  'update-delay': flag.duration('Delay between updates (ns|us|ms|s|m|h)', { shownDefault: '0s' }),
+  'update-failure-action': flag.string('Action on update failure ("pause", "continue", "rollback")', {
+    shownDefault: '"pause"',
   }),
-  'update-monitor': flag.duration(
-    'Duration after each task update to monitor for failure (ns|us|ms|s|m|h) (default 5s)',
-  ),
-  'update-order': flag.string('Update order ("start-first", "stop-first") (default "stop-first")'),
-  'update-parallelism': flag.int(
-    'Maximum number of tasks updated simultaneously (0 to update all at once) (default 1)',
-    { valueName: 'uint' },
-  ),
+  'update-max-failure-ratio': flag.float('Failure rate to tolerate during an update', {
+    valueName: 'float',
+    shownDefault: '0',
+  }),
+  'update-monitor': flag.duration('Duration after each task update to monitor for failure (ns|us|ms|s|m|h)', {
+    shownDefault: '5s',
+  }),
+  'update-order': flag.string('Update order ("start-first", "stop-first")', { shownDefault: '"stop-first"' }),
+  'update-parallelism': flag.int('Maximum number of tasks updated simultaneously (0 to update all at once)', {
+    valueName: 'uint',
+    shownDefault: '1',
+  }),
   user: flag.string('Username or UID (format: <name|uid>[:<group|gid>])', { short: 'u' }),
   'with-registry-auth': flag.bool('Send registry authentication details to swarm agents'),
   workdir: flag.string('Working directory inside the container', { short: 'w' }),
@@ -126,12 +136,9 @@ export const containerLists = [
   listFlag({ name: 'ulimit', field: 'Ulimits', parse: parseUlimit, key: (limit) => limit.Name ?? '' }),
 ]
 
-/** Adapts flags for `update`, where the current values stay. Only defaults that apply to every command are shown. */
+/** Adapts flags for `update`, where the current values stay. A default that applies to both commands is part of `help`. */
 function withoutDefaults<T extends FlagTable>(flags: T): T {
-  const bare = Object.entries(flags).map(([name, one]) => [
-    name,
-    { ...one, help: one.help.replace(/ \(default (?!0 = |equal to )[^)]*\)$/, '') },
-  ])
+  const bare = Object.entries(flags).map(([name, one]) => [name, { ...one, shownDefault: undefined }])
   return Object.fromEntries(bare) as T
 }
 
