@@ -17,6 +17,7 @@ import {
 } from '#model/task.js'
 import type { Failure } from '#model/monitoring/failure.js'
 import { errorFields } from '#model/monitoring/failure-message.js'
+import { mention } from '#model/access/mention.js'
 import { asksForOwnAddress } from '../orchestrator/rules/slot-addresses.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
 import type { Steps } from '../store/steps.js'
@@ -237,7 +238,7 @@ class Allocator implements LoopHandler {
       const present = holder === undefined ? undefined : tx.get('network', holder)
       if (holder === undefined || (present && !present.pendingDelete)) continue
       throw new Error(
-        `waiting for the tasks of network ${present?.spec.name ?? holder} to end: it is being removed, and has the subnet ${subnet}`,
+        `waiting for the tasks of ${mention.network(present?.spec.name ?? holder)} to end: it is being removed, and has the subnet ${subnet}`,
       )
     }
   }

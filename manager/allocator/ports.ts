@@ -1,6 +1,7 @@
 import { conflict, StatusError } from '#base/errors.js'
 import { defaults } from '#model/defaults.js'
 import { PublishMode, type PortConfig, type Protocol } from '#model/service.js'
+import { mention } from '#model/access/mention.js'
 
 /** Identifies a service in error messages. */
 export interface PortOwner {
@@ -68,7 +69,7 @@ export class PortSpace {
     const holder = this.owners.get(key(port))
     if (holder && holder.id !== owner.id) {
       throw conflict(
-        `port '${port.publishedPort}' is already in use by service '${holder.name}' (${holder.id}) as an ingress port`,
+        `port '${port.publishedPort}' is already in use by ${mention.quotedService(holder.name)} (${holder.id}) as an ingress port`,
       )
     }
     taken.set(key(port), port)

@@ -5,6 +5,7 @@ import { isEarlierVersion } from '#model/services/file-version.js'
 import { httpRoutesOf, secretsOf } from '#model/http/http-route.js'
 import type { ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import type { Rights } from '#model/access/user.js'
 import { retireFile } from '../control/file-versions.js'
 import { checkRemovable } from '../control/files.js'
 import { removeNetwork } from '../control/networks.js'
@@ -39,7 +40,7 @@ export function servicesToPrune(tx: ReadTx, request: ChangeRequest): string[] {
  * Removes the secrets, configs and networks from the stack's file that a request with `prune` no longer has, unless a service uses them
  * or would after a rollback. An object that something else holds stays, with a warning.
  */
-export function* pruneUnused(tx: WriteTx, request: ChangeRequest): Steps<AppliedChange[]> {
+export function* pruneUnused(tx: WriteTx, request: ChangeRequest, rights: Rights): Steps<AppliedChange[]> {
   if (!request.prune) return []
   const specs = tx.list('service').flatMap(({ spec, previousSpec }) => (previousSpec ? [spec, previousSpec] : spec))
   const usedIds = new Set(specs.flatMap(referencesOf))
@@ -55,7 +56,7 @@ export function* pruneUnused(tx: WriteTx, request: ChangeRequest): Steps<Applied
       yield
       try {
         if (kind === 'network') removeNetwork(tx, id)
-        else pruneFile(tx, kind, object as Tables[typeof kind])
+        else pruneFile(tx, kind, object as Tables[typeof kind], rights)
         changes.push({ kind, name, id, action: 'remove', warnings: [] })
       } catch (thrown) {
         changes.push({ kind, name, id, action: 'unchanged', warnings: [messageOf(thrown)] })
@@ -66,8 +67,8 @@ export function* pruneUnused(tx: WriteTx, request: ChangeRequest): Steps<Applied
 }
 
 /** It lives on as an earlier version, for as long as a revision of the stack has it. */
-function pruneFile(tx: WriteTx, table: 'secret' | 'config', file: Tables['secret' | 'config']): void {
-  checkRemovable(tx, table, file)
+function pruneFile(tx: WriteTx, table: 'secret' | 'config', file: Tables['secret' | 'config'], rights: Rights): void {
+  checkRemovable(tx, table, file, rights)
   const backup = table === 'secret' && findBackupOpenedBy(tx, file.spec.name)
   if (backup) throw keptSecretError(file.spec.name, backup.volume)
   if (table === 'secret') checkKeyUnprotected(tx, file.spec)

@@ -12,6 +12,7 @@ import { limited } from '#model/settings/warnings.js'
 import { describeForeignObject, stackLabel } from '#model/stacks/stack.js'
 import { loginFor } from '#model/images/registry-login.js'
 import { isImageFollower } from '#model/images/followed-image.js'
+import { mention } from '#model/access/mention.js'
 import type { ControlDeps } from '../control/deps.js'
 import {
   isSameFile,
@@ -139,7 +140,7 @@ class ChangeWriter {
     if (this.refusals.length > 0) throw joinRefusals(this.refusals)
     if (this.outcome.errors.length > 0) return this.outcome
     recordOrigins(tx, request)
-    this.outcome.changes.push(...(yield* pruneUnused(tx, request)))
+    this.outcome.changes.push(...(yield* pruneUnused(tx, request, rightsOf(tx, this.origin.actor))))
     return this.outcome
   }
 
@@ -192,7 +193,7 @@ class ChangeWriter {
       .filter(({ spec }) => spec.labels[stackLabel] !== stack && !isOneOff(spec))
       .map(
         ({ spec }) =>
-          `service ${spec.name} is outside the stack ${stack}, but also gets the new content of ${table} ${name}`,
+          `${mention.service(spec.name)} is outside the stack ${stack}, but also gets the new content of ${table} ${name}`,
       )
     return limited(sentences, 'services get it')
   }

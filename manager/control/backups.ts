@@ -6,6 +6,7 @@ import { volumeLocationId } from '#model/data/volume-location.js'
 import { nodeName } from '#model/node.js'
 import type { ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import { mention } from '#model/access/mention.js'
 import { scheduledMountsOf } from '../data/rules/backup-plans.js'
 import { repeatBackupsBeforeCreation, repeatBackupsBeforeLoss } from '../data/rules/lost-backups.js'
 import { withBackup } from '../data/rules/recorded-backups.js'
@@ -18,7 +19,7 @@ export function checkUnusedByBackups(tx: ReadTx, name: string): void {
     for (const { mount, settings } of scheduledMountsOf(tx, service))
       if (settings.credentialsFrom.toLowerCase() === name.toLowerCase())
         throw invalid(
-          `secret '${name}' is in use by the backups of volume ${mount.source} of service ${service.spec.name}`,
+          `secret '${name}' is in use by the backups of volume ${mount.source} of ${mention.service(service.spec.name)}`,
         )
 }
 

@@ -15,6 +15,7 @@ import {
   type SecretSpec,
 } from '#model/secret.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import type { Rights } from '#model/access/user.js'
 import { checkUnusedByBackups } from './backups.js'
 import type { ControlDeps } from './deps.js'
 import {
@@ -34,6 +35,7 @@ import { findBackupOpenedBy } from '../data/rules/recorded-backups.js'
 import { volumesWithSecret } from '../data/rules/volume-secrets.js'
 import { checkFileAccess, withDeployersStack } from '../specs/access/objects.js'
 import { resolveOwn } from '../specs/access/refusal.js'
+import { shownServiceName } from '../specs/access/shown-names.js'
 import { validateFileAnnotations } from '../specs/annotations-validate.js'
 import { validateFileTemplate } from '../specs/template-validate.js'
 import type { Origin } from '../specs/write-spec.js'
@@ -44,6 +46,7 @@ import { checkFileStep } from '../stacks/steering.js'
 import { madeFrom, resolve } from '../store/resolve.js'
 import { finishSteps } from '../store/steps.js'
 import type { ReadTx, Tables, WriteTx } from '../store/store.js'
+import { rightsOf } from '../users/rules/rights.js'
 
 /** Data from this size on is written in a turn of the event loop of its own. */
 const heavyBytesMin = 64 * 1024
@@ -223,7 +226,7 @@ export function changeContent<K extends FileTable>(
 /** A refusal throws before anything is written. */
 function removeFile(tx: WriteTx, table: FileTable, ref: string, actor: Actor): void {
   const file = resolveOwn(tx, actor, table, ref)
-  checkRemovable(tx, table, file)
+  checkRemovable(tx, table, file, rightsOf(tx, actor))
   // `docker stack rm` removes a stack's secrets by id and shows no warnings. One may be the only key to its backups.
   const isWithStack = table === 'secret' && ref === file.id && stackLabel in file.spec.labels
   const backup = isWithStack && findBackupOpenedBy(tx, file.spec.name)
@@ -233,8 +236,8 @@ function removeFile(tx: WriteTx, table: FileTable, ref: string, actor: Actor): v
 }
 
 /** Throws `invalid` with what uses the secret or config. */
-export function checkRemovable(tx: ReadTx, table: FileTable, { id, spec }: Tables[FileTable]): void {
-  checkUnused(tx, table, id, spec.name)
+export function checkRemovable(tx: ReadTx, table: FileTable, { id, spec }: Tables[FileTable], rights: Rights): void {
+  checkUnused(tx, table, id, spec.name, rights)
   if (table === 'secret') {
     checkUnusedByBackups(tx, spec.name)
     checkUnusedByRoutes(tx, spec.name)
@@ -278,10 +281,10 @@ function checkOnlyLabels(current: SecretSpec | ConfigSpec, spec: SecretSpec | Co
   if (!sameData || !sameRest) throw invalid('only updates to Labels are allowed')
 }
 
-function checkUnused(tx: ReadTx, kind: 'secret' | 'config', id: string, name: string): void {
+function checkUnused(tx: ReadTx, kind: 'secret' | 'config', id: string, name: string, rights: Rights): void {
   const versions = isEarlierVersion(name) ? [] : versionsOf(tx, kind, name)
   const ids = [id, ...versions.map((version) => version.id)]
-  const users = usersOf(tx, kind, ids).map((service) => service.spec.name)
+  const users = usersOf(tx, kind, ids).map(({ spec }) => shownServiceName(tx, rights, spec))
   if (users.length > 0) {
     throw invalid(
       `${kind} '${name}' is in use by the following service${users.length > 1 ? 's' : ''}: ${users.join(', ')}`,

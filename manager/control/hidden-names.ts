@@ -1,24 +1,25 @@
 import { StatusError, withMessage } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
+import { isMentionAt } from '#model/access/mention.js'
 import type { Control } from '#model/control.js'
 import { coversStack, type Rights } from '#model/access/user.js'
 import { ownerOf, seesNetwork } from '../specs/access/owners.js'
+import { hiddenName } from '../specs/access/shown-names.js'
 import type { ReadTx, Store } from '../store/store.js'
 import { rightsOf } from '../users/rules/rights.js'
 
 type Hide = (text: string) => string
 
-const hidden = '[hidden]'
-
 const wordPattern = /[\w-]+(?:\.[\w-]+)*/g
 /** Ids, and the names of objects in stacks. */
 const unmistakableName = /^[a-z0-9]{25}$|_/
-/** A service may be named after any ordinary word, so other words count as names only after or before these texts. */
-const beforeName = /(?:\b(?:service|service rm|network|task|job) '?|-> |services?: (?:\S+, )*)$/i
-const afterName = /^ run the same program/
-const beforeStack = /\bstacks \S+ and $/
+/** What follows the name of a service in that of its task: a slot or a node's id, and perhaps the task's id. */
+const taskSuffix = /^\.(?:\d+|[a-z0-9]{25})(?:\.[a-z0-9]{25})?$/
 
-/** Replaces the names of other stacks' services, tasks and networks in a message. */
+/**
+ * Replaces the names of other stacks' services, tasks and networks in a message. A service may be named after an ordinary
+ * word, such as `proxy`. Such a word counts as a name only where `mention` has written it.
+ */
 export function hideNames(tx: ReadTx, rights: Rights, text: string): string {
   const isForeign = (ref: string): boolean => {
     const service = tx.get('service', ref) ?? tx.byName('service', ref)
@@ -29,12 +30,10 @@ export function hideNames(tx: ReadTx, rights: Rights, text: string): string {
   return text.replace(wordPattern, (word: string, at: number) => {
     // A task is named SERVICE.SLOT or SERVICE.SLOT.ID, and a service's name can have dots too.
     const refs = [word, word.replace(/\.[^.]+$/, ''), word.replace(/(\.[^.]+){2}$/, '')]
-    const before = text.slice(0, at)
-    if (before.endsWith(' and ') && beforeStack.test(before)) return coversStack(rights, word) ? word : hidden
-    if (!isForeign(refs.find((ref) => tx.byName('service', ref)) ?? word)) return word
-    const isName =
-      unmistakableName.test(word) || beforeName.test(before) || afterName.test(text.slice(at + word.length))
-    return isName ? hidden : word
+    const name = refs.find((ref) => tx.byName('service', ref)) ?? word
+    if (!isForeign(name)) return word
+    const isName = unmistakableName.test(word) || taskSuffix.test(word.slice(name.length)) || isMentionAt(text, at)
+    return isName ? hiddenName : word
   })
 }
 
@@ -66,7 +65,7 @@ export function withHiddenNames(control: Control, store: Store): Control {
     plan: (changes, actor) =>
       answer(actor, control.plan(changes, actor), (plan, hide) => {
         const shown = plan.changes
-          .filter(({ kind, name }) => kind !== 'service' || !hide(`service ${name}`).includes(hidden))
+          .filter(({ kind, name }) => kind !== 'service' || seesService(store.view(), actor, name))
           .map((change) => ({ ...change, problem: hide(change.problem), waitsFor: hide(change.waitsFor) }))
         return cleanChanges({ ...plan, changes: shown }, hide)
       }),
@@ -81,6 +80,12 @@ export function withHiddenNames(control: Control, store: Store): Control {
     removeSecret: (ref, actor) => answer(actor, control.removeSecret(ref, actor)),
     removeConfig: (ref, actor) => answer(actor, control.removeConfig(ref, actor)),
   }
+}
+
+/** A service that does not exist yet is one of the actor's own request. */
+function seesService(tx: ReadTx, actor: Actor | undefined, name: string): boolean {
+  const service = tx.byName('service', name)
+  return !service || coversStack(rightsOf(tx, actor), ownerOf(tx, service))
 }
 
 function cleanWarnings<T extends { warnings?: string[] }>(result: T, hide: Hide): T {

@@ -2,6 +2,7 @@ import { invalid } from '#base/errors.js'
 import { httpRoutesOf } from '#model/http/http-route.js'
 import { httpSettingsOf, type HttpConfig } from '#model/http/http-settings.js'
 import type { SecretSpec } from '#model/secret.js'
+import { mention } from '#model/access/mention.js'
 import { checkSecrets, checkValidNow } from '../specs/http-routes.js'
 import { publisherOf } from '../specs/route-conflicts.js'
 import type { ReadTx } from '../store/store.js'
@@ -9,7 +10,7 @@ import type { ReadTx } from '../store/store.js'
 /** Throws `invalid` if a route uses the secret. */
 export function checkUnusedByRoutes(tx: ReadTx, name: string): void {
   const [user] = tx.servicesWithRoute('secret', name.toLowerCase(), 1)
-  if (user) throw invalid(`secret '${name}' is in use by an HTTP route of service ${user.spec.name}`)
+  if (user) throw invalid(`secret '${name}' is in use by an HTTP route of ${mention.service(user.spec.name)}`)
 }
 
 /**

@@ -16,6 +16,7 @@ import {
 import { nodeName, NodeState, type Node } from '#model/node.js'
 import { isAddress, isSubnet } from '#model/networks/address-text.js'
 import { containsAddress, containsPrefix, isSizeRequest, overlaps, parseSubnet } from '#model/networks/subnet.js'
+import { mention } from '#model/access/mention.js'
 import type { ReadTx } from '../store/store.js'
 import { validateAnnotations } from '../specs/annotations-validate.js'
 
@@ -148,7 +149,7 @@ export function checkSubnets(spec: NetworkSpec, tx: ReadTx): void {
       if (!taken.some((other) => overlap(subnet, other))) continue
       throw new StatusError(
         'forbidden',
-        `invalid pool request: Pool overlaps with other one on this address space: ${subnet} is in use by network ${network.spec.name}`,
+        `invalid pool request: Pool overlaps with other one on this address space: ${subnet} is in use by ${mention.network(network.spec.name)}`,
       )
     }
   }
@@ -216,7 +217,7 @@ export function checkVni(spec: NetworkSpec, tx: ReadTx): void {
     )
   if (holder)
     throw conflict(
-      `VXLAN network identifier ${vni} is in use by network ${holder.spec.name}: choose another one, or leave the option out`,
+      `VXLAN network identifier ${vni} is in use by ${mention.network(holder.spec.name)}: choose another one, or leave the option out`,
     )
 }
 

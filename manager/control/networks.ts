@@ -7,6 +7,7 @@ import { isPredefinedNetwork, nodeLocalDrivers, type Network, type NetworkSpec }
 import { PublishMode } from '#model/service.js'
 import { taskName, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
+import { mention } from '#model/access/mention.js'
 import { checkNetworkAccess, withDeployersStack } from '../specs/access/objects.js'
 import { resolveOwn } from '../specs/access/refusal.js'
 import { updateAndRecord } from '../stacks/record.js'
@@ -106,7 +107,7 @@ function checkUnused(tx: ReadTx, { id, spec }: Network): void {
       )
   }
   const [service] = tx.servicesUsing('network', id)
-  if (service) throw invalid(`network ${spec.name} is in use by service ${service.spec.name}`)
+  if (service) throw invalid(`network ${spec.name} is in use by ${mention.service(service.spec.name)}`)
   const task = tx.tasksUsing('network', id).find((one) => one.status.state <= TaskState.running && !isEnding(tx, one))
   if (task) throw invalid(`network ${spec.name} is in use by task ${taskName(task)}: wait until it has stopped`)
 }

@@ -7,6 +7,7 @@ import type { NodeId } from '#model/ids.js'
 import { NodeState, nodeName, type Node } from '#model/node.js'
 import { taskName } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
+import { mention } from '#model/access/mention.js'
 import { findStopCommand } from './backups.js'
 import { groupsOn, groupWith } from '../data/moves/groups.js'
 import { findUncleanTarget } from '../data/moves/takeovers.js'
@@ -123,12 +124,12 @@ function checkServices(tx: ReadTx, sourceId: string, names: string[], target: No
     const { name } = service.spec
     if (!homes.allows(volumeUserOf(service, slot), target.id))
       throw conflict(
-        `the constraints of service ${name} exclude ${nodeName(target)}: change them, or restore on another node`,
+        `the constraints of ${mention.service(name)} exclude ${nodeName(target)}: change them, or restore on another node`,
       )
     const left = volumes.filter((volume) => !names.includes(volume))
     if (left.length > 0)
       throw conflict(
-        `service ${name} also needs ${left.join(', ')}, which would stay on the other node: restore a backup with all its volumes, or first remove that mount with "skep service update --mount-rm"`,
+        `${mention.service(name)} also needs ${left.join(', ')}, which would stay on the other node: restore a backup with all its volumes, or first remove that mount with "skep service update --mount-rm"`,
       )
   }
 }

@@ -9,6 +9,7 @@ import { clusterOf } from '#model/services/service-cluster.js'
 import { countSleepingSlots } from '#model/services/sleep.js'
 import { TaskState } from '#model/task-state.js'
 import { failureMessage } from '#model/monitoring/failure-message.js'
+import { mention } from '#model/access/mention.js'
 import { describeDirectory, directoryHomeOf } from '../data/rules/directory-homes.js'
 import { movesConcerning } from '../data/rules/moving-volumes.js'
 import { warnOfRivals } from '../data/rules/rival-writers.js'
@@ -133,7 +134,7 @@ function warnOfStrayJobs(tx: ReadTx, service: Service): string[] {
   return boundVolumes(tx, service, volumeUserOf(service, 1)).flatMap(({ name }) => {
     const job = ownLocation(tx, service, name) ? undefined : findStrayJob(tx, name, spec)
     if (!job) return []
-    return `the job ${job.spec.name} may fill the volume ${name} on a different node than ${spec.name}. Give the job the same constraints`
+    return `the ${mention.job(job.spec.name)} may fill the volume ${name} on a different node than ${spec.name}. Give the job the same constraints`
   })
 }
 

@@ -19,6 +19,7 @@ import {
 import { nodeName, NodeState } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { isAsleep } from '#model/services/sleep.js'
+import { mention } from '#model/access/mention.js'
 import { httpSettingsIn } from './rules/http-settings.js'
 import { findChainGap, usersIn } from './rules/route-secrets.js'
 import type { ReadTx } from '../store/store.js'
@@ -37,7 +38,7 @@ export function listRoutes(tx: ReadTx): ServiceRoute[] {
 }
 
 export function explainSameRoute(ownerName: string): { cause: string; remedy: string } {
-  return { cause: `service ${ownerName} has the same route`, remedy: 'remove one of them' }
+  return { cause: `${mention.service(ownerName)} has the same route`, remedy: 'remove one of them' }
 }
 
 /** The state of all routes without their tasks, sorted by name and path. */

@@ -4,9 +4,11 @@ import type { Service, ServiceSpec } from '#model/service.js'
 import { settingFaults } from '#model/settings/faults.js'
 import { lostSettings } from '#model/settings/lost.js'
 import { settingWarnings } from '#model/settings/warnings.js'
+import type { Rights } from '#model/access/user.js'
 import { withoutSchedules } from './access/backups.js'
 import { isSameRevision } from '../stacks/rules/same-revision.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
+import { rightsOf } from '../users/rules/rights.js'
 import { checkNetworkPrefixes, checkServiceAccess } from './access/services.js'
 import { checkAutoscale } from './autoscale.js'
 import { checkBackupLabels, checkBackupSecrets } from './backups.js'
@@ -127,7 +129,8 @@ export function admit(tx: WriteTx, { spec: given, owner, actor, isFromFile, ...r
   }
   // A deployment sends all services of its file. Those that it leaves as they are have no news.
   if (old && isSameRevision(old, spec)) kept.clear()
-  const said = old ? lastingWarnings(tx.base, old) : []
+  const rights = rightsOf(tx, actor)
+  const said = old ? lastingWarnings(tx.base, old, rights) : []
   const ofSecrets = old && rest.isRollback ? olderSecretWarnings(tx, old, spec) : []
   const losses = [...(old ? lostSettings(old, spec) : []), ...gained, ...ofSecrets]
   return {
@@ -135,18 +138,23 @@ export function admit(tx: WriteTx, { spec: given, owner, actor, isFromFile, ...r
     losses,
     warnings: [
       ...losses,
-      ...lastingWarnings(tx, spec, rest.alongside).filter((warning) => !said.includes(warning)),
+      ...lastingWarnings(tx, spec, rights, rest.alongside).filter((warning) => !said.includes(warning)),
       ...kept,
     ],
   }
 }
 
 /** These hold as long as the spec does, so only the write that brings their cause gets them. */
-function lastingWarnings(tx: ReadTx, spec: ServiceSpec, alongside?: CheckContext['alongside']): string[] {
+function lastingWarnings(
+  tx: ReadTx,
+  spec: ServiceSpec,
+  rights: Rights,
+  alongside?: CheckContext['alongside'],
+): string[] {
   return [
     ...settingWarnings(spec),
-    ...hostnameWarnings(spec, { tx, alongside }),
-    ...sharedVolumeWarnings(tx, spec),
+    ...hostnameWarnings(spec, { tx, alongside }, rights),
+    ...sharedVolumeWarnings(tx, spec, rights),
     ...routeWarnings(tx, spec),
     ...dockerSocketWarnings(tx, spec),
     ...followWarnings(tx, spec),

@@ -11,6 +11,7 @@ import { directoryRecordsOf } from '../data/rules/directory-homes.js'
 import { guardedDataOf, isSameData, sharesVolumesLabel, writesAlone } from '../data/rules/rival-writers.js'
 import { hasStarted } from '../data/rules/volume-homes.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
+import { shownServiceName } from './access/shown-names.js'
 
 /** The most services that one service waits for. */
 const replacedMax = 20
@@ -83,7 +84,7 @@ export function findReplacedServices(
       else if (isRenamed && (isRollback || !isJustCreated(tx, other, nowMs))) names.push(name)
       else
         warnings.push(
-          `${spec.name} and ${name} run the same program on ${describeData(data)}, which damages most databases. Remove one of them, or set the label ${sharesVolumesLabel}=true if this is intended`,
+          `${spec.name} and ${shownServiceName(tx, rights, other.spec)} run the same program on ${describeData(data)}, which damages most databases. Remove one of them, or set the label ${sharesVolumesLabel}=true if this is intended`,
         )
     }
   }

@@ -2,6 +2,7 @@ import { addressesOf, httpRoutesOf, secretsOf, type HttpRoute } from '#model/htt
 import type { HttpSettings } from '#model/http/http-settings.js'
 import { isPredefinedNetwork } from '#model/network.js'
 import { isJobMode, Protocol, type PortConfig, type Service } from '#model/service.js'
+import { mention } from '#model/access/mention.js'
 import { finalSpecOf, listing, type Check, type CheckContext } from './check.js'
 import { checkRedirectLoops } from './redirect-loops.js'
 import { portsOf } from './service-conflicts.js'
@@ -30,7 +31,7 @@ const publishedProxyPort = listing(function* (spec, context) {
   if (port === undefined) return
   const routed = httpRoutesOf(spec.labels).length > 0 ? spec : otherRouteOwner(context, 'any', '', () => true)?.spec
   if (!routed) return
-  yield `port '${port}' is already in use by the proxy for the HTTP routes of service '${routed.name}': publish another port, or move the proxy with "skep swarm update ${flagOf(port, ports)} PORT"`
+  yield `port '${port}' is already in use by the proxy for the HTTP routes of ${mention.quotedService(routed.name)}: publish another port, or move the proxy with "skep swarm update ${flagOf(port, ports)} PORT"`
 })
 
 const unreachableTasks = listing(function* ({ name, labels, mode, task }, { tx }) {
@@ -50,7 +51,7 @@ const takenAddress = listing(function* (spec, context) {
     for (const address of addressesOf(route)) {
       const other = otherRouteOwner(context, 'address', address, (one) => addressesOf(one).includes(address))
       if (other)
-        yield `HTTP route ${address} is already in use by service '${other.spec.name}'. Choose another name or path, or remove the route there first`
+        yield `HTTP route ${address} is already in use by ${mention.quotedService(other.spec.name)}. Choose another name or path, or remove the route there first`
     }
     if (route.certificateSecret === undefined) continue
     const own = certificates.get(route.name) ?? route.certificateSecret
@@ -61,7 +62,7 @@ const takenAddress = listing(function* (spec, context) {
       ? spec
       : otherRouteOwner(context, 'certificate', route.name, hasOtherCertificate)?.spec
     if (other)
-      yield `${route.name} already has its certificate from another secret, by a route of service '${other.name}': give cert= in only one route of a name`
+      yield `${route.name} already has its certificate from another secret, by a route of ${mention.quotedService(other.name)}: give cert= in only one route of a name`
   }
 })
 
@@ -82,7 +83,7 @@ const takenProxyPort = listing(function* (spec, context) {
   const found = publisherOf(tx, ports, context)
   if (!found) return
   const { service, port } = found
-  yield `HTTP routes need port '${port}', which is already in use by service '${service.spec.name}'. Remove the port there, or move the proxy with "skep swarm update ${flagOf(port, ports)} PORT"`
+  yield `HTTP routes need port '${port}', which is already in use by ${mention.quotedService(service.spec.name)}. Remove the port there, or move the proxy with "skep swarm update ${flagOf(port, ports)} PORT"`
 })
 
 /** Whether the spec fits the swarm's HTTP routes. */

@@ -1,5 +1,6 @@
 import { invalid, StatusError } from '#base/errors.js'
 import { givenUpPorts, PublishMode, type PortConfig, type Service, type TaskSpec } from '#model/service.js'
+import { mention } from '#model/access/mention.js'
 import type { ReadTx } from '../store/store.js'
 import { apiPortIn } from '../users/rules/api-addresses.js'
 import { finalSpecOf, forEach, listing, once, type Check, type CheckContext } from './check.js'
@@ -48,10 +49,12 @@ export const checkStartOrder: Check = forEach(
   ({ before }) => before?.dependsOn,
   (dependency, spec, { tx }) => {
     const seen = new Set<string>()
-    const path = [spec.name]
+    const path: string[] = []
     const visit = (name: string): void => {
       if (name === spec.name)
-        throw invalid(`dependency cycle detected: ${[...path, name].join(' -> ')}: none of them would start`)
+        throw invalid(
+          `dependency cycle detected: ${spec.name} ${[...path, name].map(mention.dependency).join(' ')}: none of them would start`,
+        )
       if (seen.has(name)) return
       seen.add(name)
       path.push(name)
@@ -83,7 +86,7 @@ export const checkPorts: Check = listing(function* ({ endpoint }, context) {
     for (const taken of portsOf(service, context))
       for (const port of wanted) {
         if (port.publishedPort !== taken.publishedPort || port.protocol !== taken.protocol) continue
-        const inUse = `port '${port.publishedPort}' is already in use by service '${service.spec.name}' (${service.id})`
+        const inUse = `port '${port.publishedPort}' is already in use by ${mention.quotedService(service.spec.name)} (${service.id})`
         if (taken.publishMode === PublishMode.ingress) yield `${inUse} as an ingress port`
         else if (port.publishMode === PublishMode.ingress) yield `${inUse} as a host-published port`
       }

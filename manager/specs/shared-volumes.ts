@@ -1,12 +1,14 @@
 import type { ServiceSpec } from '#model/service.js'
 import { ownVolumesOf, stackLabel } from '#model/stacks/stack.js'
+import type { Rights } from '#model/access/user.js'
 import type { ReadTx } from '../store/store.js'
+import { shownServiceName, shownStackName } from './access/shown-names.js'
 
 /**
  * Warnings about volumes whose names two stacks have made by chance: `app` with `eu_data`, and `app_eu` with `data`. A volume
  * that is shared on purpose is external, or has a name that does not begin with that of both stacks.
  */
-export function sharedVolumeWarnings(tx: ReadTx, spec: ServiceSpec): string[] {
+export function sharedVolumeWarnings(tx: ReadTx, spec: ServiceSpec, rights: Rights): string[] {
   const stack = spec.labels[stackLabel]
   const volumes = new Set(namedAfterStack(spec))
   if (stack === undefined || volumes.size === 0) return []
@@ -17,7 +19,7 @@ export function sharedVolumeWarnings(tx: ReadTx, spec: ServiceSpec): string[] {
     for (const volume of namedAfterStack(other).filter((name) => volumes.has(name)))
       warnings.set(
         volume,
-        `the stacks ${stack} and ${otherStack} both create the volume ${volume}, so ${spec.name} shares its data with ${other.name}. Rename one of the volumes, or write "external: true" if this is intended`,
+        `the stacks ${stack} and ${shownStackName(rights, otherStack)} both create the volume ${volume}, so ${spec.name} shares its data with ${shownServiceName(tx, rights, other)}. Rename one of the volumes, or write "external: true" if this is intended`,
       )
   }
   return [...warnings.values()]

@@ -1,13 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import {
-  foreignMatches,
-  oldTextParsers,
-  ownMatches,
-  sharedPhrases,
-  wordlessMatches,
-} from '../support/source/allowed-matches.js'
+import { foreignMatches, oldTextParsers, sharedPhrases, wordlessMatches } from '../support/source/allowed-matches.js'
 import { findTextMatches, type TextMatch } from '../support/source/text-matches.js'
 
 const root = join(import.meta.dirname, '../..')
@@ -30,7 +24,7 @@ describe('the matches on the text of messages', () => {
 
   it('are only those in allowed-matches.ts: decide by a kind, a code or a field instead', () => {
     const allowed = new Map<string, number>()
-    for (const [file, count] of placesOf(foreignMatches, wordlessMatches, ownMatches))
+    for (const [file, count] of placesOf(foreignMatches, wordlessMatches))
       allowed.set(file, (allowed.get(file) ?? 0) + count)
     const wrong = [...new Set([...allowed.keys(), ...matches.map(({ file }) => file)])].flatMap((file) => {
       const [found, count] = [matches.filter((match) => match.file === file), allowed.get(file) ?? 0]

@@ -12,6 +12,7 @@ import {
   withDefaultTag,
   type Reference,
 } from '#model/images/image-reference.js'
+import { mention } from '#model/access/mention.js'
 
 /**
  * `docker rmi` by Docker's rules: a name is untagged, and the image is removed with its last name. An id removes the
@@ -229,7 +230,7 @@ function conflictOfPart(store: ImageStore, using: readonly ImageUser[], record: 
 }
 
 function keptFor(service: string): string {
-  return `no registry has the image, and this node keeps a copy for service ${service} or its rollback: update or remove the service first`
+  return `no registry has the image, and this node keeps a copy for ${mention.service(service)} or its rollback: update or remove the service first`
 }
 
 /** The containers of images, and the services in `kept`, which has their names by the ids of their images. */

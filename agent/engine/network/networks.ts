@@ -41,6 +41,7 @@ import {
 } from './predefined.js'
 import type { NetworkStore } from './store.js'
 import { familyOf } from '#base/ip-family.js'
+import { mention } from '#model/access/mention.js'
 import type { Link } from '../kernel/netlink-route.js'
 import type { Encryption } from './drivers/wireguard/encryption.js'
 import type { Family, Network, NetworkSpec } from './types.js'
@@ -535,7 +536,8 @@ export class Networks {
       .all()
       .filter((other) => kindOfDevice(other.driver) === kindOfDevice(network.driver))
       .find((other) => this.deviceOf(other) === device)
-    if (same) throw conflict(`cannot make network ${network.name}: network ${same.name} is already using ${device}`)
+    if (same)
+      throw conflict(`cannot make network ${network.name}: ${mention.network(same.name)} is already using ${device}`)
     const present = this.deps.kernel.links.find(device)
     if (present && network.driver === this.bridgeDriver.name && present.kind !== 'bridge') {
       throw conflict(

@@ -5,6 +5,7 @@ import { protections, type Protection } from '#model/data/protection.js'
 import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
+import { mention } from '#model/access/mention.js'
 import { volumeOfMount } from './backup-plans.js'
 import { backupRecordsOf } from './promotion-hint.js'
 import { holdersMax } from './volume-homes.js'
@@ -81,7 +82,7 @@ function findNeverBegun(tx: ReadTx, service: Service, nowMs: number): Protection
     return running.flatMap(({ nodeId, slot }) =>
       (isMisplaced ? mounts : asking).flatMap((mount) => {
         const volume = volumeOfMount(service, mount, slot)?.name ?? mount.source
-        const message = `The ${name} of volume ${volume} have never begun, although service ${serviceName} asks for them.`
+        const message = `The ${name} of volume ${volume} have never begun, although ${mention.service(serviceName)} asks for them.`
         return isProvided(tx, protection, nodeId, volume)
           ? []
           : { volume, nodeId, label, hasEnded: false, summary: `${name} have never begun`, message, remedy }

@@ -18,6 +18,7 @@ import { isPlaced, taskName, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import type { Failure } from '#model/monitoring/failure.js'
 import { failureMessage } from '#model/monitoring/failure-message.js'
+import { mention } from '#model/access/mention.js'
 import { directoryHomeOf } from './directory-homes.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -70,8 +71,8 @@ function findRivalWaits(tx: ReadTx, task: VolumeUser): Failure[] {
     const writer = tasks.find((other) => mayWrite(other) && findShared(other))
     const wanted = rival && wantsTasks(rival.spec) ? findShared(volumeUserOf(rival, task.slot)) : undefined
     if (wanted && (goesFirst || writer)) {
-      const detail = `waits for the service ${name}, which writes ${describeData(wanted)}: a second writer would damage it`
-      const remedy = `To go on, run "skep service rm ${name}", which keeps the data. If both are meant to write there, give one the label ${sharesVolumesLabel}=true`
+      const detail = `waits for the ${mention.service(name)}, which writes ${describeData(wanted)}: a second writer would damage it`
+      const remedy = `To go on, run "${mention.removeCommand(name)}", which keeps the data. If both are meant to write there, give one the label ${sharesVolumesLabel}=true`
       return { kind: 'waiting', detail, remedy }
     }
     const data = writer && findShared(writer)

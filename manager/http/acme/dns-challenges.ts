@@ -11,6 +11,8 @@ import {
 } from '#model/http/dns-challenge.js'
 import { deepEqual } from '#model/schema/equality.js'
 import type { HttpSettings } from '#model/http/http-settings.js'
+import { capitalize } from '#base/sentence.js'
+import { mention } from '#model/access/mention.js'
 import { addressesOf, findDelegation, probeServers, type DelegatedZone } from './delegation.js'
 import type { DnsDeps } from './dns-query.js'
 import { NameUnreachable } from './problem.js'
@@ -76,7 +78,7 @@ export class DnsChallenges {
   private portHint(): string {
     const services = this.deps.store.view().list('service')
     const rival = services.find(({ spec }) => publishesDnsPort(spec))
-    return rival ? `. Service ${rival.spec.name} publishes port 53: ${dnsPortRemedy}` : ''
+    return rival ? `. ${capitalize(mention.service(rival.spec.name))} publishes port 53: ${dnsPortRemedy}` : ''
   }
 
   private async findZone(wildcard: string): Promise<DelegatedZone> {

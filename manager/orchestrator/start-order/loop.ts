@@ -7,6 +7,7 @@ import { fallbackOf } from '#model/services/worked.js'
 import type { Failure } from '#model/monitoring/failure.js'
 import { failureMessage, messageFields } from '#model/monitoring/failure-message.js'
 import { failureOfTask } from '#model/monitoring/failure-of.js'
+import { mention } from '#model/access/mention.js'
 import { tryWriteSpec, writeSpec, type Origin } from '../../specs/write-spec.js'
 import { batch } from '../../store/batch.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
@@ -141,7 +142,10 @@ class StartOrderLoop implements LoopHandler {
       this.write(
         tx,
         service,
-        waitingFor(order, { kind: 'waiting', detail: `waits until there is no other service ${job.spec.name}` }),
+        waitingFor(order, {
+          kind: 'waiting',
+          detail: `waits until there is no other ${mention.service(job.spec.name)}`,
+        }),
       )
       return false
     }

@@ -5,6 +5,7 @@ import type { Finding } from '#model/monitoring/doctor-report.js'
 import { isEncrypted } from '#model/networks/encrypted-option.js'
 import { httpNetworkName } from '#model/http/http-network.js'
 import { problemCodes, type ProblemCode } from '#model/monitoring/problem-codes.js'
+import { mention } from '#model/access/mention.js'
 import { ok } from './finding.js'
 
 const namedMax = 10
@@ -35,7 +36,7 @@ function portFindings(tables: ClusterTables): Finding[] {
     .map(({ port, serviceName, reason }) => ({
       ...findingWithCode(
         'port-taken',
-        `Port ${port} cannot be published for service ${serviceName}. ${asSentence(reason)}`,
+        `Port ${port} cannot be published for ${mention.service(serviceName)}. ${asSentence(reason)}`,
       ),
       Remedy: `Stop the program that "ss -tuanp sport = :${Number.parseInt(port, 10)}" shows on that host, or publish another port.`,
       Key: port,

@@ -108,12 +108,3 @@ export const wordlessMatches: Record<string, Places> = {
     'src/model/stacks/stack-hold.ts': 1,
   },
 }
-
-/** Matches that do depend on skep's wording. Add none. */
-export const ownMatches: Record<string, Places> = {
-  'names of other stacks that are ordinary words': { 'manager/control/hidden-names.ts': 2 },
-  'the layout of a sentence': {
-    'agent/engine/image/trust/verdict.ts': 1,
-    'src/cli/commands/service/flags.ts': 1,
-  },
-}
