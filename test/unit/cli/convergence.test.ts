@@ -261,15 +261,15 @@ describe('convergence of a service on a daemon that gives no verdicts', function
   it('never takes a crash loop for converged, and warns once that it does not end by itself', async () => {
     const three = [{ slot: 1 }, { slot: 2 }, { slot: 3 }]
     const rolledBack = { State: 'rollback_completed', Message: 'rollback completed' }
-    const line = 'service create --timeout 22s --no-resolve-image web:1'
+    const line = 'service create --timeout 28s --no-resolve-image web:1'
     const results = [
       await follow(replicated(3), crashLoop(three, 40), { line }),
       await follow({ Global: {} }, crashLoop([{ slot: 0 }], 2), { line }),
       await follow({ ReplicatedJob: {} }, crashLoop([{ slot: 0, iteration: 2 }], 2), { line }),
-      await follow(replicated(3), crashLoop(three, 2, rolledBack), { line: 'service rollback --timeout 22s svc1' }),
+      await follow(replicated(3), crashLoop(three, 2, rolledBack), { line: 'service rollback --timeout 28s svc1' }),
     ]
     for (const { code, lines, stderr } of results) {
-      assert.match(stderr, /^The daemon gives no verdict on web, .*--timeout\.\nStopped waiting after 22s/)
+      assert.match(stderr, /^The daemon gives no verdict on web, .*--timeout\.\nStopped waiting after 28s/)
       assert.deepEqual([code, lines.filter((one) => one.includes('converged'))], [124, []])
     }
   })
