@@ -163,10 +163,6 @@ export function testLogsAndTerminals(shared: SharedSwarm): void {
     await manager.skep('service', 'exec', 'flood', 'touch', '/tmp/paused')
     await page.getByRole('button', { name: 'Follow new lines' }).waitFor()
     assert.deepEqual(await readLines(), held)
-    await waitUntil('a note of the lines that are left out', async () => {
-      await page.evaluate("document.querySelector('.log-rows').scrollTop = 0")
-      return (await page.locator('.log-note', { hasText: 'omitted' }).count()) > 0
-    })
     await page.getByRole('button', { name: 'Follow new lines' }).click()
     await lineWith('finished').waitFor()
     assert.ok((await readLines()).length <= 150)
@@ -175,6 +171,12 @@ export function testLogsAndTerminals(shared: SharedSwarm): void {
       const grownBytes = (await measureHeap()) - earlyBytes
       assert.ok(grownBytes < 4_000_000, `the heap grew by ${grownBytes} bytes`)
       return true
+    })
+    // This comes last, because it draws up to 5,000 rows, which take more memory than the flood may.
+    await page.getByRole('button', { name: 'Pause' }).click()
+    await waitUntil('a note of the lines that are left out', async () => {
+      await page.evaluate("document.querySelector('.log-rows').scrollTop = 0")
+      return (await page.locator('.log-note', { hasText: 'omitted' }).count()) > 0
     })
     await manager.skep('service', 'rm', 'flood')
   })
