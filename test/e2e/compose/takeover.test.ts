@@ -121,7 +121,10 @@ volumes: {data: {}}
     writeFile({ beforeWeb: 'exit 3' })
     const { code, stderr } = await deploy()
     assert.equal(code, 1, stderr)
-    assert.match(stderr, /exited with code 3\. It is not restarted\.\nThe stack was removed, and the project blog runs as before/)
+    assert.match(
+      stderr,
+      /exited with code 3\. It is not restarted\.\nThe stack was removed, and the project blog runs as before/,
+    )
     assert.equal(await listProject(), containers)
     await assertProjectIsBack()
   })
