@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { groups, longFiles, mainPathFile } from '#test/runner/groups.js'
 import { selectJobs } from '#test/runner/selection.js'
 import { listJobs, needsRoot, root, type Job } from '#test/runner/suites.js'
-import { expectedCpuSeconds } from '#test/runner/times.js'
+import { expectedCpuSeconds, isRecorded, listEstimates } from '#test/runner/times.js'
 
 const names = (jobs: Job[]): string[] => jobs.map(({ name }) => name).sort()
 
@@ -54,6 +54,16 @@ describe('the choice of tests', () => {
   it('keeps the short run within thirteen minutes of recorded CPU time', () => {
     const seconds = short.reduce((sum, job) => sum + expectedCpuSeconds(job), 0)
     assert.ok(seconds < 13 * 60, `${Math.round(seconds)} s: make tests cheaper, or add to longFiles in groups.ts`)
+  })
+
+  it('keeps all tests within the recorded CPU time that a CI has room for', () => {
+    const minutes = all.reduce((sum, job) => sum + expectedCpuSeconds(job), 0) / 60
+    assert.ok(minutes < 125, `${Math.round(minutes)} minutes: make tests cheaper`)
+  })
+
+  it('has a measured time for each file with a lab, and no time that somebody has typed', () => {
+    const unrecorded = names(listJobs('e2e').filter((job) => !isRecorded(job)))
+    assert.deepEqual([...unrecorded, ...listEstimates()], [], 'run these with "npm test -- FILE --record"')
   })
 
   it('leaves out of a group what needs root, and says so', () => {
