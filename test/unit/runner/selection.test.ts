@@ -51,9 +51,9 @@ describe('the choice of tests', () => {
     assert.deepEqual(new Set(versions), new Set([`${engines.node.slice(2)}.0`]))
   })
 
-  it('keeps the short run within thirteen minutes of recorded CPU time', () => {
+  it('keeps the short run within twelve minutes of recorded CPU time', () => {
     const seconds = short.reduce((sum, job) => sum + expectedCpuSeconds(job), 0)
-    assert.ok(seconds < 13 * 60, `${Math.round(seconds)} s: make tests cheaper, or add to longFiles in groups.ts`)
+    assert.ok(seconds < 12 * 60, `${Math.round(seconds)} s: make tests cheaper, or add to longFiles in groups.ts`)
   })
 
   it('keeps all tests within the recorded CPU time that a CI has room for', () => {
