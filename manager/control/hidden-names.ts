@@ -13,7 +13,7 @@ type Hide = (text: string) => string
 const wordPattern = /[\w-]+(?:\.[\w-]+)*/g
 /** Ids, and the names of objects in stacks. */
 const unmistakableName = /^[a-z0-9]{25}$|_/
-/** What follows the name of a service in that of its task: a slot or a node's id, and perhaps the task's id. */
+/** A task is named SERVICE.SLOT or SERVICE.NODE_ID, optionally with .TASK_ID. This matches the part after SERVICE. */
 const taskSuffix = /^\.(?:\d+|[a-z0-9]{25})(?:\.[a-z0-9]{25})?$/
 
 /**

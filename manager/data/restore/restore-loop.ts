@@ -49,7 +49,7 @@ interface Job {
   target: Node
 }
 
-/** What users read about a restore that waits. An empty remedy replaces an earlier one. */
+/** Why a restore waits, and the remedy. Both are always stored, so that an empty remedy clears an outdated one. */
 type Wait = Required<Pick<PendingRestore, 'status' | 'remedy'>>
 const waitOf = (status: string, remedy = ''): Wait => ({ status, remedy })
 

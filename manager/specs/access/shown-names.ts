@@ -3,7 +3,7 @@ import type { ServiceSpec } from '#model/service.js'
 import type { ReadTx } from '../../store/store.js'
 import { ownerOf } from './owners.js'
 
-/* Names for the answer to a request, whose reader is known. A text that is stored has any reader, and uses `mention`. */
+// Use these in the answer to a request, where the user is known. Anybody may read a stored text, so use `mention` there.
 
 export const hiddenName = '[hidden]'
 

@@ -67,7 +67,7 @@ export interface ScheduleState {
   tries: number
   /** Empty if the last run succeeded. */
   error: string
-  /** What the error shows about a repository. Read it with `hasRepositoryFault`. */
+  /** Set if the error means that the repository cannot be used. Read it with `hasRepositoryFault`. */
   unusable?: UnusableRepository
   /** Stored so that its event comes once. */
   isOverdue: boolean

@@ -157,7 +157,7 @@ export function keptSecretError(secret: string, volume: string): StatusError {
   return new StatusError('invalid', describeKeptSecret(secret, volume), { errorCode: 'secret-kept' })
 }
 
-/** What a node advises when a task is in the way of a restore. A manager fills in this placeholder with the exact command. */
+/** A node advises this command when a task blocks a restore. A manager replaces it with one that names the services. */
 export const generalStopCommand = 'skep service scale SERVICE=0'
 
 /** Has the credentials in base64. Authorization plugins do not get it. */

@@ -6,7 +6,7 @@ export interface PendingRestore {
   targetId: string
   /** Why the volume's tasks wait, with the remedy if there is a fault. */
   status: string
-  /** What a user can do about that. May be empty. */
+  /** How a user can end the wait. May be empty. */
   remedy?: string
 }
 
