@@ -105,12 +105,14 @@ describe('the manual', () => {
     assert.deepEqual(parse(shown?.text ?? ''), parse(read('examples/https/compose.yml')))
   })
 
-  it('has fewer than 48,000 words outside its generated pages and tables', () => {
+  it('has fewer than 31,000 written words in the reference and the internals', () => {
     const generated = [...read('.gitattributes').matchAll(/^(docs\/[^*\s]*)\S* linguist-generated$/gm)]
-    const written = pages.filter((page) => !generated.some(([, path = '']) => page.startsWith(path)))
+    const written = pages
+      .filter((page) => /^docs\/(reference|internals)\//.test(page))
+      .filter((page) => !generated.some(([, path = '']) => page.startsWith(path)))
     // Words are counted as by `wc -w`.
     const words = written.flatMap((page) => read(page).replace(generatedTable, '').match(/\S+/g) ?? []).length
-    assert.ok(words < 48_000, `the written pages have ${words} words: cut what repeats, or what no reader needs`)
+    assert.ok(words < 31_000, `these pages have ${words} words: cut what repeats, or what no reader needs`)
   })
 
   it('names releases only on the upgrade page, in generated columns and in the output of commands', () => {
