@@ -1,9 +1,6 @@
 /** Runs `stack deploy --build --prune` unattended on a checkout. The leader starts it in a sandbox for a followed stack. */
-import { chmodSync, statSync } from 'node:fs'
-import { join } from 'node:path'
-import { Writable } from 'node:stream'
+import { chmodSync } from 'node:fs'
 import { invalid, kindOf, messageOf } from '#base/errors.js'
-import { listSome } from '#base/list-some.js'
 import { ignoredSettingKeys } from '#compose/setting-keys.js'
 import {
   deferForApproval,
@@ -18,15 +15,13 @@ import { ExitError } from '../errors.js'
 import { withImageNames } from '../stack/built-images.js'
 import { deployStack } from '../stack/deploy.js'
 import { ignoredAddresses } from '../stack/ignored.js'
-import { loadStackFile, type StackFile } from '../stack/load.js'
+import type { StackFile } from '../stack/load.js'
 import { ofStack, scopedName } from '../stack/names.js'
 import { digestBuilds, digestStack, type BuildInputs } from './digests.js'
+import { loadCheckout } from './load-checkout.js'
+import { cleanMessage, Tail } from './output.js'
 
-/** A message is stored with the stack. */
-const messageLengthMax = 8_000
 const buildLinesMax = 20
-/** Shorter values are rarely secret, and are parts of too many other words. */
-const secretLengthMin = 8
 const loginVariable = 'DOCKER_AUTH_CONFIG'
 
 export async function deployCheckout(context: Context, order: CheckoutOrder): Promise<CheckoutReply> {
@@ -46,43 +41,6 @@ export async function deployCheckout(context: Context, order: CheckoutOrder): Pr
     const hint = isAboutFile ? '\nOnly the files of the repository can be read, also through links.' : ''
     return { error: cleanMessage(order, text + hint), kind: kindOf(thrown) }
   }
-}
-
-async function loadCheckout({ stack, root, directory, files, variables }: CheckoutOrder): Promise<StackFile> {
-  const cwd = join(root, directory).replace(/\/$/, '')
-  if (!statSync(cwd, { throwIfNoEntry: false })?.isDirectory())
-    throw invalid(`the commit has no directory ${JSON.stringify(directory)}`)
-  const missing = new Set<string>()
-  const file = await loadStackFile(files, {
-    cwd,
-    environment: variables,
-    home: undefined,
-    interpolate: true,
-    stack,
-    resolvePaths: true,
-    stdin: () => Promise.reject(invalid('a Compose file of a repository cannot be "-"')),
-    onMissing: (name) => missing.add(name),
-  })
-  // The search goes on in the directories above, whose file is another application's.
-  if (files.length === 0 && file.folder !== cwd && !file.environment.get('COMPOSE_FILE'))
-    throw invalid(`the directory ${JSON.stringify(directory)} has no Compose file. Name one with --compose-file`)
-  // Nobody would read a warning, and the value may be a password.
-  if (missing.size > 0)
-    throw invalid(
-      `these variables are not set: ${listSome([...missing], 10)}. Set them with "skep stack follow ${stack} --env NAME=VALUE", or write \${NAME:-} for an empty one`,
-    )
-  refuseBindsOfCheckout(file, root)
-  return file
-}
-
-/** With a wide grant, the task would get a path of its node that has nothing to do with the repository. */
-function refuseBindsOfCheckout({ services }: StackFile, root: string): void {
-  for (const [key, { volumes = [] }] of Object.entries(services))
-    for (const { type, source = '' } of volumes)
-      if (type === 'bind' && `${source}/`.startsWith(`${root}/`))
-        throw invalid(
-          `service ${key} mounts .${source.slice(root.length)} of the repository, which is not on the nodes. Use "configs" for a file, and a named volume for data`,
-        )
 }
 
 /**
@@ -150,25 +108,4 @@ async function deploy(
     throw invalid([...stdout.text.trim().split('\n').slice(-buildLinesMax), messageOf(thrown)].join('\n').trim())
   }
   return waiting ?? { state: 'applied', message: stderr.text.trim(), planId: '', concerns: [] }
-}
-
-/** Errors of Compose files and the output of builds may quote a variable. */
-function cleanMessage({ root, variables }: CheckoutOrder, text: string): string {
-  const secrets = Object.entries(variables).filter(([, value]) => value.length >= secretLengthMin)
-  const clean = secrets
-    .sort(([, a], [, b]) => b.length - a.length)
-    .reduce((rest, [name, value]) => rest.replaceAll(value, () => `\${${name}}`), text)
-    .replaceAll(`${root}/`, '')
-  const half = messageLengthMax / 2
-  return clean.length > messageLengthMax ? `${clean.slice(0, half)}\n…\n${clean.slice(-half)}` : clean
-}
-
-/** Keeps the end of what is written. */
-class Tail extends Writable {
-  text = ''
-
-  override _write(chunk: Buffer, _encoding: string, done: () => void): void {
-    this.text = (this.text + chunk.toString()).slice(-8 * messageLengthMax)
-    done()
-  }
 }
