@@ -19,9 +19,8 @@ import type { StackFile } from '../stack/load.js'
 import { ofStack, scopedName } from '../stack/names.js'
 import { digestBuilds, digestStack, type BuildInputs } from './digests.js'
 import { loadCheckout } from './load-checkout.js'
-import { cleanMessage, Tail } from './output.js'
+import { CheckoutOutput, cleanMessage } from './output.js'
 
-const buildLinesMax = 20
 const loginVariable = 'DOCKER_AUTH_CONFIG'
 
 export async function deployCheckout(context: Context, order: CheckoutOrder): Promise<CheckoutReply> {
@@ -79,7 +78,8 @@ async function deploy(
   order: DeployOrder,
   file: StackFile,
 ): Promise<DeployResult> {
-  const [stdout, stderr] = [new Tail(), new Tail()]
+  const output = new CheckoutOutput(context)
+  const { stdout, stderr } = output
   for (const warning of [...ignoredSettingKeys(file), ...ignoredAddresses(file)]) stderr.write(`${warning}\n`)
   const login = variables[loginVariable]
   // Builds also see the variables of the repository's .env file, which must not choose the client's configuration.
@@ -105,7 +105,7 @@ async function deploy(
     })
   } catch (thrown) {
     if (!(thrown instanceof ExitError)) throw thrown
-    throw invalid([...stdout.text.trim().split('\n').slice(-buildLinesMax), messageOf(thrown)].join('\n').trim())
+    throw invalid(output.describeFailure(thrown))
   }
-  return waiting ?? { state: 'applied', message: stderr.text.trim(), planId: '', concerns: [] }
+  return waiting ?? { state: 'applied', message: output.warnings, planId: '', concerns: [] }
 }

@@ -1,5 +1,6 @@
 import { Writable } from 'node:stream'
 import type { CheckoutOrder } from '#model/stacks/checkout.js'
+import type { Context } from '../context.js'
 
 /** A message is stored with the stack. */
 const messageLengthMax = 8_000
@@ -17,8 +18,24 @@ export function cleanMessage({ root, variables }: CheckoutOrder, text: string): 
   return clean.length > messageLengthMax ? `${clean.slice(0, half)}\n…\n${clean.slice(-half)}` : clean
 }
 
+/** Takes what an unattended deployment prints. */
+export class CheckoutOutput {
+  readonly stdout = new Tail()
+  readonly stderr = new Tail()
+
+  constructor(readonly context: Context) {}
+
+  get warnings(): string {
+    return this.stderr.text.trim()
+  }
+
+  describeFailure({ message }: Error): string {
+    return [...this.stdout.text.trim().split('\n').slice(-20), message].join('\n').trim()
+  }
+}
+
 /** Keeps the end of what is written. */
-export class Tail extends Writable {
+class Tail extends Writable {
   text = ''
 
   override _write(chunk: Buffer, _encoding: string, done: () => void): void {
