@@ -15,16 +15,25 @@ export function resolveServiceFiles(project: Project): Project {
   }
 }
 
+/** Gives the variables that stand in for an `env_file` that does not exist, or throws. */
+export type MissingEnvFile = (path: string, isRequired: boolean) => Readonly<Record<string, string>>
+
+const refuseIfRequired: MissingEnvFile = (path, isRequired) => {
+  if (isRequired) throw invalid(`env file ${path} not found`)
+  return {}
+}
+
 /** A service with the contents of its `env_file` and `label_file`. */
 export function withServiceFiles(
   { env_file: envFiles = [], label_file: labelFiles = [], ...service }: Service,
   environment: Environment,
+  missingEnvFile = refuseIfRequired,
 ): Service {
   const own = service.environment ?? {}
   const found = new Map<string, string>()
   for (const { path = '', required = true, format } of envFiles) {
     if (!existsSync(path)) {
-      if (required) throw invalid(`env file ${path} not found`)
+      for (const [name, value] of Object.entries(missingEnvFile(path, required))) found.set(name, value)
       continue
     }
     const lookup = (name: string): string | undefined => environment.get(name) ?? own[name] ?? undefined

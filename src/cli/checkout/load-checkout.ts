@@ -2,10 +2,15 @@ import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { invalid } from '#base/errors.js'
 import { listSome } from '#base/list-some.js'
+import type { MissingEnvFile } from '#compose/service-files.js'
 import type { CheckoutOrder } from '#model/stacks/checkout.js'
 import { loadStackFile, type StackFile } from '../stack/load.js'
 
-export async function loadCheckout({ stack, root, directory, files, variables }: CheckoutOrder): Promise<StackFile> {
+/** The stored variable with the logins for registries. */
+export const loginVariable = 'DOCKER_AUTH_CONFIG'
+
+export async function loadCheckout(order: CheckoutOrder): Promise<StackFile> {
+  const { stack, commit, root, directory, files, variables } = order
   const cwd = join(root, directory).replace(/\/$/, '')
   if (!statSync(cwd, { throwIfNoEntry: false })?.isDirectory())
     throw invalid(`the commit has no directory ${JSON.stringify(directory)}`)
@@ -19,6 +24,8 @@ export async function loadCheckout({ stack, root, directory, files, variables }:
     resolvePaths: true,
     stdin: () => Promise.reject(invalid('a Compose file of a repository cannot be "-"')),
     onMissing: (name) => missing.add(name),
+    readCommit: () => Promise.resolve(commit),
+    missingEnvFile: (folder) => standInForEnvFile(order, join(folder, '.env')),
   })
   // The search goes on in the directories above, whose file is another application's.
   if (files.length === 0 && file.folder !== cwd && !file.environment.get('COMPOSE_FILE'))
@@ -30,6 +37,23 @@ export async function loadCheckout({ stack, root, directory, files, variables }:
     )
   refuseBindsOfCheckout(file, root)
   return file
+}
+
+/** People keep `.env` out of git, and store its variables with the stack. */
+function standInForEnvFile({ stack, variables }: CheckoutOrder, dotEnv: string): MissingEnvFile {
+  const { [loginVariable]: _, ...stored } = variables
+  const store = `skep stack follow ${stack} --env-file`
+  return (path, isRequired) => {
+    // Stacks that run without an optional file must not get all stored variables unasked.
+    if (!isRequired) return {}
+    if (path !== dotEnv)
+      throw invalid(
+        `env file ${path} not found. Commit it, or write "env_file: .env" and store its variables with "${store} FILE"`,
+      )
+    if (Object.keys(stored).length === 0)
+      throw invalid(`the env file .env is not in the repository. Store its variables with "${store} .env"`)
+    return stored
+  }
 }
 
 /** With a wide grant, the task would get a path of its node that has nothing to do with the repository. */

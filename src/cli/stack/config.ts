@@ -23,6 +23,7 @@ export async function configText(file: StackFile, interpolated: boolean): Promis
     environment: _,
     files: _files,
     folder: __,
+    commit: _commit,
     inactive: ___,
     disabled: _disabled,
     locations: ____,

@@ -3,9 +3,10 @@ import { own } from '#base/own.js'
 import { ComposeLoader, type Environment, type LoadSettings } from '#compose/load.js'
 import { completeServices } from '#compose/normalize.js'
 import { activeProfiles, findComposeFiles, hasProfile } from '#compose/project.js'
-import { withServiceFiles } from '#compose/service-files.js'
+import { withServiceFiles, type MissingEnvFile } from '#compose/service-files.js'
 import type { ComposeFile, Service } from '#compose/specification.js'
 import { dependencyCycles } from '#compose/validate.js'
+import { commitVariable, withCommitArgument } from './commit-variable.js'
 import { nodeNetworks } from './names.js'
 import { splitJobs } from './scheduled-jobs.js'
 
@@ -19,6 +20,8 @@ export interface StackFile extends ComposeFile {
   files: readonly string[]
   /** The directory to which the file's paths are relative. */
   folder: string
+  /** The git commit that the files come from, with `-dirty` for a work tree that has changes. */
+  commit?: string
   /** Services that are left out, because their profiles are not active. */
   inactive: readonly string[]
   /** The inactive services. Images of others may be built on theirs. */
@@ -31,6 +34,10 @@ export interface StackOptions extends LoadSettings {
   stack?: string | undefined
   /** Files of variables to read in place of `.env`. Later ones have priority. */
   envFiles?: readonly string[]
+  /** Finds the commit of the files in a directory. It becomes the variable `SKEP_COMMIT`, unless that is set. */
+  readCommit?: (folder: string) => Promise<string | undefined>
+  /** As `MissingEnvFile`, with the directory of the Compose file. By default, a required file must exist. */
+  missingEnvFile?: (folder: string) => MissingEnvFile
 }
 
 /**
@@ -41,8 +48,11 @@ export async function loadStackFile(files: readonly string[], options: StackOpti
   const { folder, files: absolute, environment: found } = findComposeFiles({ envFiles: [], ...options, files })
   if (absolute.length === 0) throw invalid('specify a Compose file (with --compose-file)')
   const { stack } = options
-  const named: [string, string][] = stack === undefined ? [] : [['COMPOSE_PROJECT_NAME', stack]]
-  const environment: Environment = new Map([...named, ...found])
+  // A file from standard input may come from anywhere.
+  const commit = absolute[0] === '-' ? undefined : await options.readCommit?.(folder)
+  const environment = new Map(found)
+  for (const [name, value] of Object.entries({ COMPOSE_PROJECT_NAME: stack, [commitVariable]: commit }))
+    if (value !== undefined && !environment.has(name)) environment.set(name, value)
   const loader = new ComposeLoader(options)
   const { services = {}, jobs, ...file } = await loader.load(absolute, { folder, environment })
   const { scheduled, manual } = splitJobs(jobs ?? {}, services)
@@ -50,22 +60,31 @@ export async function loadStackFile(files: readonly string[], options: StackOpti
   const [cycle] = dependencyCycles(complete)
   if (cycle !== undefined) throw invalid(cycle)
   const active = activeProfiles([], environment)
-  const all = Object.entries(complete).map(([name, service]) => [name, withOwnNetworks(service, complete)] as const)
+  const all = Object.entries(complete).map(([name, service]) => {
+    const located = withOwnNetworks(withBuildFolder(service, options.resolvePaths ? folder : '.'), complete)
+    return [name, withCommitArgument(located, environment)] as const
+  })
   return {
     ...file,
     ...(Object.keys(manual).length > 0 && { jobs: manual }),
     services: Object.fromEntries(
       all
         .filter(([, service]) => hasProfile(service, active))
-        .map(([name, service]) => [name, withServiceFiles(service, environment)]),
+        .map(([name, service]) => [name, withServiceFiles(service, environment, options.missingEnvFile?.(folder))]),
     ),
     environment,
     locations: loader.locations,
     files: absolute,
     folder,
+    ...(commit !== undefined && { commit }),
     inactive: all.flatMap(([name, service]) => (hasProfile(service, active) ? [] : [name])),
     disabled: Object.fromEntries(all.filter(([, service]) => !hasProfile(service, active))),
   }
+}
+
+/** A build without a context is of the Compose file's directory, wherever the command runs. */
+function withBuildFolder(service: Service, folder: string): Service {
+  return service.build?.context === '.' ? { ...service, build: { ...service.build, context: folder } } : service
 }
 
 /**

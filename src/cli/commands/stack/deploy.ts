@@ -13,6 +13,7 @@ import { deployStack } from '../../stack/deploy.js'
 import { configText } from '../../stack/config.js'
 import { ignoredAddresses } from '../../stack/ignored.js'
 import { withConfigHints } from '../../stack/refusals.js'
+import { readGitCommit } from '../../stack/git-commit.js'
 import { loadStackFile, type StackFile } from '../../stack/load.js'
 
 const composeFile = flag.list(
@@ -120,6 +121,7 @@ async function load(
       interpolate,
       stack,
       resolvePaths: true,
+      ...(interpolate && { readCommit: (folder: string) => readGitCommit(folder, context.environment) }),
       stdin: () => readTextStream(context.stdin, 'standard input'),
       onMissing: (name) => context.stderr.write(`The "${name}" variable is not set. Defaulting to a blank string.\n`),
     },

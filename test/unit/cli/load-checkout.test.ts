@@ -1,0 +1,101 @@
+import { strict as assert } from 'node:assert'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { digestBuilds, digestStack } from '#cli/checkout/digests.js'
+import { loadCheckout } from '#cli/checkout/load-checkout.js'
+import { withImageNames } from '#cli/stack/built-images.js'
+import { loadStackFile, type StackFile } from '#cli/stack/load.js'
+import { Mistakes } from '#cli/stack/mistakes.js'
+import { dataOf } from '#cli/stack/networks-and-data.js'
+import { parseEnvFile } from '#compose/dotenv.js'
+
+describe('the Compose file of a checkout', () => {
+  const [first, second] = ['a'.repeat(40), 'b'.repeat(40)]
+  let root: string
+  beforeEach(() => (root = mkdtempSync(join(tmpdir(), 'skep-checkout-'))))
+  afterEach(() => rmSync(root, { recursive: true }))
+
+  function write(files: Record<string, string | object>): void {
+    for (const [name, content] of Object.entries(files)) {
+      mkdirSync(dirname(join(root, name)), { recursive: true })
+      writeFileSync(join(root, name), typeof content === 'string' ? content : JSON.stringify(content))
+    }
+  }
+  const writeWeb = (web: object, top: object = {}): void =>
+    write({ 'compose.yml': { services: { web: { image: 'app', ...web } }, ...top } })
+  const load = (variables: Record<string, string> = {}, commit = first): Promise<StackFile> =>
+    loadCheckout({ stack: 'shop', commit, root, programs: '', directory: '', files: [], variables })
+  const loadWorkTree = (): Promise<StackFile> =>
+    loadStackFile([], {
+      ...{ cwd: root, environment: {}, home: undefined, interpolate: true, resolvePaths: true, stack: 'shop' },
+      stdin: () => assert.fail('it reads standard input'),
+      onMissing: (name) => assert.fail(`${name} is not set`),
+      readCommit: () => Promise.resolve(first),
+    })
+  async function digestOf(commit: string): Promise<string> {
+    const file = withImageNames(await load({}, commit), 'shop')
+    return digestStack(file, await digestBuilds(file, 'shop'), undefined)
+  }
+
+  it('has the commit as a variable, unless the user has set that', async () => {
+    writeWeb({ environment: ['SKEP_COMMIT'], build: { args: { VERSION: '${SKEP_COMMIT}' } } })
+    const { web } = (await load()).services
+    assert.deepEqual([web?.environment, web?.build?.args], [{ SKEP_COMMIT: first }, { VERSION: first }])
+    assert.deepEqual((await loadWorkTree()).services['web'], web)
+    assert.deepEqual((await load({ SKEP_COMMIT: 'mine' })).services['web']?.environment, { SKEP_COMMIT: 'mine' })
+    write({ '.env': 'SKEP_COMMIT=file' })
+    assert.deepEqual((await loadWorkTree()).services['web']?.environment, { SKEP_COMMIT: 'file' })
+  })
+
+  it('gives the commit to exactly the Dockerfiles that declare it', async () => {
+    const rows: [string, boolean][] = [
+      ['ARG SKEP_COMMIT', true],
+      ['  arg A=1 SKEP_COMMIT=unknown\r', true],
+      ['ARG A \\\n# why\n  SKEP_COMMIT', true],
+      ['# ARG SKEP_COMMIT', false],
+      ['ARG SKEP_COMMITTER A=$SKEP_COMMIT', false],
+      ['RUN echo \\\n ARG SKEP_COMMIT', false],
+    ]
+    writeWeb({ build: { dockerfile: 'app/Dockerfile' } })
+    for (const [line, isDeclared] of rows) {
+      write({ 'app/Dockerfile': `FROM busybox\n${line}\n` })
+      assert.deepEqual((await load()).services['web']?.build?.args, isDeclared ? { SKEP_COMMIT: first } : undefined)
+      assert.equal((await digestOf(first)) !== (await digestOf(second)), isDeclared, line)
+    }
+    writeWeb({ build: { dockerfile_inline: 'FROM busybox\nARG SKEP_COMMIT', args: { SKEP_COMMIT: 'mine' } } })
+    assert.deepEqual((await load()).services['web']?.build?.args, { SKEP_COMMIT: 'mine' })
+  })
+
+  it('takes the stored variables for a missing .env, but not the logins for registries', async () => {
+    const example = (name: string): string => readFileSync(join('examples/shop', name), 'utf8')
+    const stored = new Map([['DOCKER_AUTH_CONFIG', '{"auths":{}}']])
+    parseEnvFile(example('.env'), '.env', () => undefined, stored)
+    write({ 'compose.yml': example('compose.yml') })
+    const { services } = await load(Object.fromEntries(stored))
+    write({ '.env': example('.env') })
+    assert.deepEqual(services, (await loadWorkTree()).services)
+    assert.equal(services['worker']?.environment?.['SECRET_KEY'], 'only-an-example')
+  })
+
+  it('adds no stored variable to a committed or an optional .env', async () => {
+    writeWeb({ env_file: [{ path: '.env', required: false }] })
+    assert.equal((await load({ KEY: 'stored' })).services['web']?.environment, undefined)
+    writeWeb({ env_file: '.env' })
+    write({ '.env': 'A=1' })
+    assert.deepEqual((await load({ KEY: 'stored' })).services['web']?.environment, { A: '1' })
+  })
+
+  it('names the way out for an env file that nothing stands in for', async () => {
+    writeWeb({ env_file: '.env' })
+    await assert.rejects(load({ DOCKER_AUTH_CONFIG: '{}' }), /"skep stack follow shop --env-file \.env"/)
+    writeWeb({ env_file: 'web/.env' })
+    await assert.rejects(load({ KEY: 'stored' }), /web\/\.env not found\. Commit it, or write "env_file: \.env"/)
+  })
+
+  it('makes a secret of a stored variable', async () => {
+    writeWeb({ secrets: ['key'] }, { secrets: { key: { environment: 'KEY' } } })
+    const file = await load({ KEY: 'stored' })
+    assert.equal(dataOf(file, 'secrets', 'shop', new Mistakes(file.locations)).own[0]?.Data, btoa('stored'))
+  })
+})
