@@ -3,6 +3,7 @@ import { Availability, nodeName, NodeState } from '#model/node.js'
 import { UpdateState, type Service } from '#model/service.js'
 import { autoscaleOf, awakeReplicasMin } from '#model/services/autoscale.js'
 import { defaultMonitorMs, monitorMsOf, steadyAfterMs, trialMsOf } from '#model/services/lasting.js'
+import { mayEnd } from '#model/services/restart-policy.js'
 import * as limits from '#model/services/start-limits.js'
 import { TaskState, isFailure } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
@@ -44,9 +45,9 @@ const refillMaxMs = 1_000
 export function judgeTasks(tx: ReadTx, service: Service, watch: Watch): Verdict {
   const job = isJob(service)
   // A program that has ended well counts unless it was meant to go on.
-  const mayEnd = job || (service.spec.task.restart?.condition ?? 'any') !== 'any'
+  const isEndGood = job || mayEnd(service.spec.task)
   const hasFailed = ({ status: { state } }: Task): boolean =>
-    isFailure(state) || (!mayEnd && state === TaskState.complete)
+    isFailure(state) || (!isEndGood && state === TaskState.complete)
   const monitorMs = watchedMsOf(service)
   const slots = slotsOf(tx, service)
   const needed = countNeeded(service, slots.size)
@@ -54,7 +55,7 @@ export function judgeTasks(tx: ReadTx, service: Service, watch: Watch): Verdict 
   let failure: Verdict | undefined
   let obstacle: string | undefined
   for (const [key, { current, hasOld }] of slots) {
-    const isDone = mayEnd && current.some(({ status }) => status.state === TaskState.complete)
+    const isDone = isEndGood && current.some(({ status }) => status.state === TaskState.complete)
     const up = job ? undefined : current.find((task) => isWanted(task) && isBack(task))
     const failed = current.filter(hasFailed).sort(byStatusTime)
     if (!hasOld && (isDone || up)) counts.up++

@@ -2,6 +2,7 @@ import { must } from '#base/assert.js'
 import type { TaskId } from '#model/ids.js'
 import { FailureAction, UpdateState, type Service, type UpdateConfig } from '#model/service.js'
 import { monitorMsOf } from '#model/services/lasting.js'
+import { mayEnd } from '#model/services/restart-policy.js'
 import { waitingMaxMs } from '#model/services/start-limits.js'
 import { isBack, trafficCheckOf } from '#model/services/traffic.js'
 import { isFailure, TaskState } from '#model/task-state.js'
@@ -82,7 +83,8 @@ const unplacedMaxMs = 120_000
  * One rolling update or rollback of one service, as a state machine without clock or store: `step` reads the tasks and
  * returns what to do next. It behaves as SwarmKit does: `parallelism` slots at once, `delay` after each, every new task
  * is monitored for `monitor` after it started, and the failure action runs as soon as the ratio of failed tasks exceeds
- * the limit. Unlike there, an old task runs on until its replacement has a node and its image.
+ * the limit. Unlike there, an old task runs on until its replacement has a node and its image, and exit code 0 is no
+ * failure of a program that may end.
  */
 export class Rollout {
   private readonly config: UpdateConfig
@@ -287,6 +289,7 @@ export class Rollout {
         task.status.state === TaskState.orphaned
       )
         continue
+      if (task.status.state === TaskState.complete && mayEnd(task.spec)) continue
       const action = this.countFailure(taskId, made.slot, failureOfTask(task))
       if (action) return action
     }

@@ -1,11 +1,16 @@
 import { defaults } from '../defaults.js'
-import { RestartCondition } from '../service.js'
+import { RestartCondition, type TaskSpec } from '../service.js'
 import { TaskState } from '../task-state.js'
 import type { Task } from '../task.js'
 
 /** How long a replacement waits before it starts. */
 export function restartDelayMs(task: Pick<Task, 'spec'>): number {
   return (task.spec.restart?.delayNs ?? defaults.restartDelayNs) / 1e6
+}
+
+/** Whether exit code 0 is a proper end for the program, which is then not started again. */
+export function mayEnd({ restart }: TaskSpec): boolean {
+  return (restart?.condition ?? RestartCondition.any) !== RestartCondition.any
 }
 
 /** Whether the condition allows a replacement, regardless of the attempts. */
