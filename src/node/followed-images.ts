@@ -3,7 +3,7 @@ import { TimeLimit, type Clock } from '#base/clock.js'
 import { messageOf, unavailable } from '#base/errors.js'
 import type { ImageGate } from '#engine/image/image-gate.js'
 import type { Registries } from '#engine/image/registry/registries.js'
-import type { ImageQuery, TagReading } from '#model/images/followed-image.js'
+import type { DigestComparison, ImageQuery, TagReading } from '#model/images/followed-image.js'
 import { parseReference } from '#model/images/image-reference.js'
 import { answerWaitMaxMs } from '#model/questions/question.js'
 import { RegistryError } from '#registry/errors.js'
@@ -15,14 +15,31 @@ import { taskCredentials } from './task-puller.js'
 const readLimitMs = 20_000
 
 /** Asks with the service's login alone, as a task's pull does. */
-export async function readTag(
+export function readTag(
   { registries, clock }: { registries: Pick<Registries, 'digestOf'>; clock: Clock },
   { image, registryAuth }: ImageQuery,
 ): Promise<TagReading> {
+  return askRegistry(clock, (signal) =>
+    registries.digestOf(parseReference(image), taskCredentials(registryAuth, image), signal),
+  )
+}
+
+export function findKnownDigest(
+  { registries, clock }: { registries: Pick<Registries, 'hasSameImages'>; clock: Clock },
+  { image, registryAuth, known, architectures }: DigestComparison,
+): Promise<TagReading> {
+  return askRegistry(clock, async (signal) => {
+    const [reference, credentials] = [parseReference(image), taskCredentials(registryAuth, image)]
+    for (const digest of known)
+      if (await registries.hasSameImages(reference, digest, architectures, credentials, signal)) return digest
+    return reference.digest ?? ''
+  })
+}
+
+async function askRegistry(clock: Clock, read: (signal: AbortSignal) => Promise<string>): Promise<TagReading> {
   using limit = new TimeLimit(clock, readLimitMs, () => unavailable(`it has not answered for ${readLimitMs / 1000} s`))
   try {
-    const digest = await registries.digestOf(parseReference(image), taskCredentials(registryAuth, image), limit.signal)
-    return { digest, error: '' }
+    return { digest: await read(limit.signal), error: '' }
   } catch (thrown) {
     const refusal = thrown instanceof Error && thrown.cause instanceof RegistryError ? thrown.cause : undefined
     const retryAfterMs = refusal?.retryAfterMs ?? (refusal?.status === 429 ? 0 : undefined)

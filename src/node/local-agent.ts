@@ -63,7 +63,7 @@ import { DiskHealth, probeDisk } from './disk-health.js'
 import { offersOf } from './host-offers.js'
 import { HostWatch } from './host-watch.js'
 import { SwarmImages } from './images/swarm-images.js'
-import { admitImage, readTag } from './followed-images.js'
+import { admitImage, findKnownDigest, readTag } from './followed-images.js'
 import { MoveImages } from './move-images.js'
 import { SpaceWatch } from './space-watch.js'
 import { TaskDataParts } from './task-data-parts.js'
@@ -224,6 +224,7 @@ export class LocalAgent implements AgentSide, Disposable {
     })
     this.answers.set(questions.moveImage, (image) => this.moveImages.fetch(image))
     this.answers.set(questions.tagDigest, (query) => readTag({ registries, clock: deps.clock }, query))
+    this.answers.set(questions.knownDigest, (query) => findKnownDigest({ registries, clock: deps.clock }, query))
     this.answers.set(questions.admitImage, (query) =>
       admitImage({ moveImages: this.moveImages, puller: this.puller, gate: deps.parts.gate }, query),
     )

@@ -146,7 +146,7 @@ class ImageFollower implements LoopHandler {
     const stack = stackOf(service)
     if (service.failedDigests?.digests.includes(digest))
       return {
-        level: 'warning',
+        level: 'problem',
         cause: 'it has failed before, or was rolled back',
         remedy: `Push a fixed image. To try this one again, run "${updateCommand(service, tag)}".`,
       }

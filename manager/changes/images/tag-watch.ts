@@ -1,8 +1,16 @@
 import { conflict, messageOf, unavailable } from '#base/errors.js'
-import { followedTagOf, followLabel, parseFollow, type ImageQuery } from '#model/images/followed-image.js'
+import {
+  digestOfSpec,
+  followedTagOf,
+  followLabel,
+  parseFollow,
+  type ImageQuery,
+  type TagReading,
+} from '#model/images/followed-image.js'
 import { canonicalName, parseReference } from '#model/images/image-reference.js'
+import { architecturesOf } from '#model/images/platform.js'
 import { parseSchedule, type Schedule } from '#model/jobs/cron.js'
-import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
+import { ask, canAnswer, type AskDeps, type Question } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { Service } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
@@ -23,6 +31,7 @@ const clockCheckPeriodMs = 15 * 60_000
 export interface Watched {
   /** A change of this makes all the rest outdated. */
   readonly basis: string
+  readonly serviceId: string
   readonly tag: string
   readonly query: ImageQuery
   /** Equal for the services that share a question. A login must not answer for a service that lacks it. */
@@ -34,7 +43,10 @@ export interface Watched {
   readAtMs?: number
   /** The next time of the schedule after that. */
   dueAtMs: number
+  /** The tag's digest, or the one that the service has or has given up, if that leads to the same images. */
   digest?: string
+  /** The question that has led to `digest`, so that an index is read once, and not at each time of the schedule. */
+  comparison?: string
   error?: string | undefined
 }
 
@@ -101,31 +113,63 @@ export class TagWatch {
     return (this.limitedUntilMs.get(account) ?? -Infinity) - this.deps.clock.monotonicMs()
   }
 
+  private async read(first: Watched, signal: AbortSignal): Promise<void> {
+    const { store, clock } = this.deps
+    // A service that is deployed meanwhile may get a newer digest than this answer has.
+    const [askers, readAtMs] = [this.listDue(first.key), clock.nowMs()]
+    const latest = await this.askManager(first, questions.tagDigest, first.query, signal)
+    const view = store.view()
+    const architectures = architecturesOf(view.list('node'))
+    const answers = new Map(askers.map(({ comparison, digest }) => [comparison, digest]))
+    const readings = new Map<Watched, Pick<Watched, 'digest' | 'comparison'>>()
+    for (const one of askers) {
+      const known = knownDigestsOf(view.get('service', one.serviceId))
+      const comparison = JSON.stringify([latest, known, architectures])
+      const query = { ...one.query, image: `${one.tag}@${latest}`, known, architectures }
+      const digest =
+        known.length === 0 || known.includes(latest)
+          ? latest
+          : (answers.get(comparison) ?? (await this.askManager(one, questions.knownDigest, query, signal)))
+      answers.set(comparison, digest)
+      readings.set(one, { digest, comparison })
+    }
+    // Services that share a digest get the next one together, in one revision.
+    for (const [one, reading] of readings)
+      Object.assign(one, reading, { error: undefined, readAtMs, dueAtMs: one.schedule.nextAfter(readAtMs) })
+  }
+
   /** Only managers are asked: a worker could name any digest, and have its own program run with the service's secrets. */
-  private async read({ key, query, account }: Watched, signal: AbortSignal): Promise<void> {
+  private async askManager<Body>(
+    { key, account }: Watched,
+    question: Question<Body, TagReading>,
+    body: Body,
+    signal: AbortSignal,
+  ): Promise<string> {
     const { store, clock } = this.deps
     if (this.limitedForMs(account) > 0) throw unavailable('the registry has asked for a pause in requests')
     const managers = store
       .view()
       .managers()
-      .filter((node) => canAnswer(node, questions.tagDigest))
+      .filter((node) => canAnswer(node, question))
     const node = managers[this.jobs.failuresOf(key) % managers.length]
     if (!node) throw unavailable('no manager is ready to ask the registry')
-    // A service that is deployed meanwhile may get a newer digest than this answer has.
-    const [askers, readAtMs] = [this.listDue(key), clock.nowMs()]
-    const { digest, error, retryAfterMs } = await ask(this.deps, node.id, questions.tagDigest, query, signal)
+    const { digest, error, retryAfterMs } = await ask(this.deps, node.id, question, body, signal)
     if (retryAfterMs !== undefined)
       this.limitedUntilMs.set(account, clock.monotonicMs() + Math.max(pauseMinMs, retryAfterMs))
     if (error !== '') throw conflict(error)
-    for (const one of askers)
-      Object.assign(one, { digest, error: undefined, readAtMs, dueAtMs: one.schedule.nextAfter(readAtMs) })
+    return digest
   }
+}
+
+/** An image that has failed must not come back under the digest of another index. */
+function knownDigestsOf(service: Service | undefined): string[] {
+  return [digestOfSpec(service?.spec), service?.failedDigests?.digests.at(-1) ?? ''].filter((digest) => digest !== '')
 }
 
 const backoffMs = (failures: number): number => Math.min(pauseMaxMs, pauseMinMs * 2 ** (failures - 1))
 
 /** Undefined if the service has no tag to follow, or a wrong label from an older manager, which is a fault of its own. */
-function watch(tx: ReadTx, { spec }: Service, known: Watched | undefined): Watched | undefined {
+function watch(tx: ReadTx, { id, spec }: Service, known: Watched | undefined): Watched | undefined {
   const { image, registryAuth } = spec.task.container ?? {}
   const text = spec.labels[followLabel] ?? ''
   // The tag may have moved on by the time that a hold ends.
@@ -138,6 +182,7 @@ function watch(tx: ReadTx, { spec }: Service, known: Watched | undefined): Watch
     const reference = parseReference(tag)
     return {
       basis,
+      serviceId: id,
       tag,
       query: { image: tag, registryAuth },
       key: `${canonicalName(reference)} ${registryAuth ?? ''}`,

@@ -64,6 +64,13 @@ export interface ImageQuery {
   registryAuth?: string | undefined
 }
 
+/** Asks whether the digest of `image` only stands for the same images as a digest that a service has or had. */
+export interface DigestComparison extends ImageQuery {
+  known: string[]
+  /** As nodes report them. */
+  architectures: string[]
+}
+
 /** The digest behind a tag, or else why the registry has not given it. */
 export interface TagReading {
   digest: string

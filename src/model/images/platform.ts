@@ -1,4 +1,5 @@
 import { invalid } from '#base/errors.js'
+import type { Node } from '../node.js'
 
 /** A platform as users write it. The host's values replace missing ones. */
 export interface WrittenPlatform {
@@ -75,4 +76,9 @@ export function platformConstraints(text: string): string[] {
     ...(os === undefined ? [] : [`node.platform.os==${os}`]),
     ...(architecture === undefined ? [] : [`node.platform.arch==${machine ?? architecture}`]),
   ]
+}
+
+/** The architectures that these nodes report, sorted, and each once. */
+export function architecturesOf(nodes: readonly Pick<Node, 'description'>[]): string[] {
+  return [...new Set(nodes.flatMap(({ description }) => description?.platform.architecture || []))].sort()
 }

@@ -1,5 +1,5 @@
 import { complete, count, flag, fraction, listOf, maybe, oneOf, orNull, text } from '../schema/json-check.js'
-import type { ImageQuery, TagReading } from '../images/followed-image.js'
+import type { DigestComparison, ImageQuery, TagReading } from '../images/followed-image.js'
 import type { KeepImageRequest } from '../images/pinned-image.js'
 import type { LoginCheck } from '../images/registry-login.js'
 import type { VolumeRemoval } from '../stacks/stack.js'
@@ -15,6 +15,7 @@ const question = <Body, Answer>(declaration: Question<Body, Answer>): Question<B
  * use the same kinds and forms. So a field that is added must be optional, and the other side may ignore it.
  */
 const volumeRemoval = complete<VolumeRemoval>({ name: text, error: text, isNeeded: maybe(flag) })
+const tagReading = json(complete<TagReading>({ digest: text, error: text, retryAfterMs: maybe(fraction) }), 4096)
 
 export const questions = {
   /** The node's time. */
@@ -67,7 +68,22 @@ export const questions = {
     kind: 'tag-digest',
     timeoutMs: 30_000,
     body: json(complete<ImageQuery>({ image: text, registryAuth: maybe(text) })),
-    answer: json(complete<TagReading>({ digest: text, error: text, retryAfterMs: maybe(fraction) }), 4096),
+    answer: tagReading,
+  }),
+  /** The first of the known digests that leads to the same images as the image's own, or else that one. */
+  knownDigest: question({
+    kind: 'known-digest',
+    since: '0.5.0',
+    timeoutMs: 30_000,
+    body: json(
+      complete<DigestComparison>({
+        image: text,
+        registryAuth: maybe(text),
+        known: listOf(text),
+        architectures: listOf(text),
+      }),
+    ),
+    answer: tagReading,
   }),
   /** Has the node get an image, and fails unless its policies let the image run. `limit` is that of vulnerabilities. */
   admitImage: question({

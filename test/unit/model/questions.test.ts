@@ -38,6 +38,11 @@ const released: Record<keyof typeof questions, [kind: string, body: string, answ
   keepImage: ['keep-image', `{"id":"${id}","name":"web:1","service":"web"}`, ''],
   checkLogin: ['check-login', '{"stack":"shop","image":"web:1","registryAuth":"e30="}', ''],
   tagDigest: ['tag-digest', '{"image":"web:1","registryAuth":"e30="}', '{"digest":"","error":"e","retryAfterMs":5}'],
+  knownDigest: [
+    'known-digest',
+    `{"image":"web:1@${id}","registryAuth":"e30=","known":["${id}"],"architectures":["x86_64"]}`,
+    `{"digest":"${id}","error":""}`,
+  ],
   admitImage: ['admit-image', '{"image":"web:1","registryAuth":"e30=","limit":"high"}', ''],
   moveImage: [
     'volume-move-image',

@@ -25,6 +25,7 @@ import { pullImage, type PullDeps } from './pull.js'
 import { repositorySource } from './pull-source.js'
 import type { ProxySettings } from '#registry/proxies.js'
 import { contentToPush, mountSources, pushImage, type PushDeps, type PushedContent } from './push.js'
+import { hasSameImages } from './same-images.js'
 import { hasNoIndex, searchCatalogue, searchIndex } from './search.js'
 import { listTags } from './tags.js'
 import { dropBody, Transport } from '#registry/transport.js'
@@ -243,6 +244,20 @@ export class Registries implements Disposable {
     const { path, tag = '' } = withDefaultTag(reference)
     return this.withReadClient(reference, credentials, signal, (client) =>
       checkManifest(client, path, tag, signal, true),
+    )
+  }
+
+  /** Whether the reference's digest and another one lead to the same images on these architectures. Throws like `pull`. */
+  hasSameImages(
+    reference: Reference,
+    otherDigest: string,
+    architectures: readonly string[],
+    credentials: Credentials,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const { path, digest = '' } = reference
+    return this.withReadClient(reference, credentials, signal, (client) =>
+      hasSameImages((one) => fetchManifest(client, path, one, signal), [digest, otherDigest], architectures),
     )
   }
 

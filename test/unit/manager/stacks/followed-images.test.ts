@@ -54,6 +54,31 @@ describe('a followed image', function () {
     )
   })
 
+  it('is not new if its index has changed only for other platforms, and is compared once', async () => {
+    await using shop = await startFollowing()
+    const { deploy, registry, push, versions, control } = shop
+    await deploy({ services: [following('web'), following('worker'), following('told', '1', 'report @every 1m')] })
+    registry.sameAs = { 2: '1' }
+    await push('2', 4)
+    assert.deepEqual([versions(), shop.faults(), registry.comparisons], ['1', '', 1])
+    assert.equal((await control.getStack('shop')).revisions.length, 1)
+    await push('3')
+    assert.deepEqual(['web', 'worker'].map(versions), ['3', '3'])
+  })
+
+  it('is a problem after a rollback, and does not come back in another index', async () => {
+    await using shop = await startFollowing()
+    const { deploy, registry, push, versions, control } = shop
+    await deploy({ services: [following('web', '1', 'deploy @every 1m', { ...(update && { update }) })] })
+    await push('a', 4)
+    assert.deepEqual([versions(), shop.levels()], ['1', ['problem']])
+    const { revisions } = await control.getStack('shop')
+    registry.sameAs = { b: 'a' }
+    await push('b', 4)
+    assert.equal((await control.getStack('shop')).revisions.length, revisions.length)
+    assert.match(shop.faults(), /has failed before/)
+  })
+
   it('is deployed only at the time of its schedule, also by a new leader', async () => {
     await using shop = await startFollowing()
     const { deploy, registry, versions, manager } = shop

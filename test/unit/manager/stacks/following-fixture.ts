@@ -2,7 +2,7 @@ import { StatusError } from '#base/errors.js'
 import { imageFollowLoop } from '#manager/changes/images/follow-loop.js'
 import { sourceFaults } from '#manager/monitoring/problems/source-faults.js'
 import { sourceLoop } from '#manager/sources/source-loop.js'
-import type { ImageQuery, TagReading } from '#model/images/followed-image.js'
+import type { DigestComparison, TagReading } from '#model/images/followed-image.js'
 import type { AskNode } from '#model/questions/question.js'
 import type { ServiceSpec } from '#model/service.js'
 import { testNode } from '#test/support/cluster/manager-loops.js'
@@ -37,13 +37,22 @@ export async function startFollowing() {
     failure: undefined as Omit<TagReading, 'digest'> | undefined,
     refusal: '',
     asked: [] as string[],
+    /** For a version, the earlier one that has the same images for the swarm's platforms. */
+    sameAs: {} as Record<string, string>,
+    comparisons: 0,
     onPull: async (): Promise<unknown> => undefined,
   }
   const askNode: AskNode = async (nodeId, kind, body) => {
-    const { image, registryAuth = '' } = JSON.parse(Buffer.from(body).toString()) as ImageQuery
+    const { image, registryAuth = '', known } = JSON.parse(Buffer.from(body).toString()) as DigestComparison
     if (kind === 'tag-digest') {
       registry.asked.push(`${nodeId} ${image} ${registryAuth}`.trim())
       return Buffer.from(JSON.stringify({ digest: digest(registry.version), error: '', ...registry.failure }))
+    }
+    if (kind === 'known-digest') {
+      registry.comparisons++
+      const version = image.slice(-1)
+      const same = known.find((one) => one.endsWith(registry.sameAs[version] ?? version))
+      return Buffer.from(JSON.stringify({ digest: same ?? digest(version), error: '' }))
     }
     await registry.onPull()
     if (registry.refusal !== '') throw new StatusError('forbidden', registry.refusal)
@@ -96,6 +105,7 @@ export async function startFollowing() {
         .running(name)
         .map((image) => image?.at(-1))
         .join(),
+    levels: () => loop.listFaults().map(({ level }) => level),
     faults: () =>
       loop
         .listFaults()
