@@ -183,7 +183,15 @@ export async function startDaemon(
       clock,
       log: log.child({ part: 'api' }),
     })
-    const git = daemonGitHost({ dataRoot, execRoot, proxies: proxySettings(config, process.env), clock, ids, log })
+    const git = daemonGitHost({
+      builds: parts.engine.context.builds,
+      dataRoot,
+      execRoot,
+      proxies: proxySettings(config, process.env),
+      clock,
+      ids,
+      log,
+    })
     const swarm: SwarmNode = new SwarmNode({
       dataRoot: config['data-root'],
       engineId: id,

@@ -308,6 +308,7 @@ export async function openHostParts(
   await volumeArchives.recover()
   const builder = await Builder.open({
     engine,
+    builds: engine.context.builds,
     store: imageStore,
     gate,
     files: fileThreads,

@@ -77,6 +77,9 @@ function isYes(name: string, value: string): boolean {
   throw invalid(`invalid value for ${name} in the address of a git repository: ${value}`)
 }
 
+/** The variable with commands for the shell that starts git. */
+export const beforeGitVariable = 'SKEP_BEFORE_GIT'
+
 /** The current commit for an address. Throws `invalid` if there is none, and `unsupported` without git. */
 export async function resolveCommit(
   { remote, ref, commit: expected }: GitAddress,
@@ -174,7 +177,12 @@ async function git(
   let result
   try {
     // In blocks of 512 bytes. Larger files are not written.
-    const limited = ['-c', 'ulimit -f "$0" && exec git "$@"', String(fileBytesMax / 512), ...args]
+    const limited = [
+      '-c',
+      `eval "$${beforeGitVariable}"; ulimit -f "$0" && exec git "$@"`,
+      String(fileBytesMax / 512),
+      ...args,
+    ]
     const options = { env: variables, signal: limit, ...(cwd !== undefined && { cwd }) }
     // Windows, where the command line fetches Compose files, has neither that shell nor such a limit.
     result = await (isWindows() ? exec('git', args, options) : exec('/bin/sh', limited, options))

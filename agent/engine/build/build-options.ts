@@ -4,6 +4,7 @@ import type { BuildMessage, BuildOptions } from '#model/engine-api/build.js'
 import type { Engine } from '../containers/engine.js'
 import type { ImageGate } from '../image/image-gate.js'
 import type { ImageStore } from '../image/image-store.js'
+import type { BuildGroup } from '../runtime/cgroup/build-group.js'
 import type { BuildCache } from './cache/build-cache.js'
 import type { ImageDigests } from './copy/copy-source.js'
 import type { BuildFiles } from './copy/file-work.js'
@@ -29,6 +30,8 @@ export type Emit = (message: BuildMessage) => Promise<void>
 /** The parts that a build needs. */
 export interface BuildDeps {
   engine: Engine
+  /** The engine's, for commands that run without a container. */
+  builds?: BuildGroup
   store: ImageStore
   /** Every image from outside of the build passes it. The containers of steps are not checked again. */
   gate: ImageGate

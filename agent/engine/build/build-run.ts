@@ -375,6 +375,7 @@ export class BuildRun {
     if (onlyCached) throw new NotCachedError()
     const access = {
       proxies: this.deps.proxies,
+      builds: this.deps.builds,
       limits: this.options.limits,
       ...(session !== undefined && { session: () => this.deps.sessions.find(session, this.signal) }),
     }

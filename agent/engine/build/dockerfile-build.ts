@@ -243,9 +243,10 @@ export class DockerfileBuild {
   private remoteOptions(): RemoteOptions {
     const { signal } = this
     const { session, args, limits } = this.request.options
-    const { proxies, sessions } = this.builder.deps
+    const { proxies, builds, sessions } = this.builder.deps
     return {
       proxies,
+      builds,
       limits,
       keepGitDir: ['1', 'true'].includes(args['BUILDKIT_CONTEXT_KEEP_GIT_DIR'] ?? ''),
       ...(session !== undefined && { session: () => sessions.find(session, signal) }),

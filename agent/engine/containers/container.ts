@@ -1,5 +1,6 @@
 import type { Timer } from '#base/clock.js'
 import { Sequencer } from '#base/sequencer.js'
+import type { BuildMember } from '../runtime/cgroup/build-member.js'
 import type { ContainerRecord } from './container-record.js'
 import { assertTransition, hasProcesses, type ContainerStatus } from './container-state.js'
 import type { AttachHub } from './io/attach-hub.js'
@@ -37,6 +38,8 @@ export class Container {
   isTakenDown = false
   /** Whether it has no record in the state database, and goes with the daemon. */
   isTemporary = false
+  /** Set while it runs a command of a build. */
+  build: BuildMember | undefined
   /** Whether a restart was requested, so that a container with `--rm` stays when it ends. */
   staysAfterExit = false
   /** Set while a user restarts it. Resolves when that has succeeded or failed. */

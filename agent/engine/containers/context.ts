@@ -19,6 +19,7 @@ import type { StatsSampler } from './view/stats-sampler.js'
 import type { LogPlugins } from '../log-drivers/plugins.js'
 import type { DnsSettings } from '../network/dns/resolv-conf.js'
 import type { AppArmor } from '../runtime/apparmor.js'
+import type { BuildGroup } from '../runtime/cgroup/build-group.js'
 import type { Cgroups } from '../runtime/cgroup/cgroup.js'
 import type { EndedGroups } from '../runtime/cgroup/ended-groups.js'
 import type { MigrationWarmer } from '../runtime/cgroup/migration-warmer.js'
@@ -146,6 +147,7 @@ export interface EngineContext {
   appArmor: AppArmor
   cgroups: Cgroups
   pressure: PressureWatch
+  builds: BuildGroup
   endedGroups: EndedGroups
   migrationWarmer: MigrationWarmer
   exitWatch: ExitWatch

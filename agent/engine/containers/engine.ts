@@ -39,7 +39,7 @@ import { readLogFrames, readLogs } from './io/logs.js'
 import { flushPendingSave } from './late-record.js'
 import { admitContainer } from './life/admission.js'
 import { createContainer, type CreateOptions } from './life/create.js'
-import { reserveForHost, watchPressure } from './life/host-pressure.js'
+import { openBuildGroup, reserveForHost, watchPressure } from './life/host-pressure.js'
 import { handleExit } from './life/exit.js'
 import { longestStopSeconds, stopWithHost } from './life/host-stop.js'
 import { handleOutOfMemory } from './life/out-of-memory.js'
@@ -172,6 +172,7 @@ export class Engine implements AsyncDisposable {
       onProcess,
       cgroups,
       pressure: watchPressure(() => context, shared.host, shared.clock),
+      builds: openBuildGroup(() => context, { ...shared, cgroups, settings: allSettings }),
       endedGroups: new EndedGroups(cgroups, { clock: shared.clock, log }),
       migrationWarmer: new MigrationWarmer(ownGroupFile(cgroupMode), shared.clock),
       exitWatch: new ExitWatch(
@@ -247,6 +248,7 @@ export class Engine implements AsyncDisposable {
     this.context.stats.close()
     for (const container of store.all()) container.hub?.end()
     await this.context.endedGroups[Symbol.asyncDispose]()
+    this.context.builds[Symbol.dispose]()
     this.context.cgroups.removeIfEmpty(settings.cgroupParent ?? paths.cgroupParent)
     this.context.startNamespaces[Symbol.dispose]()
     this.context.migrationWarmer[Symbol.dispose]()

@@ -6,7 +6,7 @@ import type { GitHost } from '#manager/sources/git-host.js'
 import { removeTree } from '#sys/remove-tree.js'
 import type { SandboxedGitHostDeps } from './sandboxed-git-host.js'
 
-interface DaemonGitHostDeps extends Pick<SandboxedGitHostDeps, 'proxies' | 'clock' | 'ids'> {
+interface DaemonGitHostDeps extends Pick<SandboxedGitHostDeps, 'builds' | 'proxies' | 'clock' | 'ids'> {
   dataRoot: string
   execRoot: string
   log: Logger

@@ -2,11 +2,9 @@ import { unavailable } from '#base/errors.js'
 import { parseRepositoryAddress } from '#model/stacks/repository-address.js'
 import type { Repository } from '#model/stacks/stack-source.js'
 import { Proxies, type ProxySettings } from '#registry/proxies.js'
-import { runInSandbox, sandboxUid, type SandboxEnd } from './sandbox.js'
+import { runInSandbox, sandboxUid, type Sandbox, type SandboxEnd } from './sandbox.js'
 
-export interface GitDeps {
-  /** See `Sandbox`. */
-  mountPoint: string
+export interface GitDeps extends Pick<Sandbox, 'mountPoint' | 'builds'> {
   proxies: ProxySettings
 }
 
@@ -35,7 +33,7 @@ const messageLengthMax = 400
 
 /** Runs git in a sandbox, with the credentials of one repository and no settings of the host. */
 export function runGit(
-  { mountPoint, proxies }: GitDeps,
+  { mountPoint, builds, proxies }: GitDeps,
   repository: Repository,
   { args, url = '', folder, fileBytesMax = 0, outputBytesMax = 1024 ** 2 }: GitCall,
   signal: AbortSignal,
@@ -43,6 +41,7 @@ export function runGit(
   return runInSandbox(
     {
       mountPoint,
+      builds,
       command: ['git', ...args],
       mounts: { ...Object.fromEntries(networkFiles.map((path) => [path, path])), ...(folder && { '/work': folder }) },
       files: filesOf(repository),

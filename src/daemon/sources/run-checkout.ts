@@ -9,10 +9,9 @@ import type { CheckoutRequest } from '#manager/sources/git-host.js'
 import { userNameOf } from '#model/access/actor.js'
 import { checkoutVerb, type CheckoutOrder, type CheckoutReply, type DeployOrder } from '#model/stacks/checkout.js'
 import { gitFollower } from '#model/stacks/stack-source.js'
-import { programsFolder, runInSandbox, sandboxUid } from './sandbox.js'
+import { programsFolder, runInSandbox, sandboxUid, type Sandbox } from './sandbox.js'
 
-export interface CheckoutPlace {
-  mountPoint: string
+export interface CheckoutPlace extends Pick<Sandbox, 'mountPoint' | 'builds'> {
   /** The directory with the files of the commit. */
   tree: string
   commit: string
@@ -36,7 +35,7 @@ const passingKinds: readonly ErrorKind[] = [
  */
 export async function runOnCheckout(
   { stack, settings: { directory, files, variables } }: CheckoutRequest,
-  { mountPoint, tree, commit }: CheckoutPlace,
+  { mountPoint, builds, tree, commit }: CheckoutPlace,
   deployment: { order: DeployOrder; socket: string } | undefined,
   signal: AbortSignal,
 ): Promise<Exclude<CheckoutReply, { error: string }>> {
@@ -49,6 +48,7 @@ export async function runOnCheckout(
   const { code, stdout, stderr } = await runInSandbox(
     {
       mountPoint,
+      builds,
       command: [node, '--', skep, '--host', `unix://${socketInside}`, 'stack', checkoutVerb],
       mounts: {
         [node]: process.execPath,

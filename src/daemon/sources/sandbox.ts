@@ -2,6 +2,7 @@ import { existsSync, lstatSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { unavailable } from '#base/errors.js'
 import { joinWords } from '#base/words.js'
+import type { BuildGroup } from '#engine/runtime/cgroup/build-group.js'
 import { startProgram } from '#engine/volume/programs.js'
 
 /** The user and group id of all that reads a repository. It has no account, like the HTTP proxy's, which is the next. */
@@ -14,11 +15,14 @@ const programFolders = ['usr', 'bin', 'sbin', 'lib', 'lib64']
 const memoryBytesMax = 1024 ** 3
 const setUpFailed = 125
 const noSuchProgram = 127
+const killed = 137
 
 /** One command that runs without root, and sees of the host only its programs and what is listed here. */
 export interface Sandbox {
   /** An empty directory of the host. Sandboxes can share it, because each has its own mounts. */
   mountPoint: string
+  /** The command counts as a build of this group. */
+  builds?: BuildGroup | undefined
   command: readonly string[]
   /** Paths of the host by their paths inside. Those that do not exist are left out. */
   mounts: Readonly<Record<string, string>>
@@ -48,7 +52,9 @@ export async function runInSandbox(sandbox: Sandbox, signal: AbortSignal): Promi
   const { command, files = {}, input, hasNetwork, outputBytesMax } = sandbox
   // As a slave, the namespace keeps no volume mounted that the host has released.
   const namespaces = ['unshare', '--mount', '--propagation=slave', '--ipc', ...(hasNetwork ? [] : ['--net'])]
-  const { child, ended } = startProgram([...namespaces, 'sh', '-c', scriptOf(sandbox), 'sh', ...command], {
+  await using member = await sandbox.builds?.join()
+  const script = `${member?.prepareShell() ?? ''}${scriptOf(sandbox)}`
+  const { child, ended } = startProgram([...namespaces, 'sh', '-c', script, 'sh', ...command], {
     descriptors: [input === undefined ? 'ignore' : 'input', 'output', 'output'],
     env: {
       ...sandbox.env,
@@ -69,6 +75,9 @@ export async function runInSandbox(sandbox: Sandbox, signal: AbortSignal): Promi
   const { code, messages } = await ended
   signal.throwIfAborted()
   if (bytes > outputBytesMax) return { code: null, stdout: '', stderr: messages }
+  // Another build may be to blame, so this says nothing about the commit.
+  const shortage = code === 0 ? undefined : member?.findShortage(code === null || code === killed)
+  if (shortage) throw unavailable(`the leader's work on the repository has failed: ${shortage.reason}`)
   if (code === noSuchProgram)
     throw unavailable(`a program is missing on the leader. Install it on all managers: ${messages}`)
   if (code === setUpFailed || code === null)

@@ -55,7 +55,7 @@ export class SandboxedGitHost implements GitHost {
   }
 
   async checkOut(request: CheckoutRequest, signal: AbortSignal): Promise<Checkout> {
-    const { clock, mountPoint } = this.deps
+    const { clock, mountPoint, builds } = this.deps
     const id = this.deps.ids.hexId().slice(0, 12)
     const folder = join(this.deps.checkouts, id)
     const tree = join(folder, 'tree')
@@ -71,7 +71,7 @@ export class SandboxedGitHost implements GitHost {
         unavailable(`fetching the commit took more than ${fetchMinutesMax} minutes`),
         (limit) => new TreeFetcher(this.deps, request, folder, limit).fetch(),
       )
-      const place = { mountPoint, tree, commit }
+      const place = { mountPoint, builds, tree, commit }
       return {
         commit,
         subject,

@@ -48,9 +48,10 @@ export async function scanWith(
     { temporary: true },
   )
   try {
-    const exitCode = await runToEnd(engine, id, emit, signal)
+    const { exitCode, reason } = await runToEnd(engine, id, emit, signal)
     signal.throwIfAborted()
-    if (exitCode !== 0) throw invalid(`the SBOM generator ${name} ended with exit code ${exitCode}`)
+    if (exitCode !== 0)
+      throw invalid(`the SBOM generator ${name} ended with exit code ${exitCode}${reason ? `: ${reason}` : ''}`)
   } finally {
     await engine.remove(id, { force: true, volumes: true, link: false })
   }

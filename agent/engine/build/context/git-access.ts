@@ -4,12 +4,15 @@ import { join } from 'node:path'
 import { invalid } from '#base/errors.js'
 import type { BuildLimits } from '#model/engine-api/build.js'
 import type { Proxies } from '#registry/proxies.js'
+import type { BuildGroup } from '../../runtime/cgroup/build-group.js'
 import { serveAgent } from './agent-socket.js'
 import type { BuildSession } from './session.js'
 
 /** Credentials for git. */
 export interface GitAccess {
   proxies: Proxies
+  /** Without it, git runs in the daemon's cgroup. */
+  builds?: BuildGroup | undefined
   /** With limits, git follows no redirects, and ssh gets neither the keys nor the settings of the daemon's user. */
   limits?: Pick<BuildLimits, 'checkDownload'> | undefined
   /** The client's session, which may provide tokens and an ssh agent. */

@@ -8,7 +8,7 @@ import type { BuildCache } from '../cache/build-cache.js'
 import { fetchToFile, type Download } from './fetch-url.js'
 import { resolveInRoot } from '../../snapshot/resolve-in-root.js'
 import { gitEnvironment, type GitAccess } from './git-access.js'
-import { checkOut, resolveCommit, type GitAddress } from '#sys/git-source.js'
+import { beforeGitVariable, checkOut, resolveCommit, type GitAddress } from '#sys/git-source.js'
 
 /** Larger files need RUN. */
 export const downloadBytesMax = 16 * 1024 ** 3
@@ -101,10 +101,18 @@ export async function fetchGit(
   const checkRemote = (remote: string): void => access.limits?.checkDownload(remote)
   checkRemote(address.remote)
   await using environment = await gitEnvironment(address.remote, access)
-  const commit = await resolveCommit(address, environment.variables, signal)
+  await using member = await access.builds?.join()
+  const variables = { ...environment.variables, [beforeGitVariable]: member?.prepareShell() ?? '' }
+  const explain = (thrown: unknown): never => {
+    const shortage = signal.aborted ? undefined : member?.findShortage(false)
+    throw shortage ? invalid(`git has failed: ${shortage.reason}`, thrown) : thrown
+  }
+  const commit = await resolveCommit(address, variables, signal).catch(explain)
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   const files = join(folder, 'repository')
-  await checkOut(address, commit, files, address.keepGitDir ?? keepGitDir, environment.variables, signal, checkRemote)
+  await checkOut(address, commit, files, address.keepGitDir ?? keepGitDir, variables, signal, checkRemote).catch(
+    explain,
+  )
   const contextPath = resolveInRoot(files, address.folder)
   if (lstatSync(contextPath, { throwIfNoEntry: false })?.isDirectory() !== true)
     throw invalid(`the repository has no directory ${JSON.stringify(address.folder)}`)

@@ -112,10 +112,10 @@ export async function commandStep(
         makeFoldersAbove(folder, missingPoints)
       }
       if (prepared.secretEnv.length > 0) engine.find(id).secretEnv = prepared.secretEnv
-      const exitCode = await runToEnd(engine, id, emit, signal)
+      const { exitCode, reason } = await runToEnd(engine, id, emit, signal)
       signal.throwIfAborted()
       if (!(command.exitCodes.length === 0 ? [0] : command.exitCodes).includes(exitCode))
-        throw new BuildCommandError(command.words.join(' '), exitCode)
+        throw new BuildCommandError(command.words.join(' '), exitCode, reason)
       const { upper, lowers } = snapshots.view(id)
       removeEmptyMountPoints(upper, missingPoints)
       if (isRootKept)

@@ -1,4 +1,5 @@
 import { onAbort } from '#base/abort.js'
+import { invalid } from '#base/errors.js'
 import { StringDecoder } from 'node:string_decoder'
 import type { Engine } from '../../containers/engine.js'
 import type { Emit } from '../build-options.js'
@@ -6,10 +7,35 @@ import { stepEvent } from '../stages/stage-steps.js'
 import type { HostConfig } from '#model/engine-api/container.js'
 import type { CreateRequest } from '#model/engine-api/create.js'
 
-/**
- * Runs a container until it exits, with its output as progress. Returns its exit code. Cancelling the build stops it.
- */
-export async function runToEnd(engine: Engine, containerId: string, emit: Emit, signal: AbortSignal): Promise<number> {
+const killedExitCode = 137
+
+export interface CommandEnd {
+  exitCode: number
+  /** Set if it has run out of memory or processes. */
+  reason?: string
+}
+
+/** Runs a container of a build until it exits, with its output as progress. Cancelling the build stops it. */
+export async function runToEnd(engine: Engine, id: string, emit: Emit, signal: AbortSignal): Promise<CommandEnd> {
+  const container = engine.find(id)
+  const { CgroupParent: parent = '', Memory: memoryBytes = 0 } = container.record.hostConfig
+  await using member = await engine.context.builds.join({ id, parent, memoryBytes })
+  container.build = member
+  try {
+    const exitCode = await runAttached(engine, id, emit, signal)
+    const shortage = member.findShortage(exitCode === killedExitCode)
+    if (!shortage) return { exitCode }
+    return { exitCode: exitCode === 0 && shortage.isFatal ? killedExitCode : exitCode, reason: shortage.reason }
+  } catch (thrown) {
+    const shortage = signal.aborted ? undefined : member.findShortage(false)
+    throw shortage ? invalid(`the command cannot start: ${shortage.reason}`, thrown) : thrown
+  } finally {
+    container.build = undefined
+  }
+}
+
+async function runAttached(engine: Engine, containerId: string, emit: Emit, signal: AbortSignal): Promise<number> {
+  signal.throwIfAborted()
   const session = await engine.attach(containerId, {
     stdin: false,
     stdout: true,

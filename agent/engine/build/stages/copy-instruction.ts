@@ -197,7 +197,12 @@ async function itemsOf(
         git,
         keepGitDir,
         around.newFolder(),
-        { proxies: around.deps.proxies, session: around.session, limits: around.options.limits },
+        {
+          proxies: around.deps.proxies,
+          builds: around.deps.builds,
+          session: around.session,
+          limits: around.options.limits,
+        },
         around.signal,
       )
       if (checksum !== undefined && !commit.startsWith(stage.expand(checksum)))

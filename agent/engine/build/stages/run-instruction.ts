@@ -117,11 +117,11 @@ export async function runInstruction(stage: StageBuilder, instruction: Instructi
     }
     if (prepared.secretEnv.length > 0) engine.find(id).secretEnv = prepared.secretEnv
     await emit({ stream: ` ---> Running in ${shortId(id)}\n` })
-    const exitCode = await runToEnd(engine, id, emit, signal)
+    const { exitCode, reason } = await runToEnd(engine, id, emit, signal)
     signal.throwIfAborted()
     if (exitCode !== 0) {
       remove = options.removeAlways
-      throw new BuildCommandError(words.join(' '), exitCode, foreignProgram(image.config))
+      throw new BuildCommandError(words.join(' '), exitCode, reason ?? foreignProgram(image.config))
     }
     remove = options.remove
     const { upper, lowers } = store.snapshots.view(id)

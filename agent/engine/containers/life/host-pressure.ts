@@ -1,12 +1,16 @@
 import type { Clock } from '#base/clock.js'
 import { readAvailableBytes } from '../../kernel/available-memory.js'
+import { BuildGroup } from '../../runtime/cgroup/build-group.js'
 import { readLoad, reservePids } from '../../runtime/cgroup/load.js'
 import { groupPath } from '../../runtime/cgroup/cgroup.js'
 import type { EngineContext } from '../context.js'
 import { PressureWatch } from '../pressure.js'
 import { cgroupPath } from './set-up.js'
 
-const parentOf = ({ settings, paths }: EngineContext): string => groupPath(settings.cgroupParent || paths.cgroupParent)
+const taskIdLabel = 'com.docker.swarm.task.id'
+
+const parentOf = ({ settings, paths }: Pick<EngineContext, 'settings' | 'paths'>): string =>
+  groupPath(settings.cgroupParent || paths.cgroupParent)
 
 /** Watches the cgroup of this engine's containers. */
 export function watchPressure(
@@ -29,6 +33,19 @@ export function watchPressure(
     host,
     clock,
   })
+}
+
+/** The cgroup in which builds spare this engine's tasks. */
+export function openBuildGroup(
+  contextOf: () => EngineContext,
+  parts: Pick<EngineContext, 'cgroups' | 'settings' | 'paths' | 'clock' | 'ids' | 'log'>,
+): BuildGroup {
+  const { cgroups, clock, ids, log } = parts
+  const hasTasks = (): boolean =>
+    contextOf()
+      .store.all()
+      .some(({ isUp, isTemporary, record }) => isUp && !isTemporary && record.config.Labels?.[taskIdLabel])
+  return new BuildGroup(cgroups, parentOf(parts), { hasTasks, clock, ids, log })
 }
 
 /** Keeps some process ids for the host. A configured parent may have other processes, and is its administrator's. */

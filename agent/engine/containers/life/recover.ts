@@ -142,6 +142,8 @@ async function removeLeftovers(context: EngineContext, known: ReadonlySet<string
       .children(parent)
       .filter(isUnknownId)
       .map((id) => `${parent}/${id}`)
+  for (const path of listUnknownGroups(context.builds.path)) await context.cgroups.remove(path)
+  context.cgroups.removeIfEmpty(context.builds.path)
   for (const path of listUnknownGroups(context.paths.cgroupParent)) await context.cgroups.remove(path)
   // A configured parent may also have the containers of others, so nothing is killed there.
   const { cgroupParent } = context.settings

@@ -305,6 +305,7 @@ const cgroup: SetUpStep = {
   down: async (context, container) => {
     const { cgroups, endedGroups, settings, store } = context
     const path = cgroupPath(context, container)
+    container.build?.noteShortage()
     // After a crash, groups without a container are found only below the daemon's parent.
     const hasUsualParent = !container.record.hostConfig.CgroupParent
     const isCrowded = endedGroups.count > 0 || store.hasRunning(settings.manyContainers)
@@ -348,6 +349,7 @@ const supervisor: SetUpStep = {
     Object.assign(record.state, { process, conmon })
     // The root of a user namespace may not protect its processes.
     if (draft.user) setOomScoreAdj(process, record.hostConfig.OomScoreAdj ?? 0)
+    container.build?.offerToOomKiller([process])
     await checkParts(context, draft.parts, process.pid)
     if (record.mounts.length > 0) checkProc(listMounts(process.pid), spec)
   },
@@ -413,6 +415,7 @@ async function takeDown(context: EngineContext, container: Container, step: SetU
 
 /** The cgroup of the container's processes. */
 export function cgroupPath(context: EngineContext, container: Container): string {
+  if (container.build) return container.build.path
   const parent = container.record.hostConfig.CgroupParent || context.settings.cgroupParent || context.paths.cgroupParent
   return groupPath(parent, container.id)
 }

@@ -4,7 +4,7 @@ import type { Logger } from '#base/log.js'
 import type { Cgroups } from './cgroup.js'
 
 /** A tenth of what a container has by default, for each version of cgroups. */
-const lowWeights = { 1: { file: 'cpu.shares', value: '102' }, 2: { file: 'cpu.weight', value: '10' } }
+export const lowWeights = { 1: { file: 'cpu.shares', value: '102' }, 2: { file: 'cpu.weight', value: '10' } }
 
 /**
  * A cgroup beside those of the containers, for programs that should leave the CPU to them. By sched(7), `nice` counts
