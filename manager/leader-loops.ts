@@ -48,6 +48,7 @@ import { replicatedLoop } from './orchestrator/replicated/loop.js'
 import { startOrderLoop } from './orchestrator/start-order/loop.js'
 import { taskReaperLoop } from './orchestrator/task-reaper.js'
 import { schedulerLoop } from './scheduler/scheduler.js'
+import type { BuildLogs } from './sources/build-logs.js'
 import type { GitHost } from './sources/git-host.js'
 import { sourceLoop } from './sources/source-loop.js'
 import { stackOutcomeLoop } from './stacks/outcome-loop.js'
@@ -73,6 +74,7 @@ export interface LeaderLoopDeps extends LoopDeps {
   networkPlugins?: NetworkPluginCalls | undefined
   acmeNetwork?: AcmeNetwork | undefined
   git?: GitHost | undefined
+  buildLogs?: BuildLogs | undefined
   alertSender?: AlertSender | undefined
   alertHoldMs?: number | undefined
   httpSigner?: HttpSigner | undefined
@@ -93,6 +95,7 @@ export function leaderLoops({
   networkPlugins,
   acmeNetwork,
   git,
+  buildLogs,
   alertSender,
   alertHoldMs,
   httpSigner,
@@ -159,7 +162,7 @@ export function leaderLoops({
     sleepLoop({ ...asking, waitForNodes }),
     autoscaleLoop({ ...orchestration, usage }),
     canaryLoop({ ...orchestration, requests: usage.requests }),
-    ...(git ? [sourceLoop({ ...deps, git, log: deps.log.child({ part: 'sources' }) })] : []),
+    ...(git ? [sourceLoop({ ...deps, git, buildLogs, log: deps.log.child({ part: 'sources' }) })] : []),
     stopWaitLoop(orchestration),
     stackOutcomeLoop({ ...orchestration, needsLogin: (service) => loginUses.isPending(service) }),
     imageFollowLoop({ ...asking, images: dispatcher.images, allowImage }),

@@ -1,3 +1,4 @@
+import { join } from 'node:path'
 import type { TLSSocket } from 'node:tls'
 import { anySignal, unlessAborted } from '#base/abort.js'
 import type { IdSource } from '#base/id.js'
@@ -27,10 +28,12 @@ import type { AlertSender } from './monitoring/alerts/notification.js'
 import type { ClusterUsage } from './monitoring/usage/cluster-usage.js'
 import type { RaftNode } from './raft/node.js'
 import { createServices } from './services.js'
+import { BuildLogPruner, BuildLogs } from './sources/build-logs.js'
 import type { GitHost } from './sources/git-host.js'
 import { recordOldestRelease } from './store/releases.js'
 import { MemoryStore } from './store/memory-store.js'
 import type { Store } from './store/store.js'
+import { StoreLoop } from './store/store-loop.js'
 import { wireChangeCodec } from './store/wire-codec.js'
 import type { FoundedCluster } from './trust/ca/found-cluster.js'
 import { isBlacklisted } from './trust/ca/trust.js'
@@ -85,6 +88,7 @@ export class Manager implements AsyncDisposable {
     readonly port: number,
     private readonly leadership: LeaderTracker,
     private readonly leader: Leader,
+    readonly buildLogs: BuildLogs,
   ) {
     this.control = services.control
     this.ca = services.ca
@@ -150,10 +154,25 @@ export class Manager implements AsyncDisposable {
     raft.node = node
     services.health.set('raft', 'serving')
 
+    // Within the directory of the Raft log, they are deleted when this node is no longer a manager.
+    const buildLogs = scope.use(new BuildLogs(deps, identity.current().nodeId, join(options.dir, 'build-logs')))
+    if (git) scope.use(new StoreLoop({ ...deps, buildLogs }, BuildLogPruner)).start()
+
     const { dispatcher, logBroker, usage } = services
     const leader = scope.use(
       new Leader(deps, () =>
-        leaderLoops({ ...deps, dispatcher, logBroker, usage, released, networkPlugins, acmeNetwork, git, httpSigner }),
+        leaderLoops({
+          ...deps,
+          dispatcher,
+          logBroker,
+          usage,
+          released,
+          networkPlugins,
+          acmeNetwork,
+          git,
+          buildLogs,
+          httpSigner,
+        }),
       ),
     )
     const founded = options.start?.kind === 'found' ? options.start.founded : undefined
@@ -183,7 +202,7 @@ export class Manager implements AsyncDisposable {
         ...deps,
         log: log.child({ part: 'keys' }),
       })
-    return new Manager(scope, store, node, services, tunnels, server.port, leadership, leader)
+    return new Manager(scope, store, node, services, tunnels, server.port, leadership, leader, buildLogs)
   }
 
   /** Whether this manager leads and is ready to serve as the leader. */

@@ -1,9 +1,10 @@
+import { StatusError } from '#base/errors.js'
 import type { DeployOrder, DeployResult } from '#model/stacks/checkout.js'
 import type { Repository, SourceSettings } from '#model/stacks/stack-source.js'
 
 /**
  * Runs git on the leader's host. Every call has a timeout. An `invalid` error is permanent for the same commit and
- * settings, and other errors may be temporary. Errors contain no credentials.
+ * settings, and other errors may be temporary. Errors contain no credentials, and no values of variables.
  */
 export interface GitHost {
   /** Asks once for the commits of all these branches. The answer lacks those that do not exist. */
@@ -28,6 +29,16 @@ export interface Checkout extends AsyncDisposable {
   subject: string
   /** The digest of the rendered stack and of the inputs of its builds. */
   render(): Promise<string>
-  /** Builds and plans as the stack's git follower, and applies the plan with this commit unless it needs approval. */
-  deploy(order: DeployOrder): Promise<DeployResult>
+  /**
+   * Builds and plans as the stack's git follower, and applies the plan with this commit unless it needs approval.
+   * `onOutput` gets whole lines of plain text without stored values.
+   */
+  deploy(order: DeployOrder, onOutput: (lines: string) => void): Promise<DeployResult>
+}
+
+/** An image cannot be built. Other `invalid` errors of a deployment are about its plan. */
+export class BuildFailure extends StatusError {
+  constructor(message: string) {
+    super('invalid', message)
+  }
 }

@@ -9,6 +9,7 @@ import { withoutOutput } from '#model/monitoring/failure.js'
 import { failureOfRevision } from '#model/monitoring/failure-of.js'
 import { describeRevisionFailure } from '#model/monitoring/failure-text.js'
 import { type StackSource } from '#model/stacks/stack-source.js'
+import { cancelBuild } from './builds.js'
 import { changeSettings } from './settings.js'
 import { isGranted } from '../specs/access/owners.js'
 import { checkMayDeploy, deployerRights, lackOf, Refusal } from '../specs/access/refusal.js'
@@ -46,7 +47,7 @@ export function changeSource(tx: WriteTx, change: SourceChange, actor: Actor): S
 export function syncSource(tx: WriteTx, { stack, force, approvedPlan }: SyncRequest, actor: Actor): SourceDetails {
   const old = findSource(tx, stack, actor)
   const { head, applied } = old
-  const next = { ...old, request: old.request + 1 }
+  const next = { ...(force ? cancelBuild(old, 'a user started it again') : old), request: old.request + 1 }
   if (approvedPlan !== undefined) {
     if (head?.state !== 'waiting') throw conflict(`no change of stack ${stack} waits for approval`)
     if (head.planId !== approvedPlan)
@@ -55,7 +56,7 @@ export function syncSource(tx: WriteTx, { stack, force, approvedPlan }: SyncRequ
       )
     next.approval = { digest: head.digest, concerns: head.concerns }
   }
-  if (force && head?.state !== 'deploying') {
+  if (force) {
     next.failedDigests = listFailedDigests(tx, old).filter((digest) => digest !== head?.digest)
     if (applied) next.applied = { ...applied, digest: '' }
     delete next.head
@@ -107,6 +108,7 @@ function describeSource(tx: ReadTx, source: StackSource): SourceDetails {
     subject: head?.subject ?? '',
     message: error || ((hasFailed ? verdict : undefined) ?? head?.message ?? ''),
     planId: head?.planId ?? '',
+    builds: source.builds ?? [],
     ...(revision !== undefined && { revision }),
   }
 }

@@ -1,29 +1,23 @@
-import { withTimeout } from '#base/clock.js'
-import { messageOf, unavailable } from '#base/errors.js'
-import { Semaphore } from '#base/semaphore.js'
+import { messageOf } from '#base/errors.js'
 import { withoutMeasurements } from '#model/monitoring/problem-text.js'
 import { deepEqual } from '#model/schema/equality.js'
+import { runningBuildOf } from '#model/stacks/source-build.js'
 import type { StackSource } from '#model/stacks/stack-source.js'
-import { deployCommit, needsWork } from './deploy-commit.js'
-import type { GitHost } from './git-host.js'
-import { lookPeriodMs, Poller, type Answer } from './poller.js'
+import { cancelBuild, endAbandonedBuild, openBuildOf } from './builds.js'
+import { deployCommit, needsWork, type DeployDeps, type Deployment } from './deploy-commit.js'
+import { NewerCommits } from './newer-commits.js'
+import { lookPeriodMs, Poller } from './poller.js'
+import { Turns } from './turns.js'
 import { holdsSchedules, scheduleHoldRemedy } from '../activities/rules/schedule-hold.js'
+import { holdOf } from '../stacks/rules/hold.js'
 import { awaitsImageVerdict, sourceOf } from '../stacks/rules/source.js'
 import type { Jobs } from '../store/loop-jobs.js'
 import type { Loop } from '../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler } from '../store/store-loop.js'
 import type { ReadTx } from '../store/store.js'
 
-export interface SourceLoopDeps extends LoopDeps {
-  git: GitHost
-}
+export type SourceLoopDeps = LoopDeps & DeployDeps
 
-/**
- * One push can concern all stacks, so they take turns. A turn ends after `turnMs` while its work goes on, so that a long
- * build or a server that hangs holds up no other stack.
- */
-const turnsAtOnce = 4
-const turnMs = 10_000
 /** A fetch that keeps failing may move much data each time. */
 const pauseMaxMs = 16 * lookPeriodMs
 /** It does not know of the holds and failures since its backup, and its volumes may still be on their way. */
@@ -34,19 +28,21 @@ class SourceFollower implements LoopHandler {
   readonly name = 'sources'
   readonly ignoresTasks = true
   private readonly poller: Poller
-  private readonly deployments: Jobs<Answer>
-  private readonly turns = new Semaphore(turnsAtOnce)
+  private readonly deployments: Jobs<Deployment>
+  private readonly newerCommits: NewerCommits
 
   constructor(
     private readonly deps: SourceLoopDeps,
     loop: Loop,
   ) {
     this.poller = new Poller(deps, loop)
+    const turns = new Turns(deps.clock)
     this.deployments = loop.jobs({
-      run: (answer, signal) => this.deployInTurn(answer, signal),
+      run: (job, signal) => turns.run(() => deployCommit(deps, job, signal), signal),
       onFailure: ({ source }, thrown) => this.recordError(source, messageOf(thrown)),
       pauseMs: (failures) => Math.min(pauseMaxMs, lookPeriodMs * 2 ** (failures - 1)),
     })
+    this.newerCommits = new NewerCommits(deps, loop, (job) => this.deployments.cancelWhere((one) => one === job))
   }
 
   /** Each run reads all sources. */
@@ -59,15 +55,26 @@ class SourceFollower implements LoopHandler {
     this.poller.poll(sources)
     const running = this.deployments.running()
     this.deployments.cancelWhere((job) => this.isObsolete(tx, job, running.includes(job)))
+    this.newerCommits.keepFor(running)
     const writes: Promise<void>[] = []
     for (const source of sources) {
       const answer = this.poller.answerFor(source)
+      const job = running.find((one) => one.source.id === source.id)
+      if (holdOf(tx, source.id) && source.head?.state === 'deploying' && runningBuildOf(source)) {
+        writes.push(this.recordHold(source.id))
+        continue
+      }
+      if (!job && openBuildOf(source)) {
+        writes.push(this.recordAbandonedBuild(source.id))
+        continue
+      }
+      if (job && answer?.error === '' && !this.isObsolete(tx, job, true)) this.newerCommits.check(job, answer)
       if (!answer || this.deployments.has(source.id)) continue
       if (answer.error === '' && needsWork(tx, source, answer.commit)) {
         if (holdsSchedules(tx)) {
           if (!isRecorded(source, restoredError)) writes.push(this.recordError(source, restoredError))
         } else if (!awaitsImageVerdict(tx, source.id, this.deps.clock.nowMs()))
-          this.deployments.start(source.id, answer)
+          this.deployments.start(source.id, { source: answer.source, commit: answer.commit, polled: answer })
       }
       // One failed poll is no problem, unless a user waits for it.
       else if (answer.error === '' || answer.failedBefore || source.request > source.answered)
@@ -76,20 +83,32 @@ class SourceFollower implements LoopHandler {
     await Promise.all(writes)
   }
 
-  /** Other settings end the work. A request or another commit only ends the pause after a failure. */
-  private isObsolete(tx: ReadTx, job: Answer, isRunning: boolean): boolean {
+  /** Other settings end the work, and so does the cancellation of its build. A request or another commit ends the pause after a failure. */
+  private isObsolete(tx: ReadTx, job: Deployment, isRunning: boolean): boolean {
     const source = sourceOf(tx, job.source.id)
     if (!source || !deepEqual(source.settings, job.source.settings)) return true
-    return !isRunning && this.poller.answerFor(source)?.commit !== job.commit
+    if (!isRunning) return this.poller.answerFor(source)?.commit !== job.commit
+    if (job.buildId === undefined) return false
+    // A source that was removed and added again does not list the build.
+    return (source.builds?.find(({ id }) => id === job.buildId)?.result ?? 'cancelled') === 'cancelled'
   }
 
-  private async deployInTurn(answer: Answer, signal: AbortSignal): Promise<void> {
-    const started = await this.turns.run(async () => {
-      const work = deployCommit(this.deps, answer, signal)
-      await withTimeout(this.deps.clock, turnMs, work, () => unavailable('the turn is over')).catch(() => undefined)
-      return { work }
-    }, signal)
-    await started.work
+  private recordHold(stack: string): Promise<void> {
+    return this.deps.store.update((tx) => {
+      const source = sourceOf(tx, stack)
+      if (source?.head?.state === 'deploying' && holdOf(tx, stack))
+        tx.update('stackSource', {
+          ...cancelBuild(source, 'the stack was held'),
+          head: { ...source.head, state: 'held' },
+        })
+    })
+  }
+
+  private recordAbandonedBuild(stack: string): Promise<void> {
+    return this.deps.store.update((tx) => {
+      const source = sourceOf(tx, stack)
+      if (source) tx.update('stackSource', endAbandonedBuild(source, this.deps.clock.nowMs()))
+    })
   }
 
   /** Answers the request that the source had. An empty error ends an earlier one. */

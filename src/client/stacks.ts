@@ -3,6 +3,7 @@ import type { GrantChangeJson, RefusalsJson, StackGrantJson } from '#model/acces
 import type { RemovedVolumesJson, RevisionDetailsJson, StackJson } from '#model/stacks/stack-history.js'
 import { protectionSince } from '#model/access/protection.js'
 import type { KeptObjectJson } from '#model/stacks/stack.js'
+import { buildLogsSince, type BuildLogJson } from '#model/stacks/source-build.js'
 import type { SourceChangeJson, SourceJson } from '#model/stacks/source-requests.js'
 import { sourcesSince } from '#model/stacks/stack-source.js'
 import { holdsSince } from '#model/stacks/stack-hold.js'
@@ -101,6 +102,13 @@ export class StacksClient {
   /** Throws `conflict` unless this plan is the one that waits. */
   approve(name: string, plan: string): Promise<SourceJson> {
     return this.callSource('POST', name, 'approve', { query: { plan } })
+  }
+
+  /** `offset` is the `Offset` of an earlier answer. */
+  readBuildLog(name: string, build: string, offset = 0): Promise<BuildLogJson> {
+    return this.client
+      .json<BuildLogJson>('GET', `/skep/v1/stacks/${encodeURIComponent(name)}/source/log`, { query: { build, offset } })
+      .catch(explainMissing('keeps no build logs', buildLogsSince))
   }
 
   listRefusals(kind: 'service' | 'task', id: string): Promise<RefusalsJson> {

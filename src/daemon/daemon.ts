@@ -366,6 +366,10 @@ export async function startDaemon(
       }),
     )
     agent.answers.set(questions.doctor, () => selfCheck.examine())
+    agent.answers.set(
+      questions.buildLog,
+      ({ id, offset }) => swarm.membership?.manager?.buildLogs.read(id, offset) ?? null,
+    )
     agent.answers.set(questions.clock, () => clock.nowMs())
     const authorization = new AuthorizationPlugins({ plugins: parts.plugins, clock, log })
     parts.managedPlugins.onDisabled((name) => authorization.remove(name))

@@ -76,6 +76,7 @@ export const routeAccess: Readonly<Record<string, Access>> = {
 
   // The leader checks these again.
   'GET /skep/v1/stacks/:name/source': { role: 'deployer', check: 'stack' },
+  'GET /skep/v1/stacks/:name/source/log': { role: 'deployer', check: 'stack' },
   'POST /skep/v1/stacks/:name/source': { role: 'deployer', check: 'stack' },
   'DELETE /skep/v1/stacks/:name/source': { role: 'deployer', check: 'stack' },
   'POST /skep/v1/stacks/:name/sync': { role: 'deployer', check: 'stack' },

@@ -32,7 +32,7 @@ export function stackRoutes({ swarm, access, clock }: Pick<ApiDeps, 'swarm' | 'a
     { method: 'GET', path: '/skep/v1/stacks', handle: list },
     { method: 'GET', path: '/skep/v1/stacks/:name', handle: inspect },
     { method: 'GET', path: '/skep/v1/stacks/:name/revisions/:number', handle: revision },
-    ...sourceRoutes({ swarm }),
+    ...sourceRoutes({ swarm, clock }),
     volumeRemovalRoute({ swarm, access, clock }),
     ...grantRoutes({ swarm, access }),
     ...holdRoutes({ swarm }),

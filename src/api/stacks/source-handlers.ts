@@ -4,6 +4,7 @@ import { filterHistory } from '../access/filters/services.js'
 import type { ApiDeps } from '../backends.js'
 import type { Exchange } from '../exchange.js'
 import type { Handler, Route } from '../route.js'
+import { buildLogHandler } from './build-log-handler.js'
 
 const texts = maybe(listOf(text))
 const changeBody = complete<SourceChangeJson>({
@@ -20,7 +21,7 @@ const changeBody = complete<SourceChangeJson>({
 })
 
 /** Not in Docker's API: the git repository that a stack follows. Changes are answered before the leader has looked. */
-export function sourceRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
+export function sourceRoutes({ swarm, clock }: Pick<ApiDeps, 'swarm' | 'clock'>): Route[] {
   const inspect: Handler = async (exchange) =>
     answer(exchange, await swarm.control().getSource(exchange.param('name'), exchange.actor))
 
@@ -61,6 +62,7 @@ export function sourceRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
     { method: 'GET', path: '/skep/v1/stacks/:name/source', handle: inspect },
     { method: 'POST', path: '/skep/v1/stacks/:name/source', handle: follow },
     { method: 'DELETE', path: '/skep/v1/stacks/:name/source', handle: unfollow },
+    { method: 'GET', path: '/skep/v1/stacks/:name/source/log', handle: buildLogHandler({ swarm, clock }) },
     { method: 'POST', path: '/skep/v1/stacks/:name/sync', handle: sync },
     { method: 'POST', path: '/skep/v1/stacks/:name/approve', handle: approve },
   ]

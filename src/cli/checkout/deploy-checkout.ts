@@ -19,7 +19,7 @@ import type { StackFile } from '../stack/load.js'
 import { ofStack, scopedName } from '../stack/names.js'
 import { digestBuilds, digestStack, type BuildInputs } from './digests.js'
 import { loadCheckout } from './load-checkout.js'
-import { CheckoutOutput, cleanMessage } from './output.js'
+import { CheckoutOutput } from './output.js'
 
 const loginVariable = 'DOCKER_AUTH_CONFIG'
 
@@ -32,13 +32,13 @@ export async function deployCheckout(context: Context, order: CheckoutOrder): Pr
     const digest = await digestStack(file, builds, order.variables[loginVariable])
     if (!order.deploy) return { digest }
     const result = await deploy(context, order, order.deploy, await withNeededBuilds(context, order, file, builds))
-    return { digest, result: { ...result, message: cleanMessage(order, result.message) } }
+    return { digest, result }
   } catch (thrown) {
     const text = messageOf(thrown)
     const isAboutFile =
       /ENOENT|EACCES|no such file|permission denied|\/\S+ not found/i.test(text) && !text.includes('\n')
     const hint = isAboutFile ? '\nOnly the files of the repository can be read, also through links.' : ''
-    return { error: cleanMessage(order, text + hint), kind: kindOf(thrown) }
+    return { error: text + hint, kind: kindOf(thrown) }
   }
 }
 

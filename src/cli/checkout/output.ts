@@ -1,45 +1,70 @@
 import { Writable } from 'node:stream'
-import type { CheckoutOrder } from '#model/stacks/checkout.js'
+import { StringDecoder } from 'node:string_decoder'
+import type { CheckoutEvent } from '#model/stacks/checkout.js'
+import { BuildError } from '../build/build-error.js'
 import type { Context } from '../context.js'
 
-/** A message is stored with the stack. */
-const messageLengthMax = 8_000
-/** Shorter values are rarely secret, and are parts of too many other words. */
-const secretLengthMin = 8
+const warningsLengthMax = 64 * 1024
+/** Of a failed step's output, so many lines are shown of its end, and so many earlier ones that look like errors. */
+const shownLinesMax = 10
+const errorPattern = /\b(err|fatal|panic|fail(ed|ure)?|not found|no such|denied|cannot)\b|(error|exception)\b/i
 
-/** Errors of Compose files and the output of builds may quote a variable. */
-export function cleanMessage({ root, variables }: CheckoutOrder, text: string): string {
-  const secrets = Object.entries(variables).filter(([, value]) => value.length >= secretLengthMin)
-  const clean = secrets
-    .sort(([, a], [, b]) => b.length - a.length)
-    .reduce((rest, [name, value]) => rest.replaceAll(value, () => `\${${name}}`), text)
-    .replaceAll(`${root}/`, '')
-  const half = messageLengthMax / 2
-  return clean.length > messageLengthMax ? `${clean.slice(0, half)}\n…\n${clean.slice(-half)}` : clean
-}
-
-/** Takes what an unattended deployment prints. */
+/**
+ * Takes what an unattended deployment prints. The leader hides stored values in all of it, and finds only whole ones, so
+ * no line is cut here.
+ */
 export class CheckoutOutput {
-  readonly stdout = new Tail()
-  readonly stderr = new Tail()
+  /** It goes into the build's log. */
+  readonly stdout: Writable
+  readonly stderr: Writable
+  private warned = ''
 
-  constructor(readonly context: Context) {}
+  constructor(private readonly context: Pick<Context, 'stdout'>) {
+    this.stdout = writeLines((lines) => this.send({ kind: 'output', lines }))
+    this.stderr = writeLines((lines) => {
+      if (this.warned.length < warningsLengthMax) this.warned += lines
+    })
+  }
 
   get warnings(): string {
-    return this.stderr.text.trim()
+    return this.warned.trim()
   }
 
-  describeFailure({ message }: Error): string {
-    return [...this.stdout.text.trim().split('\n').slice(-20), message].join('\n').trim()
+  /** Tells the leader if a build has failed. The text is then the output of the failed step, without the builder's lines. */
+  describeFailure(error: Error): string {
+    if (!(error instanceof BuildError)) return error.message
+    this.send({ kind: 'buildFailed' })
+    if (!error.step) return error.message
+    const { name, lines } = error.step
+    return [`The build failed at ${name}`, ...pickLines(lines).map((line) => `  ${line}`), error.reason].join('\n')
+  }
+
+  private send(event: CheckoutEvent): void {
+    this.context.stdout.write(`${JSON.stringify(event)}\n`)
   }
 }
 
-/** Keeps the end of what is written. */
-class Tail extends Writable {
-  text = ''
+/** Many tools print a summary or clean up after the error. */
+function pickLines(all: readonly string[]): string[] {
+  const lines = all.filter((line) => line.trim() !== '')
+  if (lines.length <= 2 * shownLinesMax) return lines
+  const errors = lines.slice(0, -shownLinesMax).filter((line) => errorPattern.test(line))
+  const half = shownLinesMax / 2
+  const picked = errors.length > shownLinesMax ? [...errors.slice(0, half), '…', ...errors.slice(-half)] : errors
+  return [...picked, '…', ...lines.slice(-shownLinesMax)]
+}
 
-  override _write(chunk: Buffer, _encoding: string, done: () => void): void {
-    this.text = (this.text + chunk.toString()).slice(-8 * messageLengthMax)
-    done()
-  }
+/** Passes on whole lines. */
+function writeLines(take: (lines: string) => void): Writable {
+  const decoder = new StringDecoder()
+  let open = ''
+  return new Writable({
+    write(chunk: Buffer, _encoding, done) {
+      const text = open + decoder.write(chunk)
+      const end = text.lastIndexOf('\n') + 1
+      open = text.slice(end)
+      if (end > 0) take(text.slice(0, end))
+      done()
+    },
+  })
 }

@@ -1,5 +1,6 @@
+import { plainLine } from '#base/plain-line.js'
 import type { OutputStream } from '../context.js'
-import { escapeInLines, fitToColumns, plainLine } from '../terminal-text.js'
+import { escapeInLines, fitToColumns } from '../terminal-text.js'
 
 /** The content of one line of progress. */
 export interface Progress {

@@ -8,6 +8,7 @@ import { followChanges } from '../progress/converge.js'
 import type { WaitFlags } from '../progress/wait-flags.js'
 import { escapeControls, escapeInLines } from '../terminal-text.js'
 import { waitUntil } from '../wait-until.js'
+import { BuildWatcher } from './build-watcher.js'
 import { ofStack } from './names.js'
 
 /** As for `--plan`: there are changes, and they are not made. */
@@ -66,6 +67,7 @@ async function waitForAnswer(
 ): Promise<SourceJson> {
   let source = asked
   let refusal: Error | undefined
+  const builds = new BuildWatcher(context, stack, asked, quiet)
   const listObstacles = async (): Promise<string[]> => {
     try {
       source = await context.api.stacks.inspectSource(stack)
@@ -74,6 +76,7 @@ async function waitForAnswer(
       refusal = thrown as Error
       return []
     }
+    await builds.show(source)
     const isBuilding = source.State === 'deploying' && source.Revision === undefined
     if (isBuilding) return [`building commit ${shortCommit(source.NewestCommit)}`]
     return source.Answered < asked.Request || source.State === 'checking' ? ['reading the repository'] : []

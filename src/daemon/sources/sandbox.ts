@@ -36,6 +36,8 @@ export interface Sandbox {
   fileBytesMax: number
   /** The command is killed if it prints more. */
   outputBytesMax: number
+  /** Takes each line of standard output that has a newline. Only the rest counts for `outputBytesMax`, and is returned. */
+  onLine?: (line: string) => void
 }
 
 export interface SandboxEnd {
@@ -69,8 +71,14 @@ export async function runInSandbox(sandbox: Sandbox, signal: AbortSignal): Promi
   const chunks: Buffer[] = []
   let bytes = 0
   child.reader(1).on('data', (chunk: Buffer) => {
-    if ((bytes += chunk.length) > outputBytesMax) child.kill('SIGKILL')
-    else chunks.push(chunk)
+    if ((bytes += chunk.length) > outputBytesMax) return child.kill('SIGKILL')
+    const end = sandbox.onLine ? chunk.lastIndexOf('\n') : -1
+    if (end >= 0) {
+      const lines = Buffer.concat([...chunks.splice(0), chunk.subarray(0, end)]).toString('utf8')
+      for (const line of lines.split('\n')) sandbox.onLine?.(line)
+      bytes = chunk.length - end - 1
+    }
+    chunks.push(chunk.subarray(end + 1))
   })
   const { code, messages } = await ended
   signal.throwIfAborted()

@@ -6,7 +6,7 @@ import { must } from '#base/assert.js'
 import { TimeLimit, type Clock } from '#base/clock.js'
 import { invalid, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
-import type { Checkout, CheckoutRequest, GitHost } from '#manager/sources/git-host.js'
+import { BuildFailure, type Checkout, type CheckoutRequest, type GitHost } from '#manager/sources/git-host.js'
 import type { Repository } from '#model/stacks/stack-source.js'
 import { removeTree } from '#sys/remove-tree.js'
 import { refOf, TreeFetcher } from './fetch-tree.js'
@@ -81,13 +81,17 @@ export class SandboxedGitHost implements GitHost {
             invalid(`reading the Compose file and the inputs of builds took more than ${renderMinutesMax} minutes`),
             async (limit) => (await runOnCheckout(request, place, undefined, limit)).digest,
           ),
-        deploy: (order) =>
-          within(deployMinutesMax, invalid(`the builds took more than ${deployMinutesMax} minutes`), async (limit) => {
-            const socket = join(this.deps.sockets, id)
-            using _served = await serveFollower(await unlessAborted(this.deps.server, limit), request.stack, socket)
-            const { result } = await runOnCheckout(request, place, { order, socket }, limit)
-            return must(result, 'a deployment has a result')
-          }),
+        deploy: (order, onOutput) =>
+          within(
+            deployMinutesMax,
+            new BuildFailure(`the builds took more than ${deployMinutesMax} minutes`),
+            async (limit) => {
+              const socket = join(this.deps.sockets, id)
+              using _served = await serveFollower(await unlessAborted(this.deps.server, limit), request.stack, socket)
+              const { result } = await runOnCheckout(request, place, { order, socket, onOutput }, limit)
+              return must(result, 'a deployment has a result')
+            },
+          ),
         [Symbol.asyncDispose]: () => removeTree(folder),
       }
     } catch (thrown) {

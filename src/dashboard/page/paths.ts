@@ -8,6 +8,7 @@ export const paths = {
   servicesOf: (stack: string): string => `/services?stack=${encode(stack)}`,
   stack: (name: string, revision?: number): string =>
     `/stacks/${encode(name)}${revision === undefined ? '' : `?revision=${revision}`}`,
+  build: (stack: string, id: string): string => `/stacks/${encode(stack)}?build=${encode(id)}`,
   task: (id: string): string => `/tasks/${encode(id)}`,
   container: (id: string): string => `/containers/${encode(id)}`,
   nodes: '/nodes',

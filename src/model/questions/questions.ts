@@ -2,6 +2,7 @@ import { complete, count, flag, fraction, listOf, maybe, oneOf, orNull, text } f
 import type { DigestComparison, ImageQuery, TagReading } from '../images/followed-image.js'
 import type { KeepImageRequest } from '../images/pinned-image.js'
 import type { LoginCheck } from '../images/registry-login.js'
+import { buildLogsSince, type BuildLogPart } from '../stacks/source-build.js'
 import type { VolumeRemoval } from '../stacks/stack.js'
 import * as copies from './copy-shapes.js'
 import * as data from './data-shapes.js'
@@ -42,6 +43,14 @@ export const questions = {
     timeoutMs: 5_000,
     body: json(complete<{ taskId: string; ports: number[] }>({ taskId: text, ports: listOf(count) })),
     answer: json(orNull(fraction, 0)),
+  }),
+  /** The log of a followed stack's build from an offset on, or null if the node does not have it. */
+  buildLog: question({
+    kind: 'build-log',
+    since: buildLogsSince,
+    timeoutMs: 10_000,
+    body: json(complete<{ id: string; offset: number }>({ id: text, offset: count })),
+    answer: json(orNull(complete<BuildLogPart>({ output: text, offset: count, message: text }), null), 1024 * 1024),
   }),
 
   /** The image that a name or id means on the node. A node that is cut off must not hold up a deployment. */

@@ -3,7 +3,7 @@ import type { ErrorKind } from '#base/errors.js'
 import type { ChangePlanJson } from './change-plan.js'
 import { planLines } from './plan-text.js'
 
-/** The hidden verb of `skep stack`. It reads a `CheckoutOrder`, and prints a `CheckoutReply`. */
+/** The hidden verb of `skep stack`. It reads a `CheckoutOrder`, and prints a line for each `CheckoutEvent`, and then a `CheckoutReply` without a newline. */
 export const checkoutVerb = 'deploy-checkout'
 
 export interface CheckoutOrder {
@@ -35,6 +35,8 @@ export interface DeployResult {
   planId: string
   concerns: string[]
 }
+
+export type CheckoutEvent = { kind: 'output'; lines: string } | { kind: 'buildFailed' }
 
 export type CheckoutReply = { digest: string; result?: DeployResult } | { error: string; kind: ErrorKind }
 

@@ -1,3 +1,4 @@
+import { encodeBuild, type BuildJson, type SourceBuild } from './source-build.js'
 import { encodeSourceSummary, type SourceSummary, type SourceSummaryJson } from './stack-source.js'
 
 /** Starts to follow, or changes `SourceSettings`. What is absent or an empty list stays, but a new URL drops the credentials. */
@@ -43,6 +44,7 @@ export interface SourceDetails {
   planId: string
   /** The revision that has the newest commit's content. */
   revision?: number
+  builds: SourceBuild[]
 }
 
 /** The body of `POST /skep/v1/stacks/{name}/source`. */
@@ -72,6 +74,8 @@ export interface SourceJson extends SourceSummaryJson {
   Message: string
   PlanID: string
   Revision?: number
+  /** The oldest first. Absent before 0.5.0. */
+  Builds?: BuildJson[]
 }
 
 export function encodeSource(source: SourceDetails): SourceJson {
@@ -86,6 +90,7 @@ export function encodeSource(source: SourceDetails): SourceJson {
     Subject: source.subject,
     Message: source.message,
     PlanID: source.planId,
+    Builds: source.builds.map(encodeBuild),
     ...(source.revision !== undefined && { Revision: source.revision }),
   }
 }

@@ -1,5 +1,6 @@
 import type { Actor } from '../access/actor.js'
 import type { Meta } from '../object.js'
+import type { SourceBuild } from './source-build.js'
 
 export const sourcesSince = '0.4.0'
 
@@ -26,6 +27,8 @@ export interface StackSource {
   failedDigests: string[]
   /** The concerns that a person has approved for the change with this digest. See `listConcerns`. */
   approval?: { digest: string; concerns: string[] }
+  /** The last builds, the oldest first. A leader of 0.4.0 forgets them, which costs only their logs. */
+  builds?: SourceBuild[]
 }
 
 export interface SourceSettings {
@@ -71,6 +74,8 @@ export interface SourceHead {
   state: 'deploying' | 'applied' | 'waiting' | 'held' | 'failed' | 'skipped'
   /** Why it has failed, or the plan that waits. It may quote files, so it is not for viewers. */
   message: string
+  /** Where it has failed. Absent if a leader of 0.4.0 has recorded that. */
+  failedStep?: 'fetch' | 'render' | 'build' | 'plan'
   /** These two are of the plan that waits. */
   planId: string
   concerns: string[]

@@ -9011,6 +9011,9 @@ export namespace skep {
             /** StackSource approval. */
             approval?: (skep.v1.SourceApproval.$Properties|null);
 
+            /** StackSource builds. */
+            builds: skep.v1.SourceBuild.$Properties[];
+
             /**
              * Creates a new StackSource instance using the specified properties.
              * @param [properties] Properties to set
@@ -9073,12 +9076,122 @@ export namespace skep {
                 /** StackSource approval */
                 approval?: (skep.v1.SourceApproval.$Properties|null);
 
+                /** StackSource builds */
+                builds?: (skep.v1.SourceBuild.$Properties[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StackSource. */
             type $Shape = skep.v1.StackSource.$Properties;
+        }
+
+        /**
+         * Properties of a SourceBuild.
+         * @deprecated Use skep.v1.SourceBuild.$Properties instead.
+         */
+        interface ISourceBuild extends skep.v1.SourceBuild.$Properties {
+        }
+
+        /** Represents a SourceBuild. */
+        class SourceBuild {
+
+            /**
+             * Constructs a new SourceBuild.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SourceBuild.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SourceBuild id. */
+            id: string;
+
+            /** SourceBuild nodeId. */
+            nodeId: string;
+
+            /** SourceBuild commit. */
+            commit: string;
+
+            /** SourceBuild subject. */
+            subject: string;
+
+            /** SourceBuild startedAtMs. */
+            startedAtMs: number;
+
+            /** SourceBuild endedAtMs. */
+            endedAtMs?: (number|null);
+
+            /** SourceBuild result. */
+            result: string;
+
+            /** SourceBuild reason. */
+            reason: string;
+
+            /**
+             * Creates a new SourceBuild instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SourceBuild instance
+             */
+            static create(properties: skep.v1.SourceBuild.$Shape): skep.v1.SourceBuild & skep.v1.SourceBuild.$Shape;
+            static create(properties?: skep.v1.SourceBuild.$Properties): skep.v1.SourceBuild;
+
+            /**
+             * Encodes the specified SourceBuild message. Does not implicitly {@link skep.v1.SourceBuild.verify|verify} messages.
+             * @param message SourceBuild message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SourceBuild.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SourceBuild message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SourceBuild & skep.v1.SourceBuild.$Shape} SourceBuild
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SourceBuild & skep.v1.SourceBuild.$Shape;
+        }
+
+        namespace SourceBuild {
+
+            /** Properties of a SourceBuild. */
+            interface $Properties {
+
+                /** SourceBuild id */
+                id?: (string|null);
+
+                /** SourceBuild nodeId */
+                nodeId?: (string|null);
+
+                /** SourceBuild commit */
+                commit?: (string|null);
+
+                /** SourceBuild subject */
+                subject?: (string|null);
+
+                /** SourceBuild startedAtMs */
+                startedAtMs?: (number|null);
+
+                /** SourceBuild endedAtMs */
+                endedAtMs?: (number|null);
+
+                /** SourceBuild result */
+                result?: (string|null);
+
+                /** SourceBuild reason */
+                reason?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SourceBuild. */
+            type $Shape = skep.v1.SourceBuild.$Properties;
         }
 
         /**
@@ -9311,6 +9424,9 @@ export namespace skep {
             /** SourceHead concerns. */
             concerns: string[];
 
+            /** SourceHead failedStep. */
+            failedStep?: (string|null);
+
             /**
              * Creates a new SourceHead instance using the specified properties.
              * @param [properties] Properties to set
@@ -9363,6 +9479,9 @@ export namespace skep {
 
                 /** SourceHead concerns */
                 concerns?: (string[]|null);
+
+                /** SourceHead failedStep */
+                failedStep?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -25086,6 +25205,9 @@ export namespace skep {
             /** SourceDetails revision. */
             revision?: (number|null);
 
+            /** SourceDetails builds. */
+            builds: skep.v1.SourceBuild.$Properties[];
+
             /**
              * Creates a new SourceDetails instance using the specified properties.
              * @param [properties] Properties to set
@@ -25150,6 +25272,9 @@ export namespace skep {
 
                 /** SourceDetails revision */
                 revision?: (number|null);
+
+                /** SourceDetails builds */
+                builds?: (skep.v1.SourceBuild.$Properties[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

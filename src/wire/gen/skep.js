@@ -13812,6 +13812,7 @@ export const skep = $root.skep = (() => {
 
             const StackSource = function (properties) {
                 this.failedDigests = [];
+                this.builds = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -13828,6 +13829,7 @@ export const skep = $root.skep = (() => {
             StackSource.prototype.applied = null;
             StackSource.prototype.failedDigests = $util.emptyArray;
             StackSource.prototype.approval = null;
+            StackSource.prototype.builds = $util.emptyArray;
 
             StackSource.create = function(properties) {
                 return new StackSource(properties);
@@ -13861,6 +13863,9 @@ export const skep = $root.skep = (() => {
                         writer.uint32(74).string(message.failedDigests[i]);
                 if (message.approval != null)
                     $root.skep.v1.SourceApproval.encode(message.approval, writer.uint32(82).fork(), _depth + 1).ldelim();
+                if (message.builds != null && message.builds.length)
+                    for (let i = 0; i < message.builds.length; ++i)
+                        $root.skep.v1.SourceBuild.encode(message.builds[i], writer.uint32(122).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -13968,6 +13973,14 @@ export const skep = $root.skep = (() => {
                             message.approval = $root.skep.v1.SourceApproval.decode(reader, reader.size(), $undefined, _depth + 1, message.approval);
                             continue;
                         }
+                    case 15: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.builds && message.builds.length))
+                                message.builds = [];
+                            message.builds.push($root.skep.v1.SourceBuild.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -13986,6 +13999,182 @@ export const skep = $root.skep = (() => {
             };
 
             return StackSource;
+        })();
+
+        v1.SourceBuild = (function() {
+
+            const SourceBuild = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SourceBuild.prototype.id = "";
+            SourceBuild.prototype.nodeId = "";
+            SourceBuild.prototype.commit = "";
+            SourceBuild.prototype.subject = "";
+            SourceBuild.prototype.startedAtMs = 0;
+            SourceBuild.prototype.endedAtMs = null;
+            SourceBuild.prototype.result = "";
+            SourceBuild.prototype.reason = "";
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SourceBuild.prototype, "_endedAtMs", {
+                get: $util.oneOfGetter($oneOfFields = ["endedAtMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            SourceBuild.create = function(properties) {
+                return new SourceBuild(properties);
+            };
+
+            SourceBuild.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && message.id !== "")
+                    writer.uint32(10).string(message.id);
+                if (message.nodeId != null && message.nodeId !== "")
+                    writer.uint32(18).string(message.nodeId);
+                if (message.commit != null && message.commit !== "")
+                    writer.uint32(26).string(message.commit);
+                if (message.subject != null && message.subject !== "")
+                    writer.uint32(34).string(message.subject);
+                if (message.startedAtMs != null && !$Object.is(message.startedAtMs, 0))
+                    writer.uint32(41).double(message.startedAtMs);
+                if (message.endedAtMs != null)
+                    writer.uint32(49).double(message.endedAtMs);
+                if (message.result != null && message.result !== "")
+                    writer.uint32(58).string(message.result);
+                if (message.reason != null && message.reason !== "")
+                    writer.uint32(66).string(message.reason);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            SourceBuild.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.SourceBuild();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.nodeId = value;
+                            else
+                                delete message.nodeId;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.commit = value;
+                            else
+                                delete message.commit;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.subject = value;
+                            else
+                                delete message.subject;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.startedAtMs = value;
+                            else
+                                delete message.startedAtMs;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 1)
+                                break;
+                            message.endedAtMs = reader.double();
+                            message._endedAtMs = "endedAtMs";
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.result = value;
+                            else
+                                delete message.result;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reason = value;
+                            else
+                                delete message.reason;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SourceBuild;
         })();
 
         v1.SourceSettings = (function() {
@@ -14325,6 +14514,15 @@ export const skep = $root.skep = (() => {
             SourceHead.prototype.message = "";
             SourceHead.prototype.planId = "";
             SourceHead.prototype.concerns = $util.emptyArray;
+            SourceHead.prototype.failedStep = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SourceHead.prototype, "_failedStep", {
+                get: $util.oneOfGetter($oneOfFields = ["failedStep"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             SourceHead.create = function(properties) {
                 return new SourceHead(properties);
@@ -14352,6 +14550,8 @@ export const skep = $root.skep = (() => {
                 if (message.concerns != null && message.concerns.length)
                     for (let i = 0; i < message.concerns.length; ++i)
                         writer.uint32(58).string(message.concerns[i]);
+                if (message.failedStep != null)
+                    writer.uint32(122).string(message.failedStep);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -14445,6 +14645,13 @@ export const skep = $root.skep = (() => {
                             if (!(message.concerns && message.concerns.length))
                                 message.concerns = [];
                             message.concerns.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 15: {
+                            if (wireType !== 2)
+                                break;
+                            message.failedStep = reader.stringVerify();
+                            message._failedStep = "failedStep";
                             continue;
                         }
                     }
@@ -38622,6 +38829,7 @@ export const skep = $root.skep = (() => {
             const SourceDetails = function (properties) {
                 this.files = [];
                 this.variables = [];
+                this.builds = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -38639,6 +38847,7 @@ export const skep = $root.skep = (() => {
             SourceDetails.prototype.message = "";
             SourceDetails.prototype.planId = "";
             SourceDetails.prototype.revision = null;
+            SourceDetails.prototype.builds = $util.emptyArray;
 
             let $oneOfFields;
 
@@ -38683,6 +38892,9 @@ export const skep = $root.skep = (() => {
                     writer.uint32(82).string(message.planId);
                 if (message.revision != null)
                     writer.uint32(88).uint64(message.revision);
+                if (message.builds != null && message.builds.length)
+                    for (let i = 0; i < message.builds.length; ++i)
+                        $root.skep.v1.SourceBuild.encode(message.builds[i], writer.uint32(122).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -38806,6 +39018,14 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.revision = reader.uint64();
                             message._revision = "revision";
+                            continue;
+                        }
+                    case 15: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.builds && message.builds.length))
+                                message.builds = [];
+                            message.builds.push($root.skep.v1.SourceBuild.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
                     }

@@ -285,7 +285,7 @@ describe('the roles of users', function () {
           const isMissing =
             (check === 'volume' && host !== leader) ||
             (check === 'image' && name !== 'deployer') ||
-            route.endsWith('/source')
+            route.includes('/source')
           const isPlainRead = /^(GET|HEAD)/.test(route) && !/distribution|attach/.test(route)
           if (isPlainRead && check === 'stackVolume') {
             const told = await expect({ volumes: own['backedUp'] ?? '' }, /200/)
@@ -312,6 +312,7 @@ describe('the roles of users', function () {
   it("let a deployer steer an own stack's source through both managers, and show nobody its credentials", async () => {
     const steps: [string, number, object?][] = [
       ['GET source', 200],
+      ['GET source/log', 404],
       ['POST source', 200, { Branch: 'next' }],
       ['POST source', 403, { URL: forge.silentUrl }],
       ['POST sync', 200],

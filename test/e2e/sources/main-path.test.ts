@@ -106,6 +106,35 @@ describe('the main path of following a git repository', function () {
     assert.equal(await host.skep('exec', 'shop_db.1', 'ls', '/data'), 'rows')
   })
 
+  it('ends a build that hangs when its fix comes, and keeps the logs of both', async () => {
+    const sleep = `sleep 9${process.pid}`
+    const isSleeping = (): boolean =>
+      readdirSync('/proc').some((pid) => {
+        try {
+          return readFileSync(`/proc/${pid}/cmdline`, 'utf8') === `${sleep.replace(' ', '\0')}\0`
+        } catch {
+          return false
+        }
+      })
+    const dockerfile = `FROM busybox\nRUN printf 'is chan'; printf 'ged\\033[2J\\377\\n'; ${sleep}\n`
+    const hangs = await forge.push('team', { 'shop/web/Dockerfile': dockerfile }, 'Hang')
+    const waiting = host.trySkep('stack', 'sync', 'shop')
+    const readLog = (): Promise<string> => host.skep('stack', 'build-log', 'shop', hangs.slice(0, 7)).catch(() => '')
+    await eventually('the log is live', async () => / is \*\*\*\ufffd\n[^]*is running/.test(await readLog()), {
+      timeoutMs: 60_000,
+      everyMs: 1_000,
+    })
+    await eventually('the step sleeps', isSleeping)
+    const fix = await forge.push('team', { 'shop/web/Dockerfile': 'FROM busybox\nCOPY page /fixed\n' }, 'Fix')
+    await sync()
+    const cancelled = `The build of commit ${hangs.slice(0, 7)} was cancelled, because commit ${fix.slice(0, 7)} is newer.`
+    const { code, stderr } = await waiting
+    assert.match(`${code} ${stderr}`, new RegExp(`^0 [^]* is \\*{3}[^]*${cancelled}[^]*COPY page /fixed`))
+    assert.deepEqual([await inWeb('cat /fixed'), isSleeping()], ['two', false])
+    assert.ok((await readLog()).endsWith(cancelled))
+    assert.match(await host.skep('stack', 'build-log', '--list', 'shop'), /cancelled +Hang\n.* succeeded +Fix$/)
+  })
+
   it('shows no credential, keeps no checkout, and ends with the stack', async () => {
     const shown = [
       await host.skep('stack', 'source', 'shop'),
@@ -119,5 +148,6 @@ describe('the main path of following a git repository', function () {
     await eventually('no checkout is left', () => readdirSync(join(host.dataRoot, 'checkouts')).length === 0)
     await host.skep('stack', 'rm', 'shop')
     await assert.rejects(sync(), /stack shop follows no repository/)
+    await eventually('no log is left', () => readdirSync(join(host.dataRoot, 'swarm/raft/build-logs')).length === 0)
   })
 })

@@ -19,6 +19,8 @@ export const foreignMatches: Record<string, Places> = {
     'src/cli/stack/one-by-one/deployed-objects.ts': 1,
     'src/client/docker-errors.ts': 1,
   },
+  // It only chooses the lines that a message quotes.
+  'the programs of a build': { 'src/cli/checkout/output.ts': 1 },
   'crun, runc and conmon': {
     'agent/engine/containers/life/unstarted-checks.ts': 2,
     'agent/engine/runtime/conmon.ts': 1,

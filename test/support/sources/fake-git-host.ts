@@ -49,7 +49,10 @@ export class FakeGitHost implements GitHost {
       commit,
       subject: `Subject of ${commit}`,
       render: async () => JSON.stringify(render()),
-      deploy: (order) => this.deploy({ ...others, services: render(), stack, commit, prune: true }, order, signal),
+      deploy: (order, onOutput) => {
+        onOutput(`building ${commit}\n`)
+        return this.deploy({ ...others, services: render(), stack, commit, prune: true }, order, signal)
+      },
       [Symbol.asyncDispose]: async () => undefined,
     }
   }

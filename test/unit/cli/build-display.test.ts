@@ -1,6 +1,8 @@
 import { strict as assert } from 'node:assert'
+import { once } from 'node:events'
 import { PassThrough } from 'node:stream'
 import { BuildTrace } from '#api/build/trace.js'
+import { plainLine } from '#base/plain-line.js'
 import type { OutputStream } from '#cli/context.js'
 import { BuildProgress } from '#cli/build/build-progress.js'
 import { progressKind } from '#cli/build/display/choose-display.js'
@@ -8,7 +10,7 @@ import type { BuildDisplay } from '#cli/build/display/display.js'
 import { PlainDisplay } from '#cli/build/display/plain-display.js'
 import { decodeStatus, statusJson } from '#cli/build/display/solve-status.js'
 import { TerminalDisplay } from '#cli/build/display/terminal-display.js'
-import { plainLine, textWidth } from '#cli/terminal-text.js'
+import { textWidth } from '#cli/terminal-text.js'
 import { excerptOf, DockerfileError } from '#model/builds/dockerfile-error.js'
 import type { BuildMessage, StepEvent } from '#model/engine-api/build.js'
 import { bufferedText } from '../../support/buffered-text.js'
@@ -87,6 +89,18 @@ describe('the display of a build', () => {
 ------
 `,
     )
+  })
+
+  it('prints every line of a burst of output', async () => {
+    const display = new PlainDisplay(screen as OutputStream, clock)
+    let printed = ''
+    screen.on('data', (chunk: Buffer) => (printed += chunk.toString()))
+    showStep(display, 'a', { starts: 'RUN yes' })
+    for (let part = 0; part < 3; part++) output(display, 'a', 'y\n'.repeat(2500))
+    display.end()
+    screen.end()
+    await once(screen, 'end')
+    assert.equal(printed.match(/ y$/gm)?.length, 7500)
   })
 
   it('fits on a terminal of any size, and replaces itself', () => {

@@ -30,6 +30,7 @@ const released: Record<keyof typeof questions, [kind: string, body: string, answ
   tunnel: ['tunnel', 'manager1', ''],
   peer: ['peer', '{"managerId":"m","ticket":"t"}', ''],
   taskIdle: ['task-idle', '{"taskId":"t","ports":[80]}', '3000'],
+  buildLog: ['build-log', '{"id":"b","offset":0}', '{"output":"a\\n","offset":2,"message":""}'],
   namedImage: [
     'named-image',
     'web:1',

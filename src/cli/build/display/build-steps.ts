@@ -1,6 +1,6 @@
 import { StringDecoder } from 'node:string_decoder'
+import { completeLength } from '#base/plain-line.js'
 import type { SolveStatus, Transfer, Vertex } from './solve-status.js'
-import { completeLength } from '../../terminal-text.js'
 
 /** A line of a step's output. */
 export interface OutputLine {
@@ -9,7 +9,7 @@ export interface OutputLine {
 }
 
 /** The most output of a step that is kept to show it if the step fails. */
-const keptLinesMax = 1000
+export const keptLinesMax = 1000
 /** A longer line is broken. */
 const lineCharactersMax = 64 * 1024
 
@@ -68,6 +68,10 @@ export class BuildStep {
     if (this.open?.text === '') this.open = undefined
   }
 
+  dropOldLines(): void {
+    if (this.lines.length > 2 * keptLinesMax) this.lines.splice(0, this.lines.length - keptLinesMax)
+  }
+
   /** The output has ended, so its last line is complete. */
   endOutput(): void {
     if (this.open) this.endLine()
@@ -85,7 +89,6 @@ export class BuildStep {
     this.lines.push(this.open)
     this.linesCount++
     this.open = undefined
-    if (this.lines.length > 2 * keptLinesMax) this.lines.splice(0, this.lines.length - keptLinesMax)
   }
 }
 
@@ -119,6 +122,8 @@ export class BuildSteps {
       step?.warnings.push(short)
       if (step) changed.add(step)
     }
+    // Lines are dropped only now, after a display had the chance to print them.
+    for (const { vertex } of logs) this.byDigest.get(vertex)?.dropOldLines()
     for (const { vertex, timeMs, data } of logs) {
       const step = this.byDigest.get(vertex)
       step?.addOutput(timeMs, data)

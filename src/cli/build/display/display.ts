@@ -1,6 +1,7 @@
+import { plainLine } from '#base/plain-line.js'
+import type { FailedStep } from '../build-error.js'
 import type { SolveStatus } from './solve-status.js'
 import type { BuildStep } from './build-steps.js'
-import { plainLine } from '../../terminal-text.js'
 
 /** Shows the progress of a build. */
 export interface BuildDisplay {
@@ -9,6 +10,8 @@ export interface BuildDisplay {
   refresh(): void
   /** The build has ended. Shows what is left, and the output of failed steps. */
   end(): void
+  /** Only the display for logs has it. */
+  failedStep?(): FailedStep | undefined
 }
 
 /** Bytes with two decimals, as BuildKit shows them: `2.35MB`, `110B`. */

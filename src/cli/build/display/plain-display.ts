@@ -1,9 +1,10 @@
+import { plainLine } from '#base/plain-line.js'
 import type { Clock } from '#base/clock.js'
 import type { OutputStream } from '../../context.js'
-import { BuildSteps, type BuildStep } from './build-steps.js'
+import type { FailedStep } from '../build-error.js'
+import { BuildSteps, keptLinesMax, type BuildStep } from './build-steps.js'
 import { failureText, timedLine, transferState, type BuildDisplay } from './display.js'
 import type { SolveStatus, Transfer } from './solve-status.js'
-import { plainLine } from '../../terminal-text.js'
 
 /** After so long, other steps get their turn. */
 const turnMs = 5000
@@ -39,7 +40,11 @@ export class PlainDisplay implements BuildDisplay {
   ) {}
 
   update(status: SolveStatus): void {
-    for (const step of this.steps.update(status)) this.waiting.add(step)
+    for (const step of this.steps.update(status)) {
+      this.waiting.add(step)
+      // A burst of output cannot wait for its turn, because the step keeps only its last lines.
+      if (step.linesCount - (this.printed.get(step)?.lines ?? 0) > keptLinesMax) this.print(step)
+    }
     if (this.clock.monotonicMs() - this.refreshedMs >= batchDelayMs) this.refresh()
   }
 
@@ -55,6 +60,13 @@ export class PlainDisplay implements BuildDisplay {
   end(): void {
     for (const step of this.waiting) this.print(step)
     this.out.write(failureText(this.steps.started, failedLinesMax))
+  }
+
+  failedStep(): FailedStep | undefined {
+    const step = this.steps.started.find(({ failed }) => failed)
+    return (
+      step && { name: step.vertex.name.replaceAll('\n', ' '), lines: step.lines.map(({ text }) => plainLine(text)) }
+    )
   }
 
   private print(step: BuildStep): void {

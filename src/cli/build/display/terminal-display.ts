@@ -1,9 +1,10 @@
+import { plainLine } from '#base/plain-line.js'
 import type { Clock } from '#base/clock.js'
 import type { OutputStream } from '../../context.js'
 import { BuildSteps, type BuildStep } from './build-steps.js'
 import { failureText, transferState, type BuildDisplay } from './display.js'
 import type { SolveStatus } from './solve-status.js'
-import { fitToColumns, plainLine, textWidth } from '../../terminal-text.js'
+import { fitToColumns, textWidth } from '../../terminal-text.js'
 
 const escape = '\u001b['
 const colours = { done: '34', canceled: '33', failed: '31', output: '2' } as const

@@ -1,5 +1,5 @@
+import { plainLine } from '#base/plain-line.js'
 import { excerptAt } from '#model/builds/dockerfile-error.js'
-import { plainLine } from '../../terminal-text.js'
 import type { StepWarning } from './solve-status.js'
 
 /** The warnings about a Dockerfile after its build, as `docker buildx build` lists them. '' without any. */

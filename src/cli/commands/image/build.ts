@@ -10,6 +10,7 @@ import { parseCall, printAnswer } from '../../build/call.js'
 import { parseCaches } from '../../build/cache-options.js'
 import { DaemonError } from '#client/http.js'
 import type { ImageProgress } from '#client/images.js'
+import { BuildError } from '../../build/build-error.js'
 import type { BuildEnd, BuildFailure } from '../../build/build-progress.js'
 import type { StepWarning } from '../../build/display/solve-status.js'
 import { warningsText } from '../../build/display/warnings.js'
@@ -23,7 +24,6 @@ import { environmentOf, labelsOf } from '../../options/key-value.js'
 import { proxySettings } from '../../options/proxies.js'
 import { extraHost } from '../../options/formats.js'
 import { parseUlimit } from '#model/containers/ulimit.js'
-import { ExitError } from '../../errors.js'
 
 const flags = {
   'add-host': flag.list('Add a custom host-to-IP mapping ("host:ip")'),
@@ -208,7 +208,8 @@ export const build = verb({
     }
     const { id, failure } = await run()
     if (kind !== 'quiet' && kind !== 'rawjson') stderr.write(warningsText(warnings, globals.debug))
-    if (failure) throw new ExitError(failure.code, failureMessage(failure, classic))
+    if (failure)
+      throw new BuildError(failure.code, failureMessage(failure, classic), failure.message, display.failedStep?.())
     if (id === '') throw new StatusError('internal', 'the daemon did not report the id of the image')
     await caches.finish()
     if (values.iidfile !== undefined) writeFileSync(values.iidfile, id)

@@ -15,6 +15,7 @@ import { removeStack, removeVolumes } from '../../stack/remove.js'
 import { listTasks, taskFlags } from '../../task-table.js'
 import { serviceListing } from '../service/ls.js'
 import { config, deploy } from './deploy.js'
+import { buildLog } from './build-log.js'
 import { approve, deployCheckout, follow, source, sync, unfollow } from './follow.js'
 import { grant, grants, revoke } from './grants.js'
 import { history } from './history.js'
@@ -109,6 +110,7 @@ function withStack(filters: Record<string, string[]>, stack: string): Record<str
 
 export const stack = noun('stack', 'Manage Swarm stacks', [
   approve,
+  buildLog,
   config,
   deploy,
   deployCheckout,

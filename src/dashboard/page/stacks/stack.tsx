@@ -13,6 +13,7 @@ import { ProblemRow } from '../overview/problems.js'
 import type { Page, PageProps } from '../page.js'
 import { paths } from '../paths.js'
 import { ServiceTable, summarizeServices } from '../services/service-table.js'
+import { Builds } from './builds.js'
 import { DeploymentFacts } from './deployment.js'
 import { History, Revision } from './history.js'
 import { RollbackDialog } from './rollback.js'
@@ -79,6 +80,7 @@ function Stack({ reference: name, query }: PageProps): VNode {
           )}
         </Revision>
       )}
+      {stack?.Source && <Builds stack={name} chosenId={query.get('build')} />}
       {stack && <OtherObjects stack={stack} />}
       {rollbackTo !== undefined && (
         <RollbackDialog

@@ -9,6 +9,10 @@ interface RevisionRef {
 export const stackOperations = {
   'stack.list': defineCall('read', ({ api }, _: undefined) => api.stacks.list()),
   'stack.inspect': defineCall('read', ({ api }, stack: string) => api.stacks.inspect(stack)),
+  'stack.builds': defineCall('read', async ({ api }, stack: string) => (await api.stacks.inspectSource(stack)).Builds),
+  'stack.buildLog': defineCall('read', ({ api }, { stack, id }: { stack: string; id: string }) =>
+    api.stacks.readBuildLog(stack, id),
+  ),
   'stack.refusals': defineCall('read', ({ api }, { kind, id }: { kind: 'service' | 'task'; id: string }) =>
     api.stacks.listRefusals(kind, id),
   ),

@@ -1,6 +1,11 @@
 import { strict as assert } from 'node:assert'
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { invalid, unavailable } from '#base/errors.js'
 import { sourceFaults } from '#manager/monitoring/problems/source-faults.js'
+import { BuildLogs } from '#manager/sources/build-logs.js'
+import { BuildFailure } from '#manager/sources/git-host.js'
 import { sourceLoop } from '#manager/sources/source-loop.js'
 import type { Actor } from '#model/access/actor.js'
 import type { MountSpec } from '#model/containers/container-spec.js'
@@ -17,12 +22,15 @@ const admin: Actor = { kind: 'socket' }
 const never = new Promise<void>(() => undefined)
 
 /** The stack `shop` follows a repository whose commit c1 runs `web:1`. */
-async function startFollowing() {
+async function startFollowing({ logBytesMax }: { logBytesMax?: number } = {}) {
   const shop = await startShop()
   const { manager, store, control } = shop
   const git = new FakeGitHost(() => control)
+  const folder = mkdtempSync(join(tmpdir(), 'build-logs-'))
+  const openLogs = (): BuildLogs => new BuildLogs(manager.deps, 'leader', folder, logBytesMax)
+  const buildLogs = openLogs()
   const startLoop = () => {
-    const started = sourceLoop({ ...manager.deps, git })
+    const started = sourceLoop({ ...manager.deps, git, buildLogs })
     started.start()
     return started
   }
@@ -58,13 +66,27 @@ async function startFollowing() {
         ?.revisions.flatMap(({ commit, cause }) => (cause === 'rollback' ? [] : commit)),
     faults: () => sourceFaults(store.view()).map(({ code, subject }) => `${code} ${subject.id}`),
     count: (step: Step) => git.steps.filter((one) => one.startsWith(`${step} `)).length,
+    builds: async () =>
+      (await control.getSource('shop', admin)).builds.map(({ commit, result, reason, endedAtMs }) =>
+        `${commit} ${result} ${reason}${endedAtMs === undefined && result !== 'running' ? ' (not ended)' : ''}`.trim(),
+      ),
+    /** As after a restart. */
+    readLogs: async () => {
+      await buildLogs.prune()
+      const { builds } = await control.getSource('shop', admin)
+      const logs = await Promise.all(builds.map(({ id }) => openLogs().read(id, 0)))
+      return logs.map((log) => log && log.output + log.message)
+    },
+    countLogs: () => buildLogs.prune().then(() => readdirSync(folder).length),
     changeLeader: async () => {
       await loop[Symbol.asyncDispose]()
       loop = startLoop()
     },
     [Symbol.asyncDispose]: async () => {
       await loop[Symbol.asyncDispose]()
+      await buildLogs[Symbol.asyncDispose]()
       await shop[Symbol.asyncDispose]()
+      rmSync(folder, { recursive: true })
     },
   }
 }
@@ -271,5 +293,134 @@ describe('the loop that follows git repositories', () => {
     const added = [{ kind: 'allow', value: 'Download=other.example.com' } as const]
     await shop.control.changeGrants({ stack: 'shop', added, removed: [] }, admin)
     await shop.follow(moved, ci)
+  })
+})
+
+describe('the builds of a followed stack', () => {
+  /** The commit c2 hangs at this step until `goOn`. */
+  async function startHanging(step: Step) {
+    const shop = await startFollowing()
+    const { promise, resolve } = hang()
+    shop.git.before = (at) => (at === step ? promise : undefined)
+    shop.push('c2', 'web:2')
+    await shop.sync()
+    shop.git.before = () => undefined
+    return { ...shop, goOn: resolve }
+  }
+
+  function hang(): { promise: Promise<void>; resolve: () => void } {
+    let resolve = (): void => undefined
+    const promise = new Promise<void>((done) => (resolve = done))
+    return { promise, resolve }
+  }
+
+  for (const step of ['fetch', 'build'] as const)
+    it(`end at the step "${step}" when a poll finds a newer commit`, async () => {
+      await using shop = await startHanging(step)
+      shop.push('c3', 'web:3')
+      await shop.wait(1)
+      shop.goOn()
+      await shop.settle()
+      const cancelled = step === 'build' ? ['c2 cancelled commit c3 is newer'] : []
+      assert.deepEqual(await shop.builds(), ['c1 succeeded', ...cancelled, 'c3 succeeded'])
+      assert.deepEqual([shop.commits(), shop.running('web')], [['c1', 'c3'], ['web:3']])
+    })
+
+  it('are not applied by a request that was on its way when they were cancelled', async () => {
+    await using shop = await startHanging('apply')
+    shop.push('c3', 'web:3')
+    await shop.sync()
+    shop.goOn()
+    await shop.settle()
+    assert.deepEqual(shop.commits(), ['c1', 'c3'])
+  })
+
+  it('are not cancelled once their commit has reached the services', async () => {
+    await using shop = await startHanging('applied')
+    shop.push('c3', 'web:3')
+    await shop.sync()
+    shop.goOn()
+    await shop.settle()
+    assert.deepEqual(await shop.builds(), ['c1 succeeded', 'c2 succeeded', 'c3 succeeded'])
+  })
+
+  it('go on while newer commits change nothing for the stack, which are fetched once each', async () => {
+    await using shop = await startHanging('build')
+    for (const commit of ['c3', 'c4']) {
+      shop.push(commit, 'web:2')
+      await shop.wait(2)
+    }
+    assert.deepEqual([shop.count('fetch'), await shop.builds()], [4, ['c1 succeeded', 'c2 running']])
+    shop.goOn()
+    await shop.settle()
+    const { newestCommit, summary } = await shop.source()
+    assert.deepEqual([shop.count('build'), newestCommit, summary.state], [2, 'c4', 'up to date'])
+  })
+
+  it('go on while a newer commit cannot be fetched, and end for one that cannot be rendered', async () => {
+    await using shop = await startHanging('build')
+    shop.git.before = (step) => (step === 'fetch' ? Promise.reject(unavailable('early EOF')) : undefined)
+    shop.git.push(url, 'c3', () => {
+      throw invalid('no Compose file')
+    })
+    await shop.sync()
+    assert.deepEqual(await shop.builds(), ['c1 succeeded', 'c2 running'])
+    shop.git.before = () => undefined
+    await shop.sync()
+    assert.deepEqual(await shop.builds(), ['c1 succeeded', 'c2 cancelled commit c3 is newer', 'c3 failed'])
+    assert.deepEqual(await shop.readLogs(), ['building c1\n', 'building c2\n', 'no Compose file'])
+  })
+
+  it('end with a hold, and begin again after it', async () => {
+    await using shop = await startHanging('build')
+    await shop.control.holdStack('shop', 'a reason', admin)
+    await shop.settle()
+    const held = ['c1 succeeded', 'c2 cancelled the stack was held']
+    assert.deepEqual([await shop.builds(), (await shop.source()).summary.state], [held, 'held'])
+    await shop.control.holdStack('shop', undefined, admin)
+    await shop.settle()
+    assert.deepEqual(await shop.builds(), [...held, 'c2 succeeded'])
+  })
+
+  type Shop = Awaited<ReturnType<typeof startHanging>>
+  const restarts: Record<string, (shop: Shop) => Promise<void>> = {
+    'a user started it again': (shop) => shop.sync({ force: true }),
+    'the leader changed or restarted': (shop) => shop.changeLeader(),
+    "the stack's settings or variables changed": (shop) => shop.follow({ variables: { OTHER: 'value' } }),
+  }
+  for (const [reason, restart] of Object.entries(restarts))
+    it(`begin again if ${reason}`, async () => {
+      await using shop = await startHanging('build')
+      await restart(shop)
+      await shop.settle()
+      assert.deepEqual(await shop.builds(), ['c1 succeeded', `c2 cancelled ${reason}`, 'c2 succeeded'])
+    })
+
+  it('name their log when they fail', async () => {
+    await using shop = await startFollowing()
+    shop.git.before = (step) => (step === 'build' ? Promise.reject(new BuildFailure('exit code 1')) : undefined)
+    shop.push('c2', 'web:2')
+    await shop.sync()
+    assert.equal((await shop.source()).message, 'exit code 1\nSee the whole log with "skep stack build-log shop c2".')
+    assert.equal((await shop.readLogs()).at(-1), 'building c2\nexit code 1')
+  })
+
+  it('keep 20 logs, which go with the source', async () => {
+    await using shop = await startFollowing()
+    shop.git.before = (step) => (step === 'build' ? Promise.reject(new BuildFailure('exit code 1')) : undefined)
+    shop.push('c2', 'web:2')
+    for (let at = 0; at < 21; at++) await shop.sync()
+    assert.deepEqual([(await shop.builds()).length, await shop.countLogs()], [20, 20])
+    await shop.control.removeSource('shop', admin)
+    assert.equal(await shop.countLogs(), 0)
+  })
+
+  it("lose their oldest logs at the manager's limit", async () => {
+    await using shop = await startFollowing({ logBytesMax: 150 })
+    for (const at of [2, 3]) {
+      shop.push(`c${at}`, `web:${at}`)
+      await shop.sync()
+    }
+    assert.deepEqual(await shop.readLogs(), [null, 'building c2\n', 'building c3\n'])
   })
 })
