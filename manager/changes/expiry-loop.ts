@@ -10,7 +10,8 @@ import { emptyChangeRequest } from '#model/stacks/change-plan.js'
 import { lifetimeMinMs, type StackLifetime } from '#model/stacks/stack-lifetime.js'
 import type { VolumeRemoval } from '#model/stacks/stack.js'
 import type { ChangeDeps } from '../control/deps.js'
-import { expiryOf, isExpirySuspended } from '../stacks/lifetime.js'
+import { expiryOf, isExpirySuspended, listLifetimeChanges } from '../stacks/lifetime.js'
+import { membersOf } from '../stacks/members.js'
 import { changeBytesMax } from '../stacks/record.js'
 import { sourceOf } from '../stacks/rules/source.js'
 import { updateStackRow } from '../stacks/rules/stack-row.js'
@@ -76,7 +77,8 @@ class Expiries implements LoopHandler {
     this.isDue = true
   }
 
-  observe({ table }: StoreChange): void {
+  observe({ table, action }: StoreChange): void {
+    if (table === 'stackSource' && action !== 'update') this.isDue = true
     if (table === 'stackGrants' || table === 'cluster' || (table === 'node' && this.loop.hasTimer('check')))
       this.isDue = true
   }
@@ -88,6 +90,7 @@ class Expiries implements LoopHandler {
   async run(): Promise<void> {
     if (!this.isDue) return
     this.isDue = false
+    await this.updateEmptyStacks()
     const view = this.deps.store.view()
     const before = this.dueAtMs
     this.dueAtMs = new Map()
@@ -105,6 +108,14 @@ class Expiries implements LoopHandler {
     for (const key of this.errors.keys()) if (!keys.has(key)) this.errors.delete(key)
     if (wanted.length === 0) this.cleared.clear()
     this.faults = wanted.flatMap((job) => this.startOrExplain(job))
+  }
+
+  private async updateEmptyStacks(): Promise<void> {
+    const { store, clock } = this.deps
+    if (listLifetimeChanges(store.view(), clock.nowMs()).length === 0) return
+    await store.update((tx) => {
+      for (const [stack, lifetime] of listLifetimeChanges(tx, clock.nowMs())) updateStackRow(tx, stack, { lifetime })
+    }, changeBytesMax)
   }
 
   private scheduleCheck(delayMs: number): void {
@@ -191,8 +202,10 @@ class Expiries implements LoopHandler {
     const lifetime = tx.get('stackGrants', stack)?.lifetime
     if (!lifetime || expiryOf(tx, stack)?.atMs !== expiresAtMs) return false
     const origin = { actor: { kind: 'loop', name: 'lifetimes' } as const, nowMs: this.deps.clock.nowMs() }
-    const { errors } = yield* writeChanges(tx, deployment, this.deps, origin)
-    if (errors.length > 0) throw conflict(errors.join('; '))
+    if (membersOf(tx, stack, 'service').length > 0) {
+      const { errors } = yield* writeChanges(tx, deployment, this.deps, origin)
+      if (errors.length > 0) throw conflict(errors.join('; '))
+    }
     // A network that another stack uses stays, and with it the stack would go on following.
     if (sourceOf(tx, stack)) tx.remove('stackSource', stack)
     updateStackRow(tx, stack, { lifetime: lifetime.removesVolumes ? { ...lifetime, hasEnded: true } : undefined })

@@ -21,6 +21,7 @@ import { planRebalance, requestRebalance } from '../activities/balance/requests.
 import { createOneOff, renewOneOff } from '../activities/one-offs/requests.js'
 import { holdsSchedules, setScheduleHold } from '../activities/rules/schedule-hold.js'
 import { planDrain } from '../data/moves/plan.js'
+import { withOutages } from '../sources/outages.js'
 import { changeSource, getSource, removeSource, syncSource } from '../sources/requests.js'
 import { describeRevision, describeStack, listStacks } from '../stacks/history.js'
 import { setHold } from '../stacks/holds.js'
@@ -82,7 +83,8 @@ export function createControl(deps: ControlDeps): Control {
     plan: (changes, actor) => deps.plan(changes, actor),
     apply: (changes, planId, actor) => deps.apply(changes, planId, actor),
 
-    getSource: async (stack, actor = unknownActor) => getSource(store.view(), stack, actor),
+    getSource: async (stack, actor = unknownActor) =>
+      withOutages(store.view(), stack, getSource(store.view(), stack, actor), clock.nowMs()),
     changeSource: (change, actor = unknownActor) => store.update((tx) => changeSource(tx, change, actor)),
     syncSource: (request, actor = unknownActor) => store.update((tx) => syncSource(tx, request, actor)),
     removeSource: (stack, actor = unknownActor) => store.update((tx) => removeSource(tx, stack, actor)),

@@ -13,7 +13,10 @@ import { cancelBuild } from './builds.js'
 import { changeSettings } from './settings.js'
 import { isGranted } from '../specs/access/owners.js'
 import { checkMayDeploy, deployerRights, lackOf, Refusal } from '../specs/access/refusal.js'
-import { listFailedDigests, sourceOf, summarizeSource } from '../stacks/rules/source.js'
+import { explainStackLimit } from '../stacks/lifetime.js'
+import { holdOf } from '../stacks/rules/hold.js'
+import { listFailedDigests, sourceOf } from '../stacks/rules/source.js'
+import { summarizeSource } from '../stacks/source-summary.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 
 /** Each costs the leader a few processes a minute. */
@@ -33,6 +36,8 @@ export function changeSource(tx: WriteTx, change: SourceChange, actor: Actor): S
   if (settings.repository.url !== old?.settings.repository.url && deployerRights(tx, actor))
     if (!mayDownload(tx, stack, host)) throw new Refusal([lackOf(tx, 'following', stack, downloadGrant(host))])
   if (!old) {
+    const obstacle = explainStackLimit(tx, stack)
+    if (obstacle !== undefined) throw new StatusError('forbidden', obstacle)
     if (tx.count('stackSource') >= sourcesMax)
       throw conflict(`${sourcesMax} stacks may follow a repository: end that for one with "skep stack unfollow"`)
     tx.create('stackSource', { id: stack, settings, request: 1, answered: 0, error: '', failedDigests: [] })
@@ -110,5 +115,7 @@ function describeSource(tx: ReadTx, source: StackSource): SourceDetails {
     planId: head?.planId ?? '',
     builds: source.builds ?? [],
     ...(revision !== undefined && { revision }),
+    ...(holdOf(tx, id) && { isHeld: true }),
+    outages: [],
   }
 }

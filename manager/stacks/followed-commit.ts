@@ -4,10 +4,12 @@ import type { ChangeRequest } from '#model/stacks/change-plan.js'
 import type { StoredRevision } from '#model/stacks/stack-record.js'
 import { isGitFollower, shortCommit } from '#model/stacks/stack-source.js'
 import { membersOf } from './members.js'
+import { isWatched } from './outcome.js'
 import { hasCompleted } from './retention.js'
 import { isFromStackFile } from './rules/file-objects.js'
 import { listFailedDigests, sourceOf, withDigest } from './rules/source.js'
 import { entriesOf } from './rules/stack-entries.js'
+import { findBase, findRunning, listKnownRevisions } from './running.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 
 /**
@@ -17,11 +19,13 @@ import type { ReadTx, WriteTx } from '../store/store.js'
 export function recordFollowedCommit(
   tx: WriteTx,
   { stack = '', commit = '' }: ChangeRequest,
-  revision: number | undefined,
+  made: number | undefined,
 ): void {
   const source = sourceOf(tx, stack)
   if (source?.head?.state !== 'deploying' || source.head.commit !== commit)
     throw conflict(`commit ${shortCommit(commit)} is no longer to be deployed to stack ${stack}`)
+  // A commit that changes nothing shares the verdict on the one that has made the services so.
+  const revision = made ?? findWatchedCommit(tx, stack)?.number
   const { approval: _, ...rest } = source
   tx.update('stackSource', {
     ...rest,
@@ -29,6 +33,23 @@ export function recordFollowedCommit(
     applied: { commit, digest: source.head.digest, ...(revision !== undefined && { revision }) },
     failedDigests: listFailedDigests(tx, source),
   })
+}
+
+/**
+ * Whether a commit that changes no service needs a revision anyway. That is so if users have made the services like this,
+ * as when a hotfix is committed. Otherwise the stack would go on differing from the commit before.
+ */
+export function adoptsChanges(tx: ReadTx, stack: string, actor: Actor): boolean {
+  const source = isGitFollower(actor) ? sourceOf(tx, stack) : undefined
+  if (!source || membersOf(tx, stack, 'service').length === 0 || findWatchedCommit(tx, stack)) return false
+  const base = findBase(source, listKnownRevisions(tx, source), Infinity)
+  return !isGitFollower(base?.actor) || findRunning(tx, source)?.differences.length !== 0
+}
+
+/** The newest revision, if a commit has made it and it has not worked yet. */
+function findWatchedCommit(tx: ReadTx, stack: string): StoredRevision | undefined {
+  const last = tx.get('stack', stack)?.revisions.at(-1)
+  return last && isGitFollower(last.actor) && isWatched(last) ? last : undefined
 }
 
 /**

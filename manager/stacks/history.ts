@@ -9,8 +9,9 @@ import { judgeAtAGlance, withVerdict } from './outcome.js'
 import { foundRevision, obstacleToHistory } from './record.js'
 import { lastGoodRevision } from './retention.js'
 import { holdOf } from './rules/hold.js'
-import { sourceOf, summarizeSource } from './rules/source.js'
+import { sourceOf } from './rules/source.js'
 import { entriesOf, objectsAt } from './rules/stack-entries.js'
+import { summarizeSource } from './source-summary.js'
 import { routeDifferences } from '../specs/spec-differences.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
@@ -64,7 +65,7 @@ export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<S
     ...(hold && { hold }),
     ...(expiry && { expiry }),
     revisions: revisions.map(({ isScaling: _, ...revision }) => {
-      const summary = summarize(name, changes.get(revision.number))
+      const summary = summarize(name, changes.get(revision.number)) || 'no changes'
       const { rollbackTo: target } = revision
       return { ...revision, summary: target === undefined ? summary : `rollback to ${target}: ${summary}` }
     }),

@@ -3,7 +3,13 @@ import { listSome } from '#base/list-some.js'
 import type { Actor } from '#model/access/actor.js'
 import { grantCommand } from '#model/access/grant.js'
 import { matchesStack } from '#model/access/user.js'
-import { formatLifetime, readLifetime, type Expiry, type Lifetime } from '#model/stacks/stack-lifetime.js'
+import {
+  formatLifetime,
+  readLifetime,
+  type Expiry,
+  type Lifetime,
+  type StackLifetime,
+} from '#model/stacks/stack-lifetime.js'
 import { stackOf } from './members.js'
 import { updateStackRow } from './rules/stack-row.js'
 import { holdsSchedules } from '../activities/rules/schedule-hold.js'
@@ -46,6 +52,28 @@ export function renewLifetime(tx: WriteTx, stack: string, actor: Actor, nowMs: n
   })
 }
 
+/**
+ * A stack that follows a repository but has no services gets no deployment that would begin its lifetime. This begins the
+ * granted one, and ends it if the stack no longer follows. Volumes of its name are from an earlier stack, and stay.
+ */
+export function listLifetimeChanges(tx: ReadTx, nowMs: number): [stack: string, lifetime: StackLifetime | undefined][] {
+  const deployed = listStacksWithServices(tx)
+  const stacks = new Set([...tx.list('stackSource'), ...tx.list('stackGrants')].map(({ id }) => id))
+  return [...stacks].flatMap((stack): [string, StackLifetime | undefined][] => {
+    if (deployed.has(stack)) return []
+    const old = tx.get('stackGrants', stack)?.lifetime
+    if (!tx.get('stackSource', stack)) return old && !old.hasEnded ? [[stack, undefined]] : []
+    const durationMs = old ? undefined : grantedLifetimeOf(tx, stack)?.durationMs
+    if (durationMs === undefined) return []
+    const expiresAtMs = nowMs + durationMs
+    return [[stack, { durationMs, removesVolumes: false, isFromGrant: true, expiresAtMs, hasEnded: false }]]
+  })
+}
+
+function listStacksWithServices(tx: ReadTx): Set<string> {
+  return new Set(tx.list('service').flatMap((service) => stackOf(service) ?? []))
+}
+
 /** After a suspension, the stack gets its whole lifetime again. Volumes that an expiry had yet to remove then stay. */
 export function restartLifetime(tx: WriteTx, stack: string, nowMs: number): void {
   const old = tx.get('stackGrants', stack)?.lifetime
@@ -70,13 +98,18 @@ export function relaxLifetimes(tx: WriteTx): void {
   }
 }
 
-/** Why a grant `--max-stacks` leaves no room for this stack. Undefined if there is room, or the stack has services. */
+/**
+ * Why a grant `--max-stacks` leaves no room for this stack. Undefined if there is room, or the stack has services. A stack
+ * takes its place when it begins to follow a repository, even if it never gets a commit.
+ */
 export function explainStackLimit(tx: ReadTx, stack: string): string | undefined {
   for (const { id: pattern, grants } of tx.list('stackGrants')) {
     const limit = grants.find(({ kind }) => kind === 'max-stacks')
     if (!limit || !matchesStack(pattern, stack)) continue
-    const stacks = new Set(tx.list('service').flatMap((service) => stackOf(service) ?? []))
-    const present = [...stacks].filter((name) => matchesStack(pattern, name)).sort()
+    const stacks = listStacksWithServices(tx)
+    // 0.4.0 let any number of stacks follow. Those that are still waiting must not block each other.
+    const following = tx.get('stackSource', stack) ? [] : tx.list('stackSource').map(({ id }) => id)
+    const present = [...new Set([...stacks, ...following])].filter((name) => matchesStack(pattern, name)).sort()
     if (stacks.has(stack) || present.length < Number(limit.value)) continue
     const raise = grantCommand(pattern, [{ kind: 'max-stacks', value: String(present.length + 1) }])
     return `stack ${stack} cannot be created, because ${pattern} has reached its limit of ${limit.value} (${listSome(present)}). Remove one with "skep stack rm", or have an admin run: ${raise}`

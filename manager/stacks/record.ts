@@ -6,12 +6,14 @@ import type { Service } from '#model/service.js'
 import { deployedServicesMax, isStackName } from '#model/stacks/stack.js'
 import type { Stack, StoredRevision } from '#model/stacks/stack-record.js'
 import type { Lifetime } from '#model/stacks/stack-lifetime.js'
+import { isGitFollower } from '#model/stacks/stack-source.js'
 import { changesOnlyReplicas, writeEntries, type ServiceChange } from './entries.js'
-import { unfollowIfRemoved } from './followed-commit.js'
+import { adoptsChanges, unfollowIfRemoved } from './followed-commit.js'
 import { isSameRevision, memberKinds, membersOf, stackOf } from './members.js'
 import { isWatched, judgeAtAGlance, withVerdict } from './outcome.js'
 import { isRemoved } from './removal.js'
 import { dropOldRevisions, removeStack } from './retention.js'
+import { sourceOf } from './rules/source.js'
 import { entriesOf } from './rules/stack-entries.js'
 import { steerStack } from './steering.js'
 import type { Origin } from '../specs/write-spec.js'
@@ -156,7 +158,8 @@ function* recordStack(
   if (deployment && changed.length === 0 && newest?.outcome === 'failed' && !newest.hasWorked)
     changed.push(...touched.services.filter(({ before }) => before?.rollouts?.recent.at(-1)?.outcome === 'failed'))
   const joins = !deployment && stored !== undefined && mayJoin(tx, stored, touched, { actor, nowMs })
-  if (changed.length === 0 && !touched.hasNewContent && !(deployment && touched.hasOtherObjects)) {
+  const isUnchanged = changed.length === 0 && !touched.hasNewContent && !(deployment && touched.hasOtherObjects)
+  if (isUnchanged && !(deployment && adoptsChanges(tx.base, name, actor))) {
     // Docker's client sends unchanged services too. One that comes again is from its next deployment.
     if (stored && newest && !joins && touched.services.length > 0 && stored.openUntilMs > nowMs) {
       // Only the chance of further requests has kept it from its verdict.
@@ -170,19 +173,21 @@ function* recordStack(
 
   const revisions = stored ? [...stored.revisions] : yield* beginHistory(tx, name)
   const last = revisions.pop()
-  const isScaling = !deployment && !touched.hasNewContent && changed.every(changesOnlyReplicas)
+  const isScaling = isUnchanged || (!deployment && !touched.hasNewContent && changed.every(changesOnlyReplicas))
   if (last && joins) {
     const { hasWorked: _, ...joined } = last
     revisions.push({ ...joined, isScaling: isScaling && last.isScaling === true })
   } else {
     if (last) revisions.push(yield* closeRevision(tx.base, name, last, nowMs))
     const { commit, rollbackTo } = deployment ?? {}
+    const subject = isGitFollower(actor) ? sourceOf(tx, name)?.head?.subject : undefined
     revisions.push({
       number: (last?.number ?? 0) + 1,
       timeMs: nowMs,
       actor,
       cause: !deployment ? 'requests' : rollbackTo === undefined ? 'deploy' : 'rollback',
       ...(commit !== undefined && { commit }),
+      ...(subject !== undefined && { subject }),
       ...(rollbackTo !== undefined && { rollbackTo }),
       outcome: 'running',
       message: '',

@@ -1,9 +1,12 @@
 import { defaults } from '#model/defaults.js'
 import type { Stack, StoredRevision } from '#model/stacks/stack-record.js'
+import type { StackSource } from '#model/stacks/stack-source.js'
+import { deepEqual } from '#model/schema/equality.js'
 import { isUnschedulable } from '#model/monitoring/failure.js'
 import { failureOfRevision } from '#model/monitoring/failure-of.js'
 import { listFailedDigests, sourceOf } from './rules/source.js'
 import { entriesOf } from './rules/stack-entries.js'
+import { findBase, listKnownRevisions } from './running.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 
 export function historyLimitOf(tx: ReadTx): number {
@@ -43,10 +46,8 @@ export function dropOldRevisions(tx: WriteTx, stack: Stack): void {
     .sort((a, b) => worthOf(a) - worthOf(b))
     .slice(0, excess)
   const revisions = stack.revisions.filter((revision) => !dropped.includes(revision))
-  // Until here, a commit's failure may be known only from its revision.
   const source = sourceOf(tx, stack.id)
-  if (source && dropped.some(({ number }) => number === source.applied?.revision))
-    tx.update('stackSource', { ...source, failedDigests: listFailedDigests(tx, source) })
+  const bases = source ? rememberInSource(tx, source, revisions) : []
   tx.update('stack', { ...stack, revisions })
 
   const entries = entriesOf(tx, stack.id)
@@ -55,13 +56,27 @@ export function dropOldRevisions(tx: WriteTx, stack: Stack): void {
     const next = entries[at + 1]
     const isLast = next?.kind !== entry.kind || next.name !== entry.name
     const untilRevision = isLast ? Infinity : next.revision
+    const kept = entry.kind === 'service' ? [...bases, ...revisions] : revisions
     const isNeeded: boolean =
       entry.objectId === ''
         ? followsKept || revisions.some(({ number }) => number === entry.revision)
-        : revisions.some(({ number }) => number >= entry.revision && number < untilRevision)
+        : kept.some(({ number }) => number >= entry.revision && number < untilRevision)
     if (!isNeeded) tx.remove('stackEntry', entry.id)
     followsKept = !isLast && (isNeeded ? entry.objectId !== '' : followsKept)
   }
+}
+
+/** Stores what following still needs of the revisions that are about to be dropped. Returns those that are a base. */
+function rememberInSource(tx: WriteTx, source: StackSource, kept: readonly StoredRevision[]): StoredRevision[] {
+  const known = listKnownRevisions(tx, source)
+  const isKept = (wanted: number | undefined): boolean => kept.some(({ number }) => number === wanted)
+  const needed = new Set(kept.map(({ number }) => findBase(source, known, number)))
+  const bases = known.filter((revision) => needed.has(revision) && !isKept(revision.number))
+  // Until here, a commit's failure may be known only from its revision.
+  const failedDigests = isKept(source.applied?.revision) ? source.failedDigests : listFailedDigests(tx, source)
+  if (!deepEqual([bases, failedDigests], [source.dropped?.revisions ?? [], source.failedDigests]))
+    tx.update('stackSource', { ...source, failedDigests, dropped: { revisions: bases } })
+  return bases
 }
 
 /** Ends a stack's history, which releases what was kept for it. */

@@ -16,6 +16,7 @@ import { findHalfBrokenCauses } from './half-broken.js'
 export interface JudgedFault extends Fault {
   id: string
   causeId: string
+  isFromJudge?: boolean
 }
 
 const takesNoTasks = (node: Node | undefined): boolean =>

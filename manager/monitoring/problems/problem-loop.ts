@@ -103,7 +103,9 @@ class ProblemKeeper implements LoopHandler {
       for (const { id } of services) this.suspects.add(id)
     })
     for (const { subject } of judged ?? []) if (subject.kind === 'service') this.suspects.add(subject.id)
-    const faults = [...(judged ?? []), ...withIds(ofLoops)].filter(({ isPassing }) => !isPassing)
+    const faults = [...(judged ?? []).map((fault) => ({ ...fault, isFromJudge: true })), ...withIds(ofLoops)].filter(
+      ({ isPassing }) => !isPassing,
+    )
     this.seenAtMs = new Map(faults.map(({ id }) => [id, this.seenAtMs.get(id) ?? startMs]))
     const sinceMsOf = ({ id, finding }: JudgedFault): number | undefined => {
       const ageMs = Math.floor(startMs - (this.seenAtMs.get(id) ?? startMs))

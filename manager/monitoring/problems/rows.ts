@@ -62,6 +62,15 @@ export function planEnds(tx: ReadTx, faults: readonly JudgedFault[], answers: No
   })
 }
 
+/** The open problems that the judge has not found now, and that are not known to be over either. */
+export function listUnjudged(tx: ReadTx, faults: readonly JudgedFault[], answers: NodeAnswers): Problem[] {
+  const present = new Set(faults.map(({ id }) => id))
+  return tx
+    .list('problem')
+    .filter((problem) => isOpenProblem(problem) && !present.has(problem.id))
+    .filter((problem) => !problem.isFromJudge || isUnknown(tx, problem, answers))
+}
+
 export function writeRow(tx: WriteTx, { id, row }: RowChange): void {
   const old = tx.get('problem', id)
   if (row && old) tx.update('problem', { ...row, meta: old.meta })
@@ -85,7 +94,7 @@ function isUnknown(tx: ReadTx, { code, nodeId, subject }: Problem, answers: Node
 }
 
 function rowOf(
-  { id, code, subject, level, message, remedy, nodeId = '', causeId, failure }: JudgedFault,
+  { id, code, subject, level, message, remedy, nodeId = '', causeId, failure, isFromJudge }: JudgedFault,
   sinceMs: number,
 ): Row {
   return {
@@ -99,11 +108,12 @@ function rowOf(
     sinceMs,
     nodeId,
     causeId,
+    ...(isFromJudge && { isFromJudge }),
   }
 }
 
 function isSame(old: Row, row: Row): boolean {
-  const fieldsOf = ({ subject, level, nodeId, causeId }: Row): unknown => [subject, level, nodeId, causeId]
+  const fieldsOf = (one: Row): unknown => [one.subject, one.level, one.nodeId, one.causeId, one.isFromJudge]
   if (!deepEqual(fieldsOf(old), fieldsOf(row))) return false
   // Which of the right clocks is named beside the wrong one changes with each measurement.
   if (row.code === 'clocks-differ' || (old.message === row.message && old.remedy === row.remedy)) return true

@@ -8,7 +8,10 @@ import type { Service } from '#model/service.js'
 import { settingFaults } from '#model/settings/faults.js'
 import { preStartJobName, preStartOwnerOf } from '#model/settings/own-labels.js'
 import { limited, settingWarnings } from '#model/settings/warnings.js'
+import { describeCommit } from '#model/stacks/source-text.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import type { Stack } from '#model/stacks/stack-record.js'
+import { isGitFollower } from '#model/stacks/stack-source.js'
 import { isWanted, type Task } from '#model/task.js'
 import { describeFailure, describeRevisionFailure, describeUpdateFailure } from '#model/monitoring/failure-text.js'
 import { chainOf, hasKind, type Failure } from '#model/monitoring/failure.js'
@@ -19,6 +22,8 @@ import {
   failureOfStartOrder,
   failureOfUpdate,
 } from '#model/monitoring/failure-of.js'
+import { sourceOf } from '../../stacks/rules/source.js'
+import { explainRevision } from '../../stacks/source-summary.js'
 import type { ReadTx } from '../../store/store.js'
 import { searchRemedy, taskFaults, turnWaitMaxMs, type ServiceFacts, type ServiceFault } from './task-faults.js'
 
@@ -47,35 +52,30 @@ export function serviceFaults(facts: ServiceFacts, tasks: readonly Task[]): Faul
 }
 
 export function deploymentFaults(tx: ReadTx, nowMs: number): Fault[] {
-  return tx.list('stack').flatMap(({ id, revisions }): Fault[] => {
-    const last = revisions.at(-1)
-    const isRolledBack = last?.outcome === 'rolled_back' && nowMs - (last.endedAtMs ?? 0) < rollbackShownMs
-    if ((last?.outcome !== 'failed' && !isRolledBack) || last.hasWorked) return []
-    // Deploying the earlier file again adds no revision, but clears the status of the update.
-    if (
-      isRolledBack &&
-      !tx
-        .list('service')
-        .some(({ spec, updateStatus }) => spec.labels[stackLabel] === id && updateStatus?.rollbackReason)
-    )
-      return []
-    const failure = failureOfRevision(last)
-    if (!failure) return []
-    const { service: name = '' } = failure
-    const message = `The deployment of ${id} ${isRolledBack ? 'was rolled back' : 'failed'}: ${describeRevisionFailure(failure)}`
-    const service = tx.byName('service', `${id}_${name}`) ?? tx.byName('service', name)
-    const remedy = service ? searchRemedy(nameOfFailed(service, failure), failure) : `See "skep stack history ${id}".`
-    return [
-      {
-        code: 'deployment-failed',
-        subject: { kind: 'stack', id, name: id },
-        level: 'problem',
-        message,
-        remedy,
-        failure,
-      },
-    ]
-  })
+  return tx.list('stack').flatMap((stack) => deploymentFault(tx, stack, nowMs) ?? [])
+}
+
+export function deploymentFault(tx: ReadTx, { id, revisions }: Stack, nowMs: number): Fault | undefined {
+  const last = revisions.at(-1)
+  const isRolledBack = last?.outcome === 'rolled_back' && nowMs - (last.endedAtMs ?? 0) < rollbackShownMs
+  if ((last?.outcome !== 'failed' && !isRolledBack) || last.hasWorked) return undefined
+  // Deploying the earlier file again adds no revision, but clears the status of the update.
+  if (
+    isRolledBack &&
+    !tx.list('service').some(({ spec, updateStatus }) => spec.labels[stackLabel] === id && updateStatus?.rollbackReason)
+  )
+    return undefined
+  const failure = failureOfRevision(last)
+  if (!failure) return undefined
+  const { service: name = '' } = failure
+  const source = isGitFollower(last.actor) ? sourceOf(tx, id) : undefined
+  const what = source ? `commit ${describeCommit(last.commit ?? '', last.subject)} to ${id}` : id
+  const reason = source ? explainRevision(tx, source, last) : describeRevisionFailure(failure)
+  const message = `The deployment of ${what} ${isRolledBack ? 'was rolled back' : 'failed'}: ${reason}`
+  const service = tx.byName('service', `${id}_${name}`) ?? tx.byName('service', name)
+  const remedy = service ? searchRemedy(nameOfFailed(service, failure), failure) : `See "skep stack history ${id}".`
+  const subject = { kind: 'stack', id, name: id } as const
+  return { code: 'deployment-failed', subject, level: 'problem', message, remedy, failure }
 }
 
 /** The service whose logs show why an update has failed. */

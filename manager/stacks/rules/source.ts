@@ -1,5 +1,5 @@
 import { isImageFollower } from '#model/images/followed-image.js'
-import type { SourceState, SourceSummary, StackSource } from '#model/stacks/stack-source.js'
+import type { SourceState, StackSource } from '#model/stacks/stack-source.js'
 import type { ReadTx } from '../../store/store.js'
 
 const failedDigestsMax = 50
@@ -9,20 +9,6 @@ const imageWaitMaxMs = 5 * 60_000
 /** Undefined unless the stack follows a git repository. */
 export function sourceOf(tx: ReadTx, stack: string): StackSource | undefined {
   return tx.get('stackSource', stack)
-}
-
-export function summarizeSource(tx: ReadTx, source: StackSource): SourceSummary {
-  const { repository, branch, directory } = source.settings
-  return { url: repository.url, branch, directory, commit: source.applied?.commit ?? '', state: stateOf(tx, source) }
-}
-
-function stateOf(tx: ReadTx, source: StackSource): SourceState {
-  const { head, error } = source
-  if (error !== '') return 'unreadable'
-  if (!head) return 'checking'
-  if (head.state === 'applied') return judgeApplied(tx, source)
-  if (head.state === 'waiting') return 'waiting for approval'
-  return head.state === 'skipped' ? 'failed' : head.state
 }
 
 /** Returns the state of the last followed change that was applied to the services. */

@@ -48,16 +48,24 @@ export async function describeSetback(context: Context, service: SwarmService, s
     : describeStartFailure(service, failure, taskName)
   const earlier =
     setback.kind === 'failed' && setback.rolledBack ? [describeUpdateFailure(setback.rolledBack, name)] : []
-  // A task that never had a container has no log.
-  const log = task?.Status?.ContainerStatus?.ContainerID ? await lastLines(context, task) : []
-  const outputTitle = hasKind(failure, 'unhealthy') ? 'The output of its health check:' : 'The whole error:'
   return [
     ...earlier,
     headline,
-    ...section(outputTitle, outputOf(failure)?.split('\n') ?? []),
-    ...section('The last lines of its log:', log),
+    ...(await describeOutput(context, failure, task)),
     describeNextStep(name, setback, failure),
   ].join('\n')
+}
+
+/** The lines with what a task that has failed and its health check have printed. */
+export async function describeOutput(
+  context: Context,
+  failure: Failure,
+  task: SwarmTask | undefined,
+): Promise<string[]> {
+  // A task that never had a container has no log.
+  const log = task?.Status?.ContainerStatus?.ContainerID ? await lastLines(context, task) : []
+  const outputTitle = hasKind(failure, 'unhealthy') ? 'The output of its health check:' : 'The whole error:'
+  return [...section(outputTitle, outputOf(failure)?.split('\n') ?? []), ...section('The last lines of its log:', log)]
 }
 
 function describeStartFailure(service: SwarmService, failure: Failure, taskName: string | undefined): string {

@@ -2,10 +2,11 @@ import { groupBy } from '#base/group.js'
 import { listSome } from '#base/list-some.js'
 import type { JudgedFault } from '#manager/monitoring/problems/causes.js'
 import type { NodeAnswers } from '#manager/monitoring/problems/node-answers.js'
+import { listUnjudged } from '#manager/monitoring/problems/rows.js'
 import type { ReadTx } from '#manager/store/store.js'
 import type { DoctorReport, Finding, HostReport } from '#model/monitoring/doctor-report.js'
 import { nodeName } from '#model/node.js'
-import { isOpenProblem } from '#model/monitoring/problem.js'
+import { isOpenProblem, type Problem } from '#model/monitoring/problem.js'
 import { problemKindOf, type ProblemCode } from '#model/monitoring/problem-codes.js'
 import { findingOf } from '#model/monitoring/problem-json.js'
 import { isAsleep } from '#model/services/sleep.js'
@@ -13,19 +14,21 @@ import { ok } from './finding.js'
 
 const routeChecks = new Set(['proxy', 'route', 'certificate', 'name'])
 /** These faults keep clients from services whose tasks run. */
-const trafficCodes = new Set<ProblemCode>([
+const trafficCodes = new Set<string>([
   'port-taken',
   'port-blocked',
   'route-port-closed',
   'route-failing',
   'network-damaged',
   'tunnel-down',
-])
+] satisfies ProblemCode[])
+
+type ShownFault = JudgedFault | (Problem & { finding?: never })
 
 /** Lays out the swarm's problems as doctor's report, with a line for each check that has found nothing. */
 export function swarmReport(
   tx: ReadTx,
-  faults: readonly JudgedFault[],
+  judged: readonly JudgedFault[],
   answers: NodeAnswers,
   ofNames: readonly Finding[],
 ): DoctorReport {
@@ -35,7 +38,8 @@ export function swarmReport(
       .filter(isOpenProblem)
       .map((problem) => [problem.id, problem]),
   )
-  const show = (fault: JudgedFault): Finding => findingOf(fault, stored.get(fault.id)?.sinceMs)
+  const faults: ShownFault[] = [...judged, ...listUnjudged(tx, judged, answers)]
+  const show = (fault: ShownFault): Finding => findingOf(fault, stored.get(fault.id)?.sinceMs)
   const sections = groupBy(faults, ({ code }) => problemKindOf(code).section)
   const reported = new Map(sections.get('host')?.map((fault) => [fault.finding, show(fault)]))
   const Hosts = [...answers.values()].flatMap((answer): HostReport[] => {
@@ -49,13 +53,10 @@ export function swarmReport(
     }))
     return [{ ...answer.report, Findings }]
   })
-  // Only the leader sees its loops.
-  const ofLoops = (wanted: ProblemCode): Finding[] =>
-    [...stored.values()].filter(({ code }) => code === wanted).map((one) => findingOf(one, one.sinceMs))
   // A node that does not answer has no section, but its record may tell why.
   const unreported = sections.get('host')?.filter(({ finding }) => !finding) ?? []
-  const between = [...[...(sections.get('between') ?? []), ...unreported].map(show), ...ofLoops('loop-stuck')]
-  const services = [...(sections.get('services') ?? []).map(show), ...ofLoops('image-copy-missing'), ...ofNames]
+  const between = [...(sections.get('between') ?? []), ...unreported].map(show)
+  const services = [...(sections.get('services') ?? []).map(show), ...ofNames]
   const isTrafficBroken = faults.some(({ code }) => trafficCodes.has(code))
   return {
     Hosts,
@@ -75,7 +76,7 @@ function passedBetween(tx: ReadTx, hosts: readonly HostReport[], found: readonly
   return passed
 }
 
-function passedOfServices(tx: ReadTx, found: readonly Finding[], faults: readonly JudgedFault[]): Finding[] {
+function passedOfServices(tx: ReadTx, found: readonly Finding[], faults: readonly ShownFault[]): Finding[] {
   const passed: Finding[] = []
   if (
     tx.count('service') > 0 &&

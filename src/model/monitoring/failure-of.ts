@@ -1,4 +1,4 @@
-/* The failure of each record, from its data or, without any, from its text. */
+/* These functions return the failure that a record has stored. An older release stored only a text, which they parse. */
 import type { JobRun } from '../jobs/job-runs.js'
 import { FailureAction, UpdateState, type Service, type StartOrder } from '../service.js'
 import type { Decision } from '../services/decision.js'
@@ -11,7 +11,7 @@ import { failureMessage } from './failure-message.js'
 import type { Restart } from './problem.js'
 import * as stored from './stored-failure.js'
 
-/** Undefined for a task without an error. */
+/** Returns undefined if the task has no error. */
 export function failureOfStatus(
   status: Pick<TaskStatus, 'state' | 'message' | 'err' | 'failure'>,
 ): Failure | undefined {
@@ -22,13 +22,13 @@ export function failureOfStatus(
   )
 }
 
-/** Why the task waits or has ended, also without an error, for a record of its service. */
+/** Returns why the task waits or has ended, even if it has no error. The result is short enough to store with its service. */
 export function failureOfTask({ id, nodeId, status }: Task): Failure {
   const plain: Failure = status.state === TaskState.complete ? { kind: 'exited', exitCode: 0 } : { kind: 'stopped' }
   return { ...shortened(failureOfStatus(status) ?? plain), taskId: id, ...(nodeId !== '' && { nodeId }) }
 }
 
-/** The task's error without private output, for a text that anybody may read. Empty without one. */
+/** Returns the task's error without its private output, so that anybody may read it. It is empty if the task has no error. */
 export function publicErrorOf({ status }: Pick<Task, 'status'>): string {
   const failure = failureOfStatus(status)
   return failure ? failureMessage(withoutOutput(failure)) : ''
@@ -38,11 +38,11 @@ export function publicErrorOf({ status }: Pick<Task, 'status'>): string {
 export const awaitsTurn = ({ status }: Pick<Task, 'status'>): boolean =>
   status.state === TaskState.pending && failureOfStatus(status)?.awaits === 'turn'
 
-/** Whether it can get a node only once the task that it is to replace has stopped. */
+/** Whether the task can get a node only after the task that it replaces has stopped. */
 export const awaitsPredecessor = ({ status }: Pick<Task, 'status'>): boolean =>
   status.state === TaskState.pending && failureOfStatus(status)?.awaits === 'predecessor'
 
-/** Whether the task has ended because of the fate of its host. */
+/** Whether the task has ended because its host was shut down, or was cut off from the swarm. */
 export function isLostWithHost(failure: Failure | undefined): boolean {
   return failure?.kind === 'host-shut-down' || failure?.kind === 'cut-off'
 }
@@ -51,13 +51,13 @@ export function failureOfRestart({ error, failure }: Restart): Failure {
   return stored.ifKnown(failure) ?? (error === '' ? { kind: 'exited', exitCode: 0 } : stored.parseTaskError(error))
 }
 
-/** What the tasks of a newer version wait for. Undefined if that is not known yet. */
+/** Returns what the tasks of a service's new version wait for, or undefined if that is not known yet. */
 export function failureOfStartOrder(order: StartOrder | undefined): Failure | undefined {
   if (!order?.waitsFor) return undefined
   return stored.ifKnown(order.failure) ?? stored.parseTaskError(order.waitsFor, false)
 }
 
-/** Why the last update is paused, or was rolled back automatically. A canary that waits for a decision has not failed. */
+/** Returns why the last update is paused, or was rolled back automatically. A canary that waits for a decision has not failed. */
 export function failureOfUpdate({ spec, updateStatus: status, canary }: Service): Failure | undefined {
   const isPaused = status?.state === UpdateState.paused || status?.state === UpdateState.rollbackPaused
   const text = isPaused ? status.message : status?.rollbackReason
@@ -85,7 +85,7 @@ export function failureOfDecision({ kind, reason, failure }: Omit<Decision, 'tim
   return kind === 'wake-failed' ? (stored.ifKnown(failure) ?? stored.parseWakeFailure(reason)) : undefined
 }
 
-/** Undefined unless a task has failed the run. */
+/** Returns undefined unless the run has failed because one of its tasks has. */
 export function failureOfRun({ error, failure }: Pick<JobRun, 'error' | 'failure'>): Failure | undefined {
   return stored.ifKnown(failure) ?? stored.parseRunError(error)
 }

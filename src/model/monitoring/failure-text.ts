@@ -1,11 +1,11 @@
-/* The sentences about a failure that users read, in commands, problems, alerts and the dashboard. None has its output. */
+/* Commands, problems, alerts and the dashboard describe a failure with these sentences. They never quote a task's output. */
 import { asSentence, capitalize } from '#base/sentence.js'
 import type { Failure } from './failure.js'
 import { dataKindOf, failureMessage } from './failure-message.js'
 
 /**
- * The cause, in whole sentences. `who` begins the first, as `web` or `A new task`. `task` takes its place in the sentence
- * about a task, if the reader knows that task by name.
+ * Describes the cause of a failure in whole sentences. `who` is the subject of the first sentence, such as `web` or
+ * `A new task`. If `task` is given, such as `web.1 on host2`, a sentence about a single task has that as its subject.
  */
 export function describeFailure(failure: Failure, who: string, task?: string): string {
   const { kind, name = '', detail = '', exitCode, cause } = failure
@@ -89,7 +89,7 @@ export function describeFailure(failure: Failure, who: string, task?: string): s
   }
 }
 
-/** `The update of web is paused. A new task exited with code 3.` */
+/** Returns sentences such as `The update of web is paused. A new task exited with code 3.` */
 export function describeUpdateFailure(failure: Failure, service: string, task?: string): string {
   const { kind, detail = '' } = failure
   if (!isUpdateFailure(failure)) return join(`The update of ${service} failed.`, asSentence(detail))
@@ -101,12 +101,12 @@ export function describeUpdateFailure(failure: Failure, service: string, task?: 
 export const isUpdateFailure = ({ kind }: Failure): boolean =>
   kind === 'update-paused' || kind === 'rollback-paused' || kind === 'rolled-back'
 
-/** `worker exited with code 3.` */
+/** Returns a sentence such as `worker exited with code 3.` */
 export function describeRevisionFailure(failure: Failure): string {
   return failure.service === undefined ? asSentence(failure.detail ?? '') : describeFailure(failure, failure.service)
 }
 
-/** What becomes of the tasks of a version that has failed. Empty if the cause says it. */
+/** Says what will happen to the tasks of a version that has failed. It is empty if `describeFailure` says that already. */
 export function describeOutlook({ kind, count }: Failure): string {
   if (kind === 'restarting')
     return `It has failed ${count === 1 ? 'once' : `${count} times`}, and is still being restarted.`
@@ -115,7 +115,7 @@ export function describeOutlook({ kind, count }: Failure): string {
   return kind === 'blocked' ? 'It will start when the cause is fixed.' : ''
 }
 
-/** The remedy of the failure or of its cause, if one has any. */
+/** Returns the failure's own remedy, or else the first remedy among its causes. */
 export function describeRemedy({ remedy, cause }: Failure): string | undefined {
   return remedy ? asSentence(remedy) : cause && describeRemedy(cause)
 }

@@ -47,6 +47,8 @@ export interface Problem {
   nodeId: string
   /** The id of the problem that explains this one, such as a dead host. May be empty. */
   causeId: string
+  /** Any manager can check such a problem again. The others come from loops, which only the leader sees. */
+  isFromJudge?: boolean
 }
 
 /** What a check finds at one moment. The leader turns it into a `Problem`. */

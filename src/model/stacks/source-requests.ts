@@ -45,6 +45,9 @@ export interface SourceDetails {
   /** The revision that has the newest commit's content. */
   revision?: number
   builds: SourceBuild[]
+  isHeld?: boolean
+  /** The problems of services that are down or keep failing, while the state is `up to date`. */
+  outages: { message: string; remedy: string }[]
 }
 
 /** The body of `POST /skep/v1/stacks/{name}/source`. */
@@ -76,6 +79,8 @@ export interface SourceJson extends SourceSummaryJson {
   Revision?: number
   /** The oldest first. Absent before 0.5.0. */
   Builds?: BuildJson[]
+  IsHeld?: boolean
+  Outages?: { Message: string; Remedy: string }[]
 }
 
 export function encodeSource(source: SourceDetails): SourceJson {
@@ -92,5 +97,9 @@ export function encodeSource(source: SourceDetails): SourceJson {
     PlanID: source.planId,
     Builds: source.builds.map(encodeBuild),
     ...(source.revision !== undefined && { Revision: source.revision }),
+    ...(source.isHeld && { IsHeld: true }),
+    ...(source.outages.length > 0 && {
+      Outages: source.outages.map(({ message, remedy }) => ({ Message: message, Remedy: remedy })),
+    }),
   }
 }

@@ -36,6 +36,8 @@ export interface Revision {
   rollbackTo?: number
   /** The git commit that the client has named. */
   commit?: string
+  /** The first line of the message of a followed commit. */
+  subject?: string
   outcome: RevisionOutcome
   /** What has failed, what a running revision waits for, or what is still wrong after a completed one. May be empty. */
   message: string
@@ -91,6 +93,7 @@ export interface RevisionJson {
   Cause: RevisionCause
   RollbackTo?: number
   Commit?: string
+  Subject?: string
   Outcome: RevisionOutcome
   Message: string
   Failure?: FailureJson
@@ -164,6 +167,7 @@ function encodeRevision(revision: Revision): RevisionJson {
     Cause: revision.cause,
     ...(rollbackTo !== undefined && { RollbackTo: rollbackTo }),
     ...(commit !== undefined && { Commit: commit }),
+    ...(revision.subject !== undefined && { Subject: revision.subject }),
     Outcome: revision.outcome,
     Message: revision.message,
     ...failureField(failureOfRevision(revision)),

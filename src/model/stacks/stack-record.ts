@@ -19,7 +19,10 @@ export interface Stack {
 }
 
 export interface StoredRevision extends Omit<Revision, 'summary'> {
-  /** Single requests that have changed only replicas. Users do not think of those as a version of their stack. */
+  /**
+   * Single requests that have changed only replicas, or a commit that has found the services as it wants them. Users do not
+   * think of those as a version of their stack.
+   */
   isScaling?: boolean
 }
 

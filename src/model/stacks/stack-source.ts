@@ -1,6 +1,8 @@
 import type { Actor } from '../access/actor.js'
 import type { Meta } from '../object.js'
 import type { SourceBuild } from './source-build.js'
+import { encodeRunningCommit, type RunningCommit, type RunningCommitJson } from './running-commit.js'
+import type { StoredRevision } from './stack-record.js'
 
 export const sourcesSince = '0.4.0'
 
@@ -29,6 +31,8 @@ export interface StackSource {
   approval?: { digest: string; concerns: string[] }
   /** The last builds, the oldest first. A leader of 0.4.0 forgets them, which costs only their logs. */
   builds?: SourceBuild[]
+  /** Revisions that have left the history, but that `findBase` still needs. The entries of their services are kept too. */
+  dropped?: { revisions: StoredRevision[] }
 }
 
 export interface SourceSettings {
@@ -94,9 +98,16 @@ export interface SourceSummary {
   url: string
   branch: string
   directory: string
-  /** The last commit that was deployed. Empty before the first. */
+  /** The last commit that was deployed, even if it was rolled back. Empty before the first. */
   commit: string
   state: SourceState
+  /** The commit that the state is about. */
+  newest?: { commit: string; subject: string }
+  /** Why the newest commit does not run, in sentences that quote no file and no output. */
+  reason?: string
+  buildingSinceMs?: number
+  isRollingBack?: boolean
+  running?: RunningCommit
 }
 
 /** `failed` and `rolled back` also stand for the verdict on the newest commit's revision. */
@@ -110,10 +121,28 @@ export interface SourceSummaryJson {
   Directory: string
   Commit: string
   State: SourceState
+  Newest?: { Commit: string; Subject: string }
+  Reason?: string
+  BuildingSince?: string
+  IsRollingBack?: boolean
+  /** `State` is `up to date` even if this has differences. */
+  Running?: RunningCommitJson
 }
 
-export function encodeSourceSummary({ url, branch, directory, commit, state }: SourceSummary): SourceSummaryJson {
-  return { URL: url, Branch: branch, Directory: directory, Commit: commit, State: state }
+export function encodeSourceSummary(summary: SourceSummary): SourceSummaryJson {
+  const { newest, reason, buildingSinceMs, running } = summary
+  return {
+    URL: summary.url,
+    Branch: summary.branch,
+    Directory: summary.directory,
+    Commit: summary.commit,
+    State: summary.state,
+    ...(newest && { Newest: { Commit: newest.commit, Subject: newest.subject } }),
+    ...(reason !== undefined && { Reason: reason }),
+    ...(buildingSinceMs !== undefined && { BuildingSince: new Date(buildingSinceMs).toISOString() }),
+    ...(summary.isRollingBack && { IsRollingBack: true }),
+    ...(running && { Running: encodeRunningCommit(running) }),
+  }
 }
 
 export const gitFollower = (stack: string): Actor => ({ kind: 'follower', name: 'git', stack })

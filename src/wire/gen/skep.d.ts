@@ -8669,6 +8669,9 @@ export namespace skep {
             /** Revision failure. */
             failure?: (skep.v1.Failure.$Properties|null);
 
+            /** Revision subject. */
+            subject?: (string|null);
+
             /**
              * Creates a new Revision instance using the specified properties.
              * @param [properties] Properties to set
@@ -8739,6 +8742,9 @@ export namespace skep {
 
                 /** Revision failure */
                 failure?: (skep.v1.Failure.$Properties|null);
+
+                /** Revision subject */
+                subject?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -9014,6 +9020,9 @@ export namespace skep {
             /** StackSource builds. */
             builds: skep.v1.SourceBuild.$Properties[];
 
+            /** StackSource dropped. */
+            dropped?: (skep.v1.DroppedRevisions.$Properties|null);
+
             /**
              * Creates a new StackSource instance using the specified properties.
              * @param [properties] Properties to set
@@ -9078,6 +9087,9 @@ export namespace skep {
 
                 /** StackSource builds */
                 builds?: (skep.v1.SourceBuild.$Properties[]|null);
+
+                /** StackSource dropped */
+                dropped?: (skep.v1.DroppedRevisions.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -9192,6 +9204,71 @@ export namespace skep {
 
             /** Shape of a SourceBuild. */
             type $Shape = skep.v1.SourceBuild.$Properties;
+        }
+
+        /**
+         * Properties of a DroppedRevisions.
+         * @deprecated Use skep.v1.DroppedRevisions.$Properties instead.
+         */
+        interface IDroppedRevisions extends skep.v1.DroppedRevisions.$Properties {
+        }
+
+        /** Represents a DroppedRevisions. */
+        class DroppedRevisions {
+
+            /**
+             * Constructs a new DroppedRevisions.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.DroppedRevisions.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** DroppedRevisions revisions. */
+            revisions: skep.v1.Revision.$Properties[];
+
+            /**
+             * Creates a new DroppedRevisions instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns DroppedRevisions instance
+             */
+            static create(properties: skep.v1.DroppedRevisions.$Shape): skep.v1.DroppedRevisions & skep.v1.DroppedRevisions.$Shape;
+            static create(properties?: skep.v1.DroppedRevisions.$Properties): skep.v1.DroppedRevisions;
+
+            /**
+             * Encodes the specified DroppedRevisions message. Does not implicitly {@link skep.v1.DroppedRevisions.verify|verify} messages.
+             * @param message DroppedRevisions message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.DroppedRevisions.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DroppedRevisions message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.DroppedRevisions & skep.v1.DroppedRevisions.$Shape} DroppedRevisions
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.DroppedRevisions & skep.v1.DroppedRevisions.$Shape;
+        }
+
+        namespace DroppedRevisions {
+
+            /** Properties of a DroppedRevisions. */
+            interface $Properties {
+
+                /** DroppedRevisions revisions */
+                revisions?: (skep.v1.Revision.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a DroppedRevisions. */
+            type $Shape = skep.v1.DroppedRevisions.$Properties;
         }
 
         /**
@@ -9694,6 +9771,9 @@ export namespace skep {
             /** Problem failure. */
             failure?: (skep.v1.Failure.$Properties|null);
 
+            /** Problem isFromJudge. */
+            isFromJudge?: (boolean|null);
+
             /**
              * Creates a new Problem instance using the specified properties.
              * @param [properties] Properties to set
@@ -9761,6 +9841,9 @@ export namespace skep {
 
                 /** Problem failure */
                 failure?: (skep.v1.Failure.$Properties|null);
+
+                /** Problem isFromJudge */
+                isFromJudge?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -25098,6 +25181,21 @@ export namespace skep {
             /** SourceSummary state. */
             state: string;
 
+            /** SourceSummary newest. */
+            newest?: (skep.v1.NamedCommit.$Properties|null);
+
+            /** SourceSummary reason. */
+            reason?: (string|null);
+
+            /** SourceSummary buildingSinceMs. */
+            buildingSinceMs?: (number|null);
+
+            /** SourceSummary isRollingBack. */
+            isRollingBack?: (boolean|null);
+
+            /** SourceSummary running. */
+            running?: (skep.v1.RunningCommit.$Properties|null);
+
             /**
              * Creates a new SourceSummary instance using the specified properties.
              * @param [properties] Properties to set
@@ -25145,12 +25243,329 @@ export namespace skep {
                 /** SourceSummary state */
                 state?: (string|null);
 
+                /** SourceSummary newest */
+                newest?: (skep.v1.NamedCommit.$Properties|null);
+
+                /** SourceSummary reason */
+                reason?: (string|null);
+
+                /** SourceSummary buildingSinceMs */
+                buildingSinceMs?: (number|null);
+
+                /** SourceSummary isRollingBack */
+                isRollingBack?: (boolean|null);
+
+                /** SourceSummary running */
+                running?: (skep.v1.RunningCommit.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a SourceSummary. */
             type $Shape = skep.v1.SourceSummary.$Properties;
+        }
+
+        /**
+         * Properties of a NamedCommit.
+         * @deprecated Use skep.v1.NamedCommit.$Properties instead.
+         */
+        interface INamedCommit extends skep.v1.NamedCommit.$Properties {
+        }
+
+        /** Represents a NamedCommit. */
+        class NamedCommit {
+
+            /**
+             * Constructs a new NamedCommit.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.NamedCommit.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** NamedCommit commit. */
+            commit: string;
+
+            /** NamedCommit subject. */
+            subject: string;
+
+            /**
+             * Creates a new NamedCommit instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns NamedCommit instance
+             */
+            static create(properties: skep.v1.NamedCommit.$Shape): skep.v1.NamedCommit & skep.v1.NamedCommit.$Shape;
+            static create(properties?: skep.v1.NamedCommit.$Properties): skep.v1.NamedCommit;
+
+            /**
+             * Encodes the specified NamedCommit message. Does not implicitly {@link skep.v1.NamedCommit.verify|verify} messages.
+             * @param message NamedCommit message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.NamedCommit.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a NamedCommit message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.NamedCommit & skep.v1.NamedCommit.$Shape} NamedCommit
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NamedCommit & skep.v1.NamedCommit.$Shape;
+        }
+
+        namespace NamedCommit {
+
+            /** Properties of a NamedCommit. */
+            interface $Properties {
+
+                /** NamedCommit commit */
+                commit?: (string|null);
+
+                /** NamedCommit subject */
+                subject?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a NamedCommit. */
+            type $Shape = skep.v1.NamedCommit.$Properties;
+        }
+
+        /**
+         * Properties of a RunningCommit.
+         * @deprecated Use skep.v1.RunningCommit.$Properties instead.
+         */
+        interface IRunningCommit extends skep.v1.RunningCommit.$Properties {
+        }
+
+        /** Represents a RunningCommit. */
+        class RunningCommit {
+
+            /**
+             * Constructs a new RunningCommit.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RunningCommit.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RunningCommit commit. */
+            commit: string;
+
+            /** RunningCommit subject. */
+            subject: string;
+
+            /** RunningCommit differences. */
+            differences: skep.v1.ServiceDifference.$Properties[];
+
+            /**
+             * Creates a new RunningCommit instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RunningCommit instance
+             */
+            static create(properties: skep.v1.RunningCommit.$Shape): skep.v1.RunningCommit & skep.v1.RunningCommit.$Shape;
+            static create(properties?: skep.v1.RunningCommit.$Properties): skep.v1.RunningCommit;
+
+            /**
+             * Encodes the specified RunningCommit message. Does not implicitly {@link skep.v1.RunningCommit.verify|verify} messages.
+             * @param message RunningCommit message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RunningCommit.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RunningCommit message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RunningCommit & skep.v1.RunningCommit.$Shape} RunningCommit
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RunningCommit & skep.v1.RunningCommit.$Shape;
+        }
+
+        namespace RunningCommit {
+
+            /** Properties of a RunningCommit. */
+            interface $Properties {
+
+                /** RunningCommit commit */
+                commit?: (string|null);
+
+                /** RunningCommit subject */
+                subject?: (string|null);
+
+                /** RunningCommit differences */
+                differences?: (skep.v1.ServiceDifference.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RunningCommit. */
+            type $Shape = skep.v1.RunningCommit.$Properties;
+        }
+
+        /**
+         * Properties of a ServiceDifference.
+         * @deprecated Use skep.v1.ServiceDifference.$Properties instead.
+         */
+        interface IServiceDifference extends skep.v1.ServiceDifference.$Properties {
+        }
+
+        /** Represents a ServiceDifference. */
+        class ServiceDifference {
+
+            /**
+             * Constructs a new ServiceDifference.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ServiceDifference.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ServiceDifference service. */
+            service: string;
+
+            /** ServiceDifference kind. */
+            kind: string;
+
+            /** ServiceDifference details. */
+            details: string[];
+
+            /** ServiceDifference commit. */
+            commit?: (string|null);
+
+            /**
+             * Creates a new ServiceDifference instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ServiceDifference instance
+             */
+            static create(properties: skep.v1.ServiceDifference.$Shape): skep.v1.ServiceDifference & skep.v1.ServiceDifference.$Shape;
+            static create(properties?: skep.v1.ServiceDifference.$Properties): skep.v1.ServiceDifference;
+
+            /**
+             * Encodes the specified ServiceDifference message. Does not implicitly {@link skep.v1.ServiceDifference.verify|verify} messages.
+             * @param message ServiceDifference message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ServiceDifference.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ServiceDifference message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ServiceDifference & skep.v1.ServiceDifference.$Shape} ServiceDifference
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ServiceDifference & skep.v1.ServiceDifference.$Shape;
+        }
+
+        namespace ServiceDifference {
+
+            /** Properties of a ServiceDifference. */
+            interface $Properties {
+
+                /** ServiceDifference service */
+                service?: (string|null);
+
+                /** ServiceDifference kind */
+                kind?: (string|null);
+
+                /** ServiceDifference details */
+                details?: (string[]|null);
+
+                /** ServiceDifference commit */
+                commit?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ServiceDifference. */
+            type $Shape = skep.v1.ServiceDifference.$Properties;
+        }
+
+        /**
+         * Properties of a SourceOutage.
+         * @deprecated Use skep.v1.SourceOutage.$Properties instead.
+         */
+        interface ISourceOutage extends skep.v1.SourceOutage.$Properties {
+        }
+
+        /** Represents a SourceOutage. */
+        class SourceOutage {
+
+            /**
+             * Constructs a new SourceOutage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SourceOutage.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SourceOutage message. */
+            message: string;
+
+            /** SourceOutage remedy. */
+            remedy: string;
+
+            /**
+             * Creates a new SourceOutage instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SourceOutage instance
+             */
+            static create(properties: skep.v1.SourceOutage.$Shape): skep.v1.SourceOutage & skep.v1.SourceOutage.$Shape;
+            static create(properties?: skep.v1.SourceOutage.$Properties): skep.v1.SourceOutage;
+
+            /**
+             * Encodes the specified SourceOutage message. Does not implicitly {@link skep.v1.SourceOutage.verify|verify} messages.
+             * @param message SourceOutage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SourceOutage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SourceOutage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SourceOutage & skep.v1.SourceOutage.$Shape} SourceOutage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SourceOutage & skep.v1.SourceOutage.$Shape;
+        }
+
+        namespace SourceOutage {
+
+            /** Properties of a SourceOutage. */
+            interface $Properties {
+
+                /** SourceOutage message */
+                message?: (string|null);
+
+                /** SourceOutage remedy */
+                remedy?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SourceOutage. */
+            type $Shape = skep.v1.SourceOutage.$Properties;
         }
 
         /**
@@ -25207,6 +25622,12 @@ export namespace skep {
 
             /** SourceDetails builds. */
             builds: skep.v1.SourceBuild.$Properties[];
+
+            /** SourceDetails isHeld. */
+            isHeld?: (boolean|null);
+
+            /** SourceDetails outages. */
+            outages: skep.v1.SourceOutage.$Properties[];
 
             /**
              * Creates a new SourceDetails instance using the specified properties.
@@ -25275,6 +25696,12 @@ export namespace skep {
 
                 /** SourceDetails builds */
                 builds?: (skep.v1.SourceBuild.$Properties[]|null);
+
+                /** SourceDetails isHeld */
+                isHeld?: (boolean|null);
+
+                /** SourceDetails outages */
+                outages?: (skep.v1.SourceOutage.$Properties[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

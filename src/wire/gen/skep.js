@@ -13209,6 +13209,7 @@ export const skep = $root.skep = (() => {
             Revision.prototype.isScaling = null;
             Revision.prototype.hasWorked = null;
             Revision.prototype.failure = null;
+            Revision.prototype.subject = null;
 
             let $oneOfFields;
 
@@ -13245,6 +13246,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Revision.prototype, "_hasWorked", {
                 get: $util.oneOfGetter($oneOfFields = ["hasWorked"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Revision.prototype, "_subject", {
+                get: $util.oneOfGetter($oneOfFields = ["subject"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -13285,6 +13292,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(160).bool(message.hasWorked);
                 if (message.failure != null)
                     $root.skep.v1.Failure.encode(message.failure, writer.uint32(170).fork(), _depth + 1).ldelim();
+                if (message.subject != null)
+                    writer.uint32(242).string(message.subject);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -13415,6 +13424,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.failure = $root.skep.v1.Failure.decode(reader, reader.size(), $undefined, _depth + 1, message.failure);
+                            continue;
+                        }
+                    case 30: {
+                            if (wireType !== 2)
+                                break;
+                            message.subject = reader.stringVerify();
+                            message._subject = "subject";
                             continue;
                         }
                     }
@@ -13830,6 +13846,7 @@ export const skep = $root.skep = (() => {
             StackSource.prototype.failedDigests = $util.emptyArray;
             StackSource.prototype.approval = null;
             StackSource.prototype.builds = $util.emptyArray;
+            StackSource.prototype.dropped = null;
 
             StackSource.create = function(properties) {
                 return new StackSource(properties);
@@ -13866,6 +13883,8 @@ export const skep = $root.skep = (() => {
                 if (message.builds != null && message.builds.length)
                     for (let i = 0; i < message.builds.length; ++i)
                         $root.skep.v1.SourceBuild.encode(message.builds[i], writer.uint32(122).fork(), _depth + 1).ldelim();
+                if (message.dropped != null)
+                    $root.skep.v1.DroppedRevisions.encode(message.dropped, writer.uint32(242).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -13979,6 +13998,12 @@ export const skep = $root.skep = (() => {
                             if (!(message.builds && message.builds.length))
                                 message.builds = [];
                             message.builds.push($root.skep.v1.SourceBuild.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 30: {
+                            if (wireType !== 2)
+                                break;
+                            message.dropped = $root.skep.v1.DroppedRevisions.decode(reader, reader.size(), $undefined, _depth + 1, message.dropped);
                             continue;
                         }
                     }
@@ -14175,6 +14200,93 @@ export const skep = $root.skep = (() => {
             };
 
             return SourceBuild;
+        })();
+
+        v1.DroppedRevisions = (function() {
+
+            const DroppedRevisions = function (properties) {
+                this.revisions = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            DroppedRevisions.prototype.revisions = $util.emptyArray;
+
+            DroppedRevisions.create = function(properties) {
+                return new DroppedRevisions(properties);
+            };
+
+            DroppedRevisions.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.revisions != null && message.revisions.length)
+                    for (let i = 0; i < message.revisions.length; ++i)
+                        $root.skep.v1.Revision.encode(message.revisions[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            DroppedRevisions.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.DroppedRevisions();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.revisions && message.revisions.length))
+                                message.revisions = [];
+                            message.revisions.push($root.skep.v1.Revision.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return DroppedRevisions;
         })();
 
         v1.SourceSettings = (function() {
@@ -14910,12 +15022,19 @@ export const skep = $root.skep = (() => {
             Problem.prototype.nodeId = "";
             Problem.prototype.causeId = "";
             Problem.prototype.failure = null;
+            Problem.prototype.isFromJudge = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Problem.prototype, "_endedMs", {
                 get: $util.oneOfGetter($oneOfFields = ["endedMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Problem.prototype, "_isFromJudge", {
+                get: $util.oneOfGetter($oneOfFields = ["isFromJudge"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -14954,6 +15073,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(90).string(message.causeId);
                 if (message.failure != null)
                     $root.skep.v1.Failure.encode(message.failure, writer.uint32(98).fork(), _depth + 1).ldelim();
+                if (message.isFromJudge != null)
+                    writer.uint32(104).bool(message.isFromJudge);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -15082,6 +15203,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.failure = $root.skep.v1.Failure.decode(reader, reader.size(), $undefined, _depth + 1, message.failure);
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 0)
+                                break;
+                            message.isFromJudge = reader.bool();
+                            message._isFromJudge = "isFromJudge";
                             continue;
                         }
                     }
@@ -38704,6 +38832,31 @@ export const skep = $root.skep = (() => {
             SourceSummary.prototype.directory = "";
             SourceSummary.prototype.commit = "";
             SourceSummary.prototype.state = "";
+            SourceSummary.prototype.newest = null;
+            SourceSummary.prototype.reason = null;
+            SourceSummary.prototype.buildingSinceMs = null;
+            SourceSummary.prototype.isRollingBack = null;
+            SourceSummary.prototype.running = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SourceSummary.prototype, "_reason", {
+                get: $util.oneOfGetter($oneOfFields = ["reason"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SourceSummary.prototype, "_buildingSinceMs", {
+                get: $util.oneOfGetter($oneOfFields = ["buildingSinceMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SourceSummary.prototype, "_isRollingBack", {
+                get: $util.oneOfGetter($oneOfFields = ["isRollingBack"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             SourceSummary.create = function(properties) {
                 return new SourceSummary(properties);
@@ -38726,6 +38879,16 @@ export const skep = $root.skep = (() => {
                     writer.uint32(34).string(message.commit);
                 if (message.state != null && message.state !== "")
                     writer.uint32(42).string(message.state);
+                if (message.newest != null)
+                    $root.skep.v1.NamedCommit.encode(message.newest, writer.uint32(50).fork(), _depth + 1).ldelim();
+                if (message.reason != null)
+                    writer.uint32(58).string(message.reason);
+                if (message.buildingSinceMs != null)
+                    writer.uint32(65).double(message.buildingSinceMs);
+                if (message.isRollingBack != null)
+                    writer.uint32(72).bool(message.isRollingBack);
+                if (message.running != null)
+                    $root.skep.v1.RunningCommit.encode(message.running, writer.uint32(82).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -38804,6 +38967,39 @@ export const skep = $root.skep = (() => {
                                 delete message.state;
                             continue;
                         }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            message.newest = $root.skep.v1.NamedCommit.decode(reader, reader.size(), $undefined, _depth + 1, message.newest);
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            message.reason = reader.stringVerify();
+                            message._reason = "reason";
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 1)
+                                break;
+                            message.buildingSinceMs = reader.double();
+                            message._buildingSinceMs = "buildingSinceMs";
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            message.isRollingBack = reader.bool();
+                            message._isRollingBack = "isRollingBack";
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            message.running = $root.skep.v1.RunningCommit.decode(reader, reader.size(), $undefined, _depth + 1, message.running);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -38824,12 +39020,449 @@ export const skep = $root.skep = (() => {
             return SourceSummary;
         })();
 
+        v1.NamedCommit = (function() {
+
+            const NamedCommit = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            NamedCommit.prototype.commit = "";
+            NamedCommit.prototype.subject = "";
+
+            NamedCommit.create = function(properties) {
+                return new NamedCommit(properties);
+            };
+
+            NamedCommit.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.commit != null && message.commit !== "")
+                    writer.uint32(10).string(message.commit);
+                if (message.subject != null && message.subject !== "")
+                    writer.uint32(18).string(message.subject);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            NamedCommit.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.NamedCommit();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.commit = value;
+                            else
+                                delete message.commit;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.subject = value;
+                            else
+                                delete message.subject;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return NamedCommit;
+        })();
+
+        v1.RunningCommit = (function() {
+
+            const RunningCommit = function (properties) {
+                this.differences = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            RunningCommit.prototype.commit = "";
+            RunningCommit.prototype.subject = "";
+            RunningCommit.prototype.differences = $util.emptyArray;
+
+            RunningCommit.create = function(properties) {
+                return new RunningCommit(properties);
+            };
+
+            RunningCommit.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.commit != null && message.commit !== "")
+                    writer.uint32(10).string(message.commit);
+                if (message.subject != null && message.subject !== "")
+                    writer.uint32(18).string(message.subject);
+                if (message.differences != null && message.differences.length)
+                    for (let i = 0; i < message.differences.length; ++i)
+                        $root.skep.v1.ServiceDifference.encode(message.differences[i], writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            RunningCommit.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.RunningCommit();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.commit = value;
+                            else
+                                delete message.commit;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.subject = value;
+                            else
+                                delete message.subject;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.differences && message.differences.length))
+                                message.differences = [];
+                            message.differences.push($root.skep.v1.ServiceDifference.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RunningCommit;
+        })();
+
+        v1.ServiceDifference = (function() {
+
+            const ServiceDifference = function (properties) {
+                this.details = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ServiceDifference.prototype.service = "";
+            ServiceDifference.prototype.kind = "";
+            ServiceDifference.prototype.details = $util.emptyArray;
+            ServiceDifference.prototype.commit = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(ServiceDifference.prototype, "_commit", {
+                get: $util.oneOfGetter($oneOfFields = ["commit"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            ServiceDifference.create = function(properties) {
+                return new ServiceDifference(properties);
+            };
+
+            ServiceDifference.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.service != null && message.service !== "")
+                    writer.uint32(10).string(message.service);
+                if (message.kind != null && message.kind !== "")
+                    writer.uint32(18).string(message.kind);
+                if (message.details != null && message.details.length)
+                    for (let i = 0; i < message.details.length; ++i)
+                        writer.uint32(26).string(message.details[i]);
+                if (message.commit != null)
+                    writer.uint32(34).string(message.commit);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ServiceDifference.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.ServiceDifference();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.service = value;
+                            else
+                                delete message.service;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.kind = value;
+                            else
+                                delete message.kind;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.details && message.details.length))
+                                message.details = [];
+                            message.details.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.commit = reader.stringVerify();
+                            message._commit = "commit";
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ServiceDifference;
+        })();
+
+        v1.SourceOutage = (function() {
+
+            const SourceOutage = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SourceOutage.prototype.message = "";
+            SourceOutage.prototype.remedy = "";
+
+            SourceOutage.create = function(properties) {
+                return new SourceOutage(properties);
+            };
+
+            SourceOutage.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.message != null && message.message !== "")
+                    writer.uint32(10).string(message.message);
+                if (message.remedy != null && message.remedy !== "")
+                    writer.uint32(18).string(message.remedy);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            SourceOutage.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.SourceOutage();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.message = value;
+                            else
+                                delete message.message;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.remedy = value;
+                            else
+                                delete message.remedy;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SourceOutage;
+        })();
+
         v1.SourceDetails = (function() {
 
             const SourceDetails = function (properties) {
                 this.files = [];
                 this.variables = [];
                 this.builds = [];
+                this.outages = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -38848,12 +39481,20 @@ export const skep = $root.skep = (() => {
             SourceDetails.prototype.planId = "";
             SourceDetails.prototype.revision = null;
             SourceDetails.prototype.builds = $util.emptyArray;
+            SourceDetails.prototype.isHeld = null;
+            SourceDetails.prototype.outages = $util.emptyArray;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(SourceDetails.prototype, "_revision", {
                 get: $util.oneOfGetter($oneOfFields = ["revision"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SourceDetails.prototype, "_isHeld", {
+                get: $util.oneOfGetter($oneOfFields = ["isHeld"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -38895,6 +39536,11 @@ export const skep = $root.skep = (() => {
                 if (message.builds != null && message.builds.length)
                     for (let i = 0; i < message.builds.length; ++i)
                         $root.skep.v1.SourceBuild.encode(message.builds[i], writer.uint32(122).fork(), _depth + 1).ldelim();
+                if (message.isHeld != null)
+                    writer.uint32(240).bool(message.isHeld);
+                if (message.outages != null && message.outages.length)
+                    for (let i = 0; i < message.outages.length; ++i)
+                        $root.skep.v1.SourceOutage.encode(message.outages[i], writer.uint32(250).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -39026,6 +39672,21 @@ export const skep = $root.skep = (() => {
                             if (!(message.builds && message.builds.length))
                                 message.builds = [];
                             message.builds.push($root.skep.v1.SourceBuild.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 30: {
+                            if (wireType !== 0)
+                                break;
+                            message.isHeld = reader.bool();
+                            message._isHeld = "isHeld";
+                            continue;
+                        }
+                    case 31: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.outages && message.outages.length))
+                                message.outages = [];
+                            message.outages.push($root.skep.v1.SourceOutage.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
                     }

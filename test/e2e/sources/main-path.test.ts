@@ -72,6 +72,21 @@ describe('the main path of following a git repository', function () {
     assert.equal((await host.skep('audit')).match(/image build/g)?.length, 2)
   })
 
+  it('says what a hotfix or a removed service has changed, and restores the commit by the command that it advises', async () => {
+    const changes = {
+      'was changed \\(image shop-web\\S* → busybox': ['update', '--detach', '--image=busybox'],
+      'was removed': ['rm'],
+    }
+    for (const [difference, command] of Object.entries(changes)) {
+      await host.skep('service', ...command, 'shop_web')
+      const { code, stderr } = await host.trySkep('stack', 'sync', '-q', 'shop')
+      assert.match(`${code} ${stderr}`, new RegExp(`^1 Stack shop differs from commit .*\n  shop_web ${difference}`))
+      const [, advised = ''] = /run "skep (.*)"/.exec(stderr) ?? []
+      assert.match(await host.skep(...advised.split(' ')), /up to date/)
+      assert.equal(await inWeb('cat /page'), 'two')
+    }
+  })
+
   it('waits for approval before it starts an empty volume', async () => {
     const services = { web, db: quickService({ volumes: ['data:/data'] }) }
     await forge.push('team', { 'shop/compose.yaml': { services, volumes: { data: {} } } })

@@ -126,7 +126,7 @@ describe('a row of commits, digests, a rollback and a killed leader', function (
     await host.startDaemon(flags)
     await expectRevisions('git c2 failed', 'rollback c1 completed')
     await expectRunning('c1', first)
-    await waitForProblem(/Commit \w+ of stack shop was rolled back/)
+    await waitForProblem(/Commit \w+ \(.+\) of stack shop was rolled back/)
 
     await pushImage(['sleep', '1500'], 'leaky')
     await hurry()
@@ -145,7 +145,7 @@ describe('a row of commits, digests, a rollback and a killed leader', function (
     await expectRevisions('admin c1 completed')
     await pushCommit('c4')
     await sync()
-    await waitForProblem(/Commit \w+ of stack shop waits, because the stack is held/)
+    await waitForProblem(/Commit \w+ \(.+\) of stack shop waits, because the stack is held/)
     await expectRunning('c1', second)
     await host.skep('stack', 'resume', 'shop')
     await expectRevisions('git c4 completed')

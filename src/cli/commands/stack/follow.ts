@@ -3,9 +3,8 @@ import { flag } from '#base/flags.js'
 import { parseEnvFile } from '#compose/dotenv.js'
 import { checkoutVerb, type CheckoutOrder } from '#model/stacks/checkout.js'
 import { findHostKeys, parseRepositoryAddress } from '#model/stacks/repository-address.js'
-import type { SourceChangeJson, SourceJson } from '#model/stacks/source-requests.js'
+import type { SourceChangeJson } from '#model/stacks/source-requests.js'
 import { checkStackName } from '#model/stacks/stack.js'
-import { shortCommit } from '#model/stacks/stack-source.js'
 import { exec } from '#sys/exec.js'
 import { readTextFile, readTextStream } from '#sys/read-text.js'
 import { verb } from '../../command.js'
@@ -15,14 +14,15 @@ import { waitFlags } from '../../progress/wait-flags.js'
 import { secretFrom } from '../../prompt.js'
 import { askYesNo } from '../../prune.js'
 import { describeWaitingPlan, reportSync } from '../../stack/source-report.js'
-import { escapeControls, escapeInLines } from '../../terminal-text.js'
+import { formatSource } from '../../stack/source-view.js'
 
 const syncFlags = {
   detach: flag.bool('Exit immediately instead of waiting for the deployment', { short: 'd' }),
   quiet: flag.bool('Suppress progress output', { short: 'q' }),
   ...waitFlags,
 }
-const exitCodes = 'Exits with 1 if the commit cannot be deployed, and with 2 if it waits for approval or a hold.'
+const exitCodes =
+  'Exits with 1 if the commit cannot be deployed, or a service differs from it or is down, and with 2 if it waits for approval or a hold.'
 
 export const follow = verb({
   name: 'follow',
@@ -100,7 +100,9 @@ export const sync = verb({
   usage: 'STACK',
   minArgs: 1,
   flags: {
-    force: flag.bool('Build and deploy the commit even if it was deployed before, has failed or was rolled back'),
+    force: flag.bool(
+      'Build and deploy the commit even if it was deployed before, has failed or was rolled back. It undoes changes made by hand',
+    ),
     ...syncFlags,
   },
   async run({ context, args: [stack = ''], flags }) {
@@ -135,13 +137,13 @@ export const approve = verb({
 
 export const source = verb({
   name: 'source',
-  summary: 'Show the repository that a stack follows, and what became of its newest commit',
+  summary: 'Show the repository that a stack follows, which commit runs, and what became of the newest one',
   usage: 'STACK',
   minArgs: 1,
   flags: {},
   async run({ context, args: [stack = ''] }) {
     checkStackName(stack)
-    context.stdout.write(describeSource(await context.api.stacks.inspectSource(stack)))
+    context.stdout.write(formatSource(stack, await context.api.stacks.inspectSource(stack), context.clock.nowMs()))
   },
 })
 
@@ -156,23 +158,6 @@ export const deployCheckout = verb({
     context.stdout.write(JSON.stringify(await run(context, order)))
   },
 })
-
-function describeSource(source: SourceJson): string {
-  const rows = Object.entries({
-    Repository: source.URL,
-    Branch: source.Branch,
-    Directory: source.Directory,
-    Files: source.Files.join(', '),
-    Variables: source.Variables.join(', '),
-    'Deploy key': source.DeployKey,
-    Deployed: shortCommit(source.Commit),
-    Newest: `${shortCommit(source.NewestCommit)} ${source.Subject}`.trim(),
-    State: source.State,
-    Plan: source.PlanID,
-  })
-  const lines = rows.flatMap(([name, text]) => (text === '' ? [] : `${`${name}:`.padEnd(12)}${escapeControls(text)}\n`))
-  return lines.join('') + (source.Message && `\n${escapeInLines(source.Message)}\n`)
-}
 
 /** Files are read as Compose reads `.env`. */
 function readVariables(

@@ -1,16 +1,19 @@
 import { flag } from '#base/flags.js'
 import { groupBy } from '#base/group.js'
 import { humanDuration } from '#base/human-duration.js'
+import { listSome } from '#base/list-some.js'
 import type { SwarmChanges } from '#model/engine-api/swarm-changes.js'
 import {
   hasProblem,
   judgeServices,
+  listFindingsOf,
   stackHealth,
   stackOf,
+  withFindings,
   type Health,
   type WatchedSwarm,
 } from '#model/monitoring/health.js'
-import { describeSource, shortCommit } from '#model/stacks/revision-text.js'
+import { describeSource, shortCommit, withoutStack } from '#model/stacks/revision-text.js'
 import type { StackJson } from '#model/stacks/stack-history.js'
 import type { ExpiryJson } from '#model/stacks/stack-lifetime.js'
 import { stackLabel } from '#model/stacks/stack.js'
@@ -37,13 +40,33 @@ function columnsAt(nowMs: number): Columns<Row> {
   return {
     Name: { header: 'NAME', value: ({ name }) => name },
     Services: { header: 'SERVICES', value: ({ services }) => String(services) },
-    Status: { header: 'STATUS', value: ({ health }) => health?.label ?? '' },
+    Status: {
+      header: 'STATUS',
+      value: ({ health, details }) => [health?.label, ...listSourceNotes(details, nowMs)].filter(Boolean).join(', '),
+    },
     Updated: text('UPDATED', ({ Revisions: [newest] }) => newest && ago(newest.CreatedAt, nowMs)),
     Source: text('SOURCE', ({ Source: source }) => source && describeSource(source)),
-    Commit: text('COMMIT', shortCommit),
+    Commit: text('COMMIT', (details) => shortCommit(details.Source?.Running ?? details)),
     Expires: text('EXPIRES', ({ Expiry: expiry }) => expiry && describeExpiry(expiry, nowMs)),
     Hold: text('HOLD', ({ Hold: hold }) => hold?.Reason),
   }
+}
+
+/** What the health of a followed stack does not show. */
+function listSourceNotes(details: StackJson | undefined, nowMs: number): string[] {
+  const { Source: source } = details ?? {}
+  if (!details || !source) return []
+  const { BuildingSince: since, Newest: newest, Running: running } = source
+  if (source.IsRollingBack) return ['rolling back']
+  const isRollingOut = source.State === 'deploying' && since === undefined
+  const names = isRollingOut
+    ? []
+    : (running?.Differences ?? []).map(({ Service }) => withoutStack(details.Name, Service))
+  const age = since && humanDuration(nowMs - Date.parse(since)).toLowerCase()
+  return [
+    ...(names.length > 0 ? [`${listSome(names, 2)} ${names.length === 1 ? 'differs' : 'differ'} from the commit`] : []),
+    ...(age ? [`building ${shortCommit(newest ?? {})} for ${age}`] : []),
+  ]
 }
 
 function describeExpiry({ At: at, RemovesVolumes: removesVolumes }: ExpiryJson, nowMs: number): string {
@@ -53,31 +76,36 @@ function describeExpiry({ At: at, RemovesVolumes: removesVolumes }: ExpiryJson, 
 }
 
 const changing: Health = { tone: 'busy', label: 'changing' }
+const emptyStack: Health = { tone: 'idle', label: 'no services' }
 
 export const ls = verb({
   name: 'ls',
   aliases: ['list'],
   summary: 'List stacks',
   details:
-    'The status counts the problems and warnings that "skep doctor" describes. A stack is "healthy" only if its services have health checks, and otherwise "running". The columns Source, Commit, Expires and Hold appear if a stack has a value for them. Outside a terminal, the table has only Docker\'s two columns unless --format names others, and stacks with problems or a hold are listed on standard error.',
+    'The status counts the problems and warnings that "skep doctor" describes. A stack is "healthy" only if its services have health checks, and otherwise "running". For a followed stack, it also names a build, and the services that differ from the running commit. The columns Source, Commit, Expires and Hold appear if a stack has a value for them. Outside a terminal, the table has only Docker\'s two columns unless --format names others, and stacks with problems, differences or a hold are listed on standard error.',
   flags: { format: flag.string(listFormatHelp) },
   async run({ context, flags }) {
     const [services, stacks] = await Promise.all([
       context.api.services.list({ filters: { label: [stackLabel] } }),
       readStacks(context),
     ])
-    const showsStatus = services.length > 0 && /^(table)?$|json|Status/.test(flags.format ?? '')
+    const showsStatus = services.length + stacks.size > 0 && /^(table)?$|json|Status/.test(flags.format ?? '')
     const swarm = showsStatus ? await readSwarm(context) : undefined
     const healthById = swarm && judgeServices(swarm)
     const rows = [...groupBy(services, stackOf)].map(([name, own]): Row => {
       const healths = own.flatMap(({ ID = '' }) => healthById?.get(ID) ?? [])
       // A follower may not have the newest services yet.
       const health = swarm && (healths.length < own.length ? changing : stackHealth(name, healths, swarm.findings))
-      return { name, services: own.length, health, details: stacks.get(name) }
+      const details = stacks.get(name)
+      // The jobs of `pre_start` and `service run` have the stack's label too.
+      return { name, services: details?.Services.length || own.length, health, details }
     })
     for (const [name, details] of stacks)
-      if (details.Source && !rows.some((row) => row.name === name))
-        rows.push({ name, services: 0, health: { tone: 'idle', label: details.Source.State }, details })
+      if (details.Source && !rows.some((row) => row.name === name)) {
+        const health = withFindings(emptyStack, listFindingsOf('stack', name, swarm?.findings ?? []))
+        rows.push({ name, services: 0, health, details })
+      }
     rows.sort((a, b) => naturalOrder(a.name, b.name))
     const columns = columnsAt(context.clock.nowMs())
     if (context.stdout.isTTY || !/^(table)?$/.test(flags.format ?? '')) {
@@ -90,6 +118,8 @@ export const ls = verb({
     for (const { name, health, details } of rows) {
       const stack = `Stack ${escapeControls(name)}`
       if (health && hasProblem(health)) context.stderr.write(`${stack}: ${health.label}. See "skep doctor".\n`)
+      const notes = escapeControls(listSourceNotes(details, context.clock.nowMs()).join(', '))
+      if (notes) context.stderr.write(`${stack}: ${notes}. See "skep stack source ${escapeControls(name)}".\n`)
       if (details?.Hold) context.stderr.write(`${stack} is held: ${escapeControls(details.Hold.Reason)}\n`)
     }
   },

@@ -2,19 +2,43 @@
 import './stacks.css'
 import type { VNode } from 'preact'
 import { describeSource, shortCommit } from '#model/stacks/revision-text.js'
+import { describeDifferences, describeSourceState, hasDrifted, restoreRemedy } from '#model/stacks/source-text.js'
 import type { StackJson } from '#model/stacks/stack-history.js'
 import type { ExpiryJson } from '#model/stacks/stack-lifetime.js'
+import type { SourceSummaryJson } from '#model/stacks/stack-source.js'
 import { Facts, Section } from '../components/layout.js'
 import { Time } from '../components/time.js'
+import { useCall } from '../live/hooks.js'
+import { isViewer } from '../live/rights.js'
 
 /** For the stack's page. Its history says all there is about a stack that only people deploy. */
 export function DeploymentFacts({ stack }: { stack: StackJson }): VNode | null {
   const { Name: name, Source: source, Commit: commit, Hold: hold, Expiry: expiry } = stack
+  const hasMessage =
+    source?.State === 'failed' || source?.State === 'waiting for approval' || source?.State === 'unreadable'
+  const skip = !hasMessage || isViewer.value
+  const { value: details } = useCall('stack.source', name, { version: JSON.stringify(source), skip })
   if (!source && !hold && !expiry) return null
   const newest = stack.Revisions.at(-1)
+  const running = source?.Running
   const facts = {
-    Source: source && `${describeSource(source)} (${source.State})`,
-    Commit: commit && <code title={commit}>{shortCommit(stack)}</code>,
+    Source: source && describeSource(source),
+    State: source && <SourceState source={source} />,
+    Running: running?.Commit && <Commit {...running} />,
+    Commit: !source?.Newest && !running && commit && <Commit Commit={commit} />,
+    Differences: running && running.Differences.length > 0 && (
+      <ul class="service-wide">
+        {describeDifferences(running).map((text) => (
+          <li key={text}>{text}</li>
+        ))}
+        {source && hasDrifted(source) && <li class="muted">{restoreRemedy(name, hold !== undefined)}</li>}
+      </ul>
+    ),
+    'Newest commit': source?.Newest && source.Newest.Commit !== running?.Commit && <Commit {...source.Newest} />,
+    Reason: source?.Reason,
+    Details: !skip && details?.Revision === undefined && details?.Message && (
+      <pre class="stack-message">{details.Message}</pre>
+    ),
     Updated: newest && <Time at={newest.CreatedAt} />,
     Hold: hold && (
       <>
@@ -35,7 +59,8 @@ export function DeploymentFacts({ stack }: { stack: StackJson }): VNode | null {
 
 /** For the stack's card on the overview. */
 export function DeploymentLines({ stack }: { stack: StackJson }): VNode {
-  const { Source: source, Commit: commit, Hold: hold, Expiry: expiry } = stack
+  const { Source: source, Hold: hold, Expiry: expiry } = stack
+  const { Commit: commit } = source?.Running ?? stack
   const newest = stack.Revisions.at(-1)
   return (
     <div class="stack-deployment muted">
@@ -45,15 +70,14 @@ export function DeploymentLines({ stack }: { stack: StackJson }): VNode {
         </div>
       )}
       <div>
-        {commit && <code title={commit}>{shortCommit(stack)} </code>}
-        {newest ? (
+        {commit && <code title={commit}>{shortCommit({ Commit: commit })} </code>}
+        {newest && (
           <>
             Updated <Time at={newest.CreatedAt} />
           </>
-        ) : (
-          source?.State
         )}
       </div>
+      {source && (source.State !== 'up to date' || hasDrifted(source)) && <SourceState source={source} />}
       {expiry?.At !== undefined && (
         <div>
           Expires <Expiry {...expiry} />
@@ -65,6 +89,27 @@ export function DeploymentLines({ stack }: { stack: StackJson }): VNode {
         </div>
       )}
     </div>
+  )
+}
+
+function SourceState({ source }: { source: SourceSummaryJson }): VNode {
+  return (
+    <div class="stack-state" data-tone={hasDrifted(source) ? 'warning' : undefined}>
+      {describeSourceState(source)}
+      {source.BuildingSince !== undefined && (
+        <>
+          , started <Time at={source.BuildingSince} />
+        </>
+      )}
+    </div>
+  )
+}
+
+function Commit({ Commit: commit, Subject: subject }: { Commit: string; Subject?: string }): VNode {
+  return (
+    <>
+      <code title={commit}>{shortCommit({ Commit: commit })}</code> {subject}
+    </>
   )
 }
 

@@ -65,6 +65,7 @@ export function Revision({ stack, revision, children }: RevisionProps): VNode {
     Cause: describeCause(revision),
     By: revision.Actor.Text,
     Commit: revision.Commit && <code>{revision.Commit}</code>,
+    Subject: revision.Subject,
     Outcome: `${describeOutcome(revision)}${revision.Message && `: ${describeRevisionMessage(revision)}`}`,
     Output: outputOf(failureOfRevisionJson(revision)),
     Changes: listLines(details ? describeChanges(stack, details) : []),

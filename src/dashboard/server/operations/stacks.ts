@@ -13,6 +13,7 @@ export const stackOperations = {
   'stack.buildLog': defineCall('read', ({ api }, { stack, id }: { stack: string; id: string }) =>
     api.stacks.readBuildLog(stack, id),
   ),
+  'stack.source': defineCall('read', ({ api }, stack: string) => api.stacks.inspectSource(stack)),
   'stack.refusals': defineCall('read', ({ api }, { kind, id }: { kind: 'service' | 'task'; id: string }) =>
     api.stacks.listRefusals(kind, id),
   ),

@@ -64,7 +64,7 @@ async function startFollowing({ logBytesMax }: { logBytesMax?: number } = {}) {
         .view()
         .get('stack', 'shop')
         ?.revisions.flatMap(({ commit, cause }) => (cause === 'rollback' ? [] : commit)),
-    faults: () => sourceFaults(store.view()).map(({ code, subject }) => `${code} ${subject.id}`),
+    faults: () => sourceFaults(store.view(), manager.clock.nowMs()).map(({ code, subject }) => `${code} ${subject.id}`),
     count: (step: Step) => git.steps.filter((one) => one.startsWith(`${step} `)).length,
     builds: async () =>
       (await control.getSource('shop', admin)).builds.map(({ commit, result, reason, endedAtMs }) =>

@@ -93,7 +93,7 @@ export async function startFollowing() {
     },
     sourceState: async () => (await shop.control.getSource('shop', admin)).summary.state,
     sourceFaults: () =>
-      sourceFaults(store.view())
+      sourceFaults(store.view(), manager.clock.nowMs())
         .map(({ code, message }) => `${code} ${message}`)
         .join('\n'),
     async push(version: string, minutes = 2) {

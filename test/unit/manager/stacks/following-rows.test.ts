@@ -35,7 +35,7 @@ describe('a followed change that fails', function () {
     for (const version of '2a3b4c5d6') await shop.push(version)
     const { commit, hold, revisions } = await shop.control.getStack('shop')
     assert.deepEqual([shop.versions(), commit, hold, (revisions[0]?.number ?? 0) > 2], ['6', 'c1', undefined, true])
-    assert.match(shop.sourceFaults(), /^commit-failed Commit c2 of stack shop has failed/)
+    assert.match(shop.sourceFaults(), /^commit-failed Commit c2 \(Subject of c2\) of stack shop has failed/)
   })
 
   it('gets no further revision if its service goes back by itself, and is not forgotten either', async () => {

@@ -144,6 +144,28 @@ describe('the lifetime of a stack', () => {
     assert.equal(view.byName('network', 'pr-1_default')?.pendingDelete, false)
   })
 
+  it('begins for a preview that follows a branch which never gets a commit, and deletes no volume', async () => {
+    await using swarm = await startPreviews()
+    const { grant, pass, store, control, nodes } = swarm
+    const listSources = (): string[] =>
+      store
+        .view()
+        .list('stackSource')
+        .map(({ id }) => id)
+        .sort()
+    await grant('pr-*', '--lifetime 1h,volumes')
+    for (const stack of ['pr-1', 'pr-2', 'wiki']) await follow(store, stack)
+    await pass(hourMs / 2)
+    await control.removeSource('pr-2', admin)
+    await pass(1_000)
+    await follow(store, 'pr-2')
+    await swarm.changeLeader()
+    await pass(hourMs / 2)
+    assert.deepEqual(listSources(), ['pr-2', 'wiki'])
+    await pass(hourMs / 2)
+    assert.deepEqual([listSources(), nodes.asked, swarm.faults()], [['wiki'], [], []])
+  })
+
   it('spares the volumes of a later stack with the same name', async () => {
     await using swarm = await startPreviews()
     const { deploy, pass, nodes, setState, control } = swarm
@@ -250,6 +272,19 @@ describe('the lifetime of a stack', () => {
 })
 
 describe('the number of stacks of a pattern', () => {
+  it('includes those that follow a repository and have no services yet', async () => {
+    await using swarm = await startPreviews()
+    const { deploy, grant, control } = swarm
+    const blank = { url: 'https://example.com/a.git', files: [], hostKeys: [], variables: {}, removedVariables: [] }
+    const startFollowing = (stack: string) => control.changeSource({ stack, ...blank }, admin)
+    await grant('pr-*', '--max-stacks 2')
+    for (const stack of ['pr-1', 'pr-2', 'pr-2']) await startFollowing(stack)
+    const full = /has reached its limit of 2 \(pr-1, pr-2\)/
+    await refused('forbidden', full, startFollowing('pr-3'))
+    assert.match((await deploy('pr-3')).errors.join(), full)
+    assert.deepEqual((await deploy('pr-2')).errors, [])
+  })
+
   it('refuses one more before anything is made, and none that exists', async () => {
     await using swarm = await startPreviews()
     const { deploy, grant, control } = swarm

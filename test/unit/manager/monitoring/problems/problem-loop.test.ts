@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { unlessAborted } from '#base/abort.js'
 import { must } from '#base/assert.js'
+import { swarmReport } from '#daemon/doctor/swarm-report.js'
 import { messageFields } from '#model/monitoring/failure-message.js'
 import { isCrashLoop } from '#model/monitoring/crash-loop.js'
 import { listProblems } from '#manager/monitoring/problems/list.js'
@@ -372,6 +373,20 @@ describe('the set of problems', function () {
     )
     await swarm.pass(15)
     assert.deepEqual(swarm.open(), [])
+  })
+
+  it("is in doctor's report, except for what doctor's own check shows to be over", async () => {
+    await using swarm = await WatchedSwarm.start()
+    const subject = { kind: 'service', id: 'web', name: 'web' } as const
+    const codes = ['expiry-unfinished', 'image-available', 'image-unreadable'] as const
+    const listFaults = () => codes.map((code) => ({ code, subject, level: 'warning' as const, message: code }))
+    swarm.loops = [{ name: 'images', listFaults }]
+    await swarm.setState('n1', 'down')
+    await swarm.pass(15)
+    assert.ok(swarm.open().includes('node-down/n1'))
+    await swarm.setState('n1', 'ready')
+    const { Between, Services = [] } = swarmReport(swarm.manager.store.view(), [], new Map(), [])
+    assert.deepEqual([...Between, ...Services].flatMap(({ Code }) => Code ?? []).sort(), codes)
   })
 })
 
