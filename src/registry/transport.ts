@@ -7,7 +7,7 @@ import {
 } from 'node:http'
 import { Agent as HttpsAgent, request as httpsRequest, type RequestOptions } from 'node:https'
 import { pipeline, Readable } from 'node:stream'
-import { TLSSocket, type SecureContext } from 'node:tls'
+import { checkServerIdentity, TLSSocket, type PeerCertificate, type SecureContext } from 'node:tls'
 import { HttpProxyAgent } from 'http-proxy-agent'
 import { HttpsProxyAgent } from 'https-proxy-agent'
 import { errnoOf } from '#base/errors.js'
@@ -147,10 +147,12 @@ export class Transport implements Disposable {
   private async secureOptions(url: URL, trust: Trust): Promise<RequestOptions & { secureContext?: SecureContext }> {
     const secureContext = await this.secureContext(trust)
     const proxy = this.proxyAgent(url, trust)
+    if (!proxy) return { agent: this.secureAgent(trust, secureContext) }
+    // The proxy's agent hands on only a name, so the certificate of an IP address would be compared with "localhost".
+    const checkHost = (_name: string, certificate: PeerCertificate): Error | undefined =>
+      checkServerIdentity(url.hostname.replace(/^\[|\]$/g, ''), certificate)
     // With a proxy, the request's options determine the connection.
-    return proxy
-      ? { agent: proxy, rejectUnauthorized: !trust.insecure, secureContext }
-      : { agent: this.secureAgent(trust, secureContext) }
+    return { agent: proxy, rejectUnauthorized: !trust.insecure, secureContext, checkServerIdentity: checkHost }
   }
 
   private proxyAgent(url: URL, trust?: Trust): HttpProxyAgent<string> | HttpsProxyAgent<string> | undefined {
