@@ -128,7 +128,12 @@ const [fileThread, scanThread, fileProcess] = await Promise.all([
   textOf('agent/engine/file-processes/program.ts', 'process.argv[1]'),
 ])
 
-await bundle('client', 'src/library/main.ts', { outfile: join(staging, library), format: 'esm' })
+await bundle('client', 'src/library/main.ts', {
+  outfile: join(staging, library),
+  format: 'esm',
+  // The proxy agents are CommonJS, and require modules of Node.js.
+  banner: { js: 'const require = process.getBuiltinModule;' },
+})
 if (entries.some(({ name }) => name === 'skep'))
   inputs.dashboard = await buildDashboard(root, join(staging, 'dashboard'))
 await Promise.all(

@@ -1,4 +1,4 @@
-import { connectionFailure } from './errors.js'
+import { ConnectionError, connectionFailure } from './errors.js'
 import { readBody, type Transport, type Trust } from './transport.js'
 
 export type LimitedFetch = (
@@ -22,6 +22,7 @@ export function limitedFetch(transport: Transport, trust: Trust): LimitedFetch {
       .catch((thrown: unknown) => {
         throw new Error(
           signal.aborted ? `${url.host} does not answer` : connectionFailure(url, (thrown as Error).cause),
+          { cause: thrown },
         )
       })
     const content = await readBody(answer, answerBytesMax)
@@ -30,6 +31,12 @@ export function limitedFetch(transport: Transport, trust: Trust): LimitedFetch {
       headers: { 'content-type': answer.headers['content-type'] ?? '' },
     })
   }
+}
+
+/** Whether a call of those libraries has failed because the server's certificate could not be verified. */
+export function isCertificateFailure(thrown: unknown): boolean {
+  if (thrown instanceof ConnectionError) return thrown.isUntrusted
+  return thrown instanceof Error && isCertificateFailure(thrown.cause)
 }
 
 /** Why a call of those libraries has failed. They wrap the errors of `fetch`, and keep an answer as the cause. */

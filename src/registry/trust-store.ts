@@ -49,7 +49,8 @@ export class TrustStore {
   }
 }
 
-async function systemAuthorities(): Promise<string[]> {
+/** The host's authorities in PEM, or those of Node.js if it has no list. */
+export async function systemAuthorities(): Promise<string[]> {
   for (const path of systemBundles) {
     const text = await readFile(path, 'utf8').catch(() => '')
     if (text !== '') return [text]

@@ -34,7 +34,15 @@ const layers: Record<string, readonly string[]> = {
   'src/api': ['src/buildkit', 'src/model', 'src/base'],
   'src/client': ['src/model', 'src/base'],
   // The user's contexts and credentials, in the files of Docker's client.
-  'src/client/config': ['src/client', 'src/sys', 'src/model', 'src/base'],
+  'src/client/config': [
+    'src/client',
+    'src/client/config/contexts/sign-in-transport',
+    'src/sys',
+    'src/model',
+    'src/base',
+  ],
+  // The one file with which clients reach an issuer, through the same proxies as the daemon.
+  'src/client/config/contexts/sign-in-transport': ['src/registry', 'src/sys'],
   // The one file that needs both the API and the user's credentials, for the command line and the dashboard.
   'src/client/service-images': ['src/client', 'src/client/config', 'src/model', 'src/base'],
   'src/compose': ['src/sys', 'src/model', 'src/base'],
@@ -48,6 +56,7 @@ const layers: Record<string, readonly string[]> = {
     'src/registry',
     'src/client',
     'src/client/config',
+    'src/client/config/contexts/sign-in-transport',
     'src/client/service-images',
     'src/model',
     'src/base',

@@ -6,14 +6,13 @@ import * as oidc from 'openid-client'
 import { anySignal, onAbort } from '#base/abort.js'
 import { withTimeout } from '#base/clock.js'
 import { messageOf, StatusError, unavailable } from '#base/errors.js'
+import { createSignInTransport, readClientTrust } from '#client/config/contexts/sign-in-transport.js'
 import { openBrowser } from '#dashboard/server/open-browser.js'
 import { showClaim } from '#model/access/claims.js'
 import type { IssuerSpecJson, SignInJson } from '#model/access/issuer-json.js'
 import { clockToleranceMs } from '#model/access/issuer.js'
-import { explainFetchFailure, limitedFetch } from '#registry/limited-fetch.js'
-import { Transport } from '#registry/transport.js'
+import { explainFetchFailure, isCertificateFailure, limitedFetch } from '#registry/limited-fetch.js'
 import type { Context } from '../../context.js'
-import { version } from '../../version.js'
 
 const waitMinutesMax = 10
 const callbackPath = '/callback'
@@ -26,10 +25,10 @@ export async function signInWithBrowser(
   issuer: IssuerSpecJson,
   nonce: string,
 ): Promise<Pick<SignInJson, 'IDToken' | 'AccessToken'>> {
-  const variable = (name: string): string => context.environment[name] || context.environment[name.toLowerCase()] || ''
-  const proxies = { httpProxy: '', httpsProxy: variable('HTTPS_PROXY'), noProxy: variable('NO_PROXY') }
-  using transport = new Transport({ userAgent: `skep/${version}`, proxies })
-  const trust = { id: 'issuer', insecure: false, ...(issuer.CACert && { ca: [issuer.CACert] }) }
+  using transport = createSignInTransport(context.environment)
+  const trust = issuer.CACert
+    ? { id: 'issuer', insecure: false, ca: [issuer.CACert] }
+    : await readClientTrust(context.environment)
   const server = createServer()
   const ended = new AbortController()
   using signal = anySignal(context.signal, ended.signal)
@@ -109,12 +108,15 @@ function queryOf(address: string, start: string, state: string): string | undefi
   return address.startsWith(`${start}?`) && query.get('state') === state ? query.toString() : undefined
 }
 
-function explainFailure({ Name }: IssuerSpecJson, thrown: unknown): StatusError {
+function explainFailure({ Name, CACert }: IssuerSpecJson, thrown: unknown): StatusError {
   const isRefusal = thrown instanceof oidc.AuthorizationResponseError || thrown instanceof oidc.ResponseBodyError
-  if (!isRefusal) return unavailable(`cannot sign in at issuer ${Name}: ${showClaim(explainFetchFailure(thrown))}`)
+  if (!isRefusal) {
+    const failure = `cannot sign in at issuer ${Name}: ${showClaim(explainFetchFailure(thrown))}`
+    const advice = ". Add its CA to this system's store, or name the CA's file in SSL_CERT_FILE"
+    return unavailable(!CACert && isCertificateFailure(thrown) ? failure + advice : failure)
+  }
   const reason = showClaim(thrown.error_description ?? messageOf(thrown))
-  return new StatusError(
-    'unauthorized',
-    `issuer ${Name} has refused the sign-in (${showClaim(thrown.error)}): ${reason}`,
-  )
+  const refusal = `issuer ${Name} has refused the sign-in (${showClaim(thrown.error)}): ${reason}`
+  const advice = `. An admin can choose other scopes with "skep issuer update ${Name} --scope SCOPE"`
+  return new StatusError('unauthorized', thrown.error === 'invalid_scope' ? refusal + advice : refusal)
 }

@@ -22,7 +22,10 @@ export function findJobToken(environment: NodeJS.ProcessEnv, audience: string, c
   const given = environment[tokenVariable]?.trim()
   if (given) return { secret: given, isRenewable: false, read: async () => given }
   const { ACTIONS_ID_TOKEN_REQUEST_URL: url, ACTIONS_ID_TOKEN_REQUEST_TOKEN: secret } = environment
-  if (url && secret) return { secret, isRenewable: true, read: () => requestFromGitHub(url, secret, audience, clock) }
+  if (url && secret) {
+    const address = `${url}&audience=${encodeURIComponent(audience)}`
+    return { secret, isRenewable: true, read: () => requestFromGitHub(address, secret, environment, clock) }
+  }
   throw invalid(`this job has no ID token: ${adviceFor(environment)}`)
 }
 
@@ -33,10 +36,15 @@ function adviceFor({ GITHUB_ACTIONS, GITLAB_CI }: NodeJS.ProcessEnv): string {
 }
 
 /** GitHub's "OpenID Connect reference", under "Methods for requesting the OIDC token". */
-async function requestFromGitHub(url: string, secret: string, audience: string, clock: Clock): Promise<string> {
+async function requestFromGitHub(
+  url: string,
+  secret: string,
+  environment: NodeJS.ProcessEnv,
+  clock: Clock,
+): Promise<string> {
   for (let tries = 1; ; tries++) {
     try {
-      return await requestOnce(`${url}&audience=${encodeURIComponent(audience)}`, secret, clock)
+      return await requestOnce(url, secret, environment, clock)
     } catch (thrown) {
       const reason = messageOf((thrown as Error).cause ?? thrown).replaceAll(secret, '[hidden]')
       if (tries === triesMax)
@@ -46,11 +54,16 @@ async function requestFromGitHub(url: string, secret: string, audience: string, 
   }
 }
 
-async function requestOnce(url: string, secret: string, clock: Clock): Promise<string> {
+async function requestOnce(url: string, secret: string, environment: NodeJS.ProcessEnv, clock: Clock): Promise<string> {
+  // It is loaded on demand, so that the commands of a job that has its key start sooner.
+  const { getWithToken } = await import('./sign-in-transport.js')
   using limit = new TimeLimit(clock, timeoutMs, () => new Error('it does not answer'))
-  const response = await fetch(url, { headers: { Authorization: `Bearer ${secret}` }, signal: limit.signal })
-  // The parser's message would quote the answer.
-  const { value } = (await response.json().catch(() => ({}))) as { value?: unknown }
-  if (!response.ok || typeof value !== 'string') throw new Error(`it answers with status ${response.status}`)
-  return value
+  const { status, text } = await getWithToken(url, secret, environment, limit.signal)
+  try {
+    const { value } = JSON.parse(text) as { value?: unknown }
+    if (status === 200 && typeof value === 'string') return value
+  } catch {
+    // The parser's message would quote the answer.
+  }
+  throw new Error(`it answers with status ${status}`)
 }

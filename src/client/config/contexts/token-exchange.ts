@@ -1,6 +1,6 @@
 import { delay, type Clock } from '#base/clock.js'
-import { kindOf, messageOf, StatusError } from '#base/errors.js'
-import { signInPath, type SignedInJson, type SignInJson } from '#model/access/issuer-json.js'
+import { invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
+import { signInBytesMax, signInPath, type SignedInJson, type SignInJson } from '#model/access/issuer-json.js'
 import { issuersSince } from '#model/access/issuer.js'
 import { isOldUnknownKey } from '#model/monitoring/stored-text.js'
 import { complete, count, text } from '#model/schema/json-check.js'
@@ -17,10 +17,15 @@ export async function exchangeToken(
   tokens: Omit<SignInJson, 'PublicKey'>,
   clock: Clock,
 ): Promise<SignedInJson> {
+  const body = { ...tokens, PublicKey: key.publicKeyPem }
+  if (Buffer.byteLength(JSON.stringify(body)) > signInBytesMax)
+    throw invalid(
+      `the issuer's tokens have more than ${signInBytesMax} bytes, probably because of many groups. An admin can make the issuer send only the groups or roles that skep needs`,
+    )
   const endMs = clock.monotonicMs() + retryForMs
   for (;;) {
     try {
-      return answer(await askSignIn(key, { ...tokens, PublicKey: key.publicKeyPem }), '')
+      return answer(await askSignIn(key, body), '')
     } catch (thrown) {
       const isPassing = kindOf(thrown) === 'unavailable' || kindOf(thrown) === 'exhausted'
       if (!isPassing || clock.monotonicMs() >= endMs) throw thrown
