@@ -29,7 +29,7 @@ import { restartLifetime } from '../stacks/lifetime.js'
 import { resolve } from '../store/resolve.js'
 import { runSteps, type Steps } from '../store/steps.js'
 import { IssuerControl } from '../users/issuer-control.js'
-import { signIn } from '../users/sign-in.js'
+import { refuseSignIn, signIn } from '../users/sign-in.js'
 import { UserControl } from '../users/user-control.js'
 
 /**
@@ -109,10 +109,12 @@ export function createControl(deps: ControlDeps): Control {
 
     listIssuers: async () => store.view().list('issuer'),
     addIssuer: (spec, actor) => issuers.add(spec, actor),
+    updateIssuer: (spec, version, actor) => issuers.update(spec, version, actor),
     removeIssuer: (name, actor) => issuers.remove(name, actor),
     addIssuerRule: (issuer, rule, actor) => issuers.addRule(issuer, rule, actor),
     removeIssuerRule: (issuer, id, actor) => issuers.removeRule(issuer, id, actor),
     signIn: (request) => signIn(deps, request),
+    refuseSignIn: (request) => refuseSignIn(deps, request),
 
     getAlerts: async () => alerts.overview(),
     addAlertChannel: (spec) => alerts.add(spec),

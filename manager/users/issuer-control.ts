@@ -1,11 +1,21 @@
-import { conflict, invalid, notFound } from '#base/errors.js'
+import { conflict, invalid, messageOf, notFound } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
-import { checkRuleClaims, formatClaim } from '#model/access/claims.js'
-import { type Issuer, type IssuerSpec, type RuleSpec, type SignInOrigin } from '#model/access/issuer.js'
+import { checkRuleClaims, formatClaim, reliesOnNestedClaim } from '#model/access/claims.js'
+import { isOfJob, issuerUpdatesSince, type Issuer, type IssuerSpec, type RuleSpec } from '#model/access/issuer.js'
+import { hasExpired } from '#model/access/user.js'
+import { useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { checkIssuerSpec } from './rules/issuer-spec.js'
 import { checkRights } from './user-changes.js'
-import { checkNotFromIssuer, checkPortIsOpen, findUser, writeAsAdmin, type UserDeps } from './user-writes.js'
+import {
+  checkNotFromIssuer,
+  checkPortIsOpen,
+  endKeys,
+  endSignIns,
+  findUser,
+  writeAsAdmin,
+  type UserDeps,
+} from './user-writes.js'
 
 const issuersMax = 16
 const rulesMax = 200
@@ -22,9 +32,38 @@ export class IssuerControl {
       checkIssuerSpec(spec)
       checkPortIsOpen(tx)
       const same = tx.list('issuer').find(({ id, url }) => id === spec.id || url === spec.url)
-      if (same) throw conflict(`issuer ${same.id} already exists, for ${same.url}: remove it first`)
+      if (same) throw conflict(`issuer ${same.id} already exists, for ${same.url}: change it with "skep issuer update"`)
       if (tx.count('issuer') >= issuersMax) throw conflict(`a swarm may have ${issuersMax} issuers: remove one first`)
       tx.create('issuer', { ...spec, rules: [] })
+    })
+  }
+
+  /**
+   * A subject may be another person at another URL, and a person may have another subject for another client, as at
+   * Entra. No later sign-in could end the keys from before such a change, so they end here. Users stay, because each
+   * sign-in sets their rights anew. Returns how many valid keys have ended.
+   */
+  update(spec: IssuerSpec, version: number, actor: Actor | undefined): Promise<number> {
+    return writeAsAdmin(this.deps, actor, (tx) => {
+      const { meta, rules, restoredAtMs, url, clientId } = findIssuer(tx, spec.id)
+      if (meta.version !== version) throw conflict(`issuer ${spec.id} has changed meanwhile: try again`)
+      checkIssuerSpec(spec)
+      const same = tx.list('issuer').find((other) => other.id !== spec.id && other.url === spec.url)
+      if (same) throw conflict(`issuer ${same.id} already has the URL ${same.url}: remove it first`)
+      for (const rule of rules) {
+        try {
+          checkRuleFits(spec, rule)
+        } catch (thrown) {
+          throw conflict(`rule ${rule.id} does not allow this change, so revoke it first (${messageOf(thrown)})`)
+        }
+      }
+      tx.update('issuer', { ...spec, meta, rules, ...(restoredAtMs !== undefined && { restoredAtMs }) })
+      const hasOtherClient = clientId !== '' && clientId !== spec.clientId
+      const ended = endKeys(
+        tx,
+        (origin) => origin.issuer === spec.id && (url !== spec.url || (hasOtherClient && !isOfJob(origin))),
+      )
+      return ended.filter((key) => !hasExpired(key, this.deps.clock.nowMs())).length
     })
   }
 
@@ -40,6 +79,7 @@ export class IssuerControl {
     return writeAsAdmin(this.deps, actor, (tx) => {
       const issuer = findIssuer(tx, name)
       checkRule(tx, issuer, rule)
+      if (reliesOnNestedClaim(issuer.url, rule.claims)) useRelease(tx, issuerUpdatesSince, 'a nested claim')
       const id = this.deps.ids.objectId().slice(0, 12)
       tx.update('issuer', { ...issuer, rules: [...issuer.rules, { ...rule, id }] })
       return id
@@ -66,33 +106,30 @@ export function removeRulesOf(tx: WriteTx, name: string): void {
   }
 }
 
-function endSignIns(tx: WriteTx, isEnded: (origin: SignInOrigin) => boolean): void {
-  for (const user of tx.list('user')) {
-    const keys = user.keys.filter(({ origin }) => !origin || !isEnded(origin))
-    if (user.origin && isEnded(user.origin)) tx.remove('user', user.id)
-    else if (keys.length < user.keys.length) tx.update('user', { ...user, keys })
-  }
-}
-
 function findIssuer(tx: ReadTx, name: string): Issuer {
   const issuer = tx.get('issuer', name)
   if (!issuer) throw notFound(`issuer ${name} not found: "skep issuer ls" shows the issuers`)
   return issuer
 }
 
-function checkRule(tx: ReadTx, issuer: Issuer, { claims, user, rights, keyLifetimeMs }: RuleSpec): void {
+function checkRuleFits({ id, url, clientId }: IssuerSpec, { claims, rights }: RuleSpec): void {
+  checkRuleClaims(url, claims)
+  if (rights && clientId === '')
+    throw invalid(`people cannot sign in at issuer ${id}, because it has no --client-id: use --user for jobs`)
+}
+
+function checkRule(tx: ReadTx, issuer: Issuer, rule: RuleSpec): void {
+  const { claims, user, rights, keyLifetimeMs } = rule
   if ((user === undefined) === (rights === undefined))
     throw invalid('a rule needs either --user, for an existing user, or --role, for people who each get their own')
-  checkRuleClaims(issuer.url, claims)
+  checkRuleFits(issuer, rule)
   if (user !== undefined) checkNotFromIssuer(findUser(tx, user))
   if (rights) checkRights(rights)
-  if (rights && issuer.clientId === '')
-    throw invalid(`people cannot sign in at issuer ${issuer.id}, because it has no --client-id: use --user for jobs`)
   if (keyLifetimeMs < keyLifetimeMinMs || keyLifetimeMs > keyLifetimeMaxMs)
     throw invalid('the keys of a rule must expire after at least a minute, and at most 7 days')
   if (issuer.rules.length >= rulesMax) throw conflict(`an issuer may have ${rulesMax} rules: remove one first`)
   const describe = (list: RuleSpec['claims']): string => list.map(formatClaim).sort().join('\n')
-  const same = issuer.rules.find((rule) => describe(rule.claims) === describe(claims))
+  const same = issuer.rules.find((other) => describe(other.claims) === describe(claims))
   if (same)
     throw conflict(`rule ${same.id} has the same claims: remove it with "skep issuer revoke ${issuer.id} ${same.id}"`)
 }

@@ -1,13 +1,14 @@
 import { must } from '#base/assert.js'
 import { conflict, StatusError, unavailable } from '#base/errors.js'
-import type { IssuerRule, SignedIn, SignInOrigin, VerifiedSignIn } from '#model/access/issuer.js'
+import type { IssuerRule, RefusedSignIn, SignedIn, SignInOrigin, VerifiedSignIn } from '#model/access/issuer.js'
 import { hasExpired, type User, type UserKey } from '#model/access/user.js'
 import { parseCertificate } from '#pki/root-ca.js'
 import { fingerprintOf, issueUserCertificate, sha256 } from '#pki/user-certificate.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
+import { checkTokenIsLatest, isSamePerson, supersedes } from './rules/earlier-sign-ins.js'
 import { checkTokenIsUnused } from './rules/used-tokens.js'
 import { isUserName, nameKey } from './user-changes.js'
-import { apiCaIn, createUser, findUser, writeRights, type UserDeps } from './user-writes.js'
+import { apiCaIn, createUser, endSignIns, findUser, writeRights, type UserDeps } from './user-writes.js'
 
 /** A user's valid keys from sign-ins. Each CI job takes one. */
 const keysMax = 500
@@ -30,6 +31,9 @@ export async function signIn(deps: UserDeps, request: VerifiedSignIn): Promise<S
     const rules = findRules(tx, origin)
     const lifetimeMs = Math.min(...rules.map(({ keyLifetimeMs }) => keyLifetimeMs))
     savePerson(tx, name, rules, origin)
+    // Jobs of several branches may share a subject, and match different rules.
+    const isPerson = origin.issuedAtMs !== undefined || rules.some(({ rights }) => rights)
+    if (isPerson) endSignIns(tx, (earlier) => supersedes(origin, earlier))
     const times = { createdAtMs: nowMs, lastUsedAtMs: nowMs, expiresAtMs: nowMs + lifetimeMs }
     addKey(tx, findUser(tx, name), { id: keyId, ...nameKey(request.keyName), ...times, origin }, nowMs)
     const forgotten = tx.list('usedToken').filter((one) => hasExpired(one, nowMs))
@@ -39,11 +43,29 @@ export async function signIn(deps: UserDeps, request: VerifiedSignIn): Promise<S
   })
 }
 
+/** Removes what the person's earlier sign-ins gave. Throws `unauthorized` for a token that is older than one of them. */
+export function refuseSignIn(deps: UserDeps, request: RefusedSignIn): Promise<void> {
+  const { origin } = request
+  return writeRights(deps, undefined, (tx) => {
+    checkIssuerIsUnchanged(tx, request)
+    checkTokenIsLatest(tx, origin)
+    endSignIns(tx, (earlier) => supersedes(origin, earlier))
+  })
+}
+
+/** The verifying manager may not have heard of a new rule, URL or client. */
+function checkIssuerIsUnchanged(tx: ReadTx, { origin, issuerVersion }: VerifiedSignIn | RefusedSignIn): void {
+  if (issuerVersion !== undefined && issuerVersion !== tx.get('issuer', origin.issuer)?.meta.version)
+    throw unavailable(`the settings or rules of issuer ${origin.issuer} have changed meanwhile: try again`)
+}
+
 /** Returns the name of the user who gets the key. */
 function admit(tx: ReadTx, request: VerifiedSignIn, nowMs: number): string {
   checkTokenIsUnused(tx, request.token.id)
   // This clock decides when a used token is forgotten, and the verifying manager's may be behind.
   if (hasExpired(request.token, nowMs)) throw new StatusError('unauthorized', 'this token has expired: get a new one')
+  checkIssuerIsUnchanged(tx, request)
+  checkTokenIsLatest(tx, request.origin)
   const name = findRules(tx, request.origin)[0]?.user ?? namePerson(tx, request)
   const tokens = tx.list('usedToken').filter((one) => !hasExpired(one, nowMs))
   const keys = tx.get('user', name)?.keys.filter((key) => key.origin && !hasExpired(key, nowMs)) ?? []
@@ -63,11 +85,10 @@ function findRules(tx: ReadTx, { issuer, ruleIds }: SignInOrigin): IssuerRule[] 
   return rules
 }
 
-/** Only issuer and subject identify a person (OpenID Connect Core 1.0, section 5.7), so a name never leads to a user. */
-function namePerson(tx: ReadTx, { origin: { issuer, identity }, names }: VerifiedSignIn): string {
-  const isSame = ({ origin }: User): boolean =>
-    origin?.issuer === issuer && origin.identity.subject === identity.subject
-  const known = tx.list('user').find(isSame)
+/** A name in a token never leads to an existing user. */
+function namePerson(tx: ReadTx, { origin, names }: VerifiedSignIn): string {
+  const { issuer, identity } = origin
+  const known = tx.list('user').find((user) => isSamePerson(user.origin, origin))
   if (known) return known.id
   const [wanted] = names.map((name) => name.toLowerCase()).filter(isUserName)
   const unique = `${(wanted ?? issuer).slice(0, 51)}-${sha256(`${issuer} ${identity.subject}`).slice(0, 12)}`
@@ -76,7 +97,7 @@ function namePerson(tx: ReadTx, { origin: { issuer, identity }, names }: Verifie
   return free
 }
 
-/** A person has the rights of their latest sign-in. Keys from other rules end, because they would get these rights too. */
+/** A person has the rights of their latest sign-in. */
 function savePerson(tx: WriteTx, name: string, rules: readonly IssuerRule[], origin: SignInOrigin): void {
   const granted = rules.flatMap(({ rights }) => rights ?? [])
   if (granted.length === 0) return
@@ -84,9 +105,8 @@ function savePerson(tx: WriteTx, name: string, rules: readonly IssuerRule[], ori
   const stacks = seesAll ? [] : [...new Set(granted.flatMap((rights) => rights.stacks))]
   const person = { id: name, role: must(granted[0], 'a rule has matched').role, stacks, origin }
   const before = tx.get('user', name)
-  if (!before) return createUser(tx, { ...person, keys: [], invitations: [] })
-  const hasSameRules = before.origin?.ruleIds.join() === origin.ruleIds.join()
-  tx.update('user', { ...before, ...person, keys: hasSameRules ? before.keys : [] })
+  if (before) tx.update('user', { ...before, ...person })
+  else createUser(tx, { ...person, keys: [], invitations: [] })
 }
 
 function addKey(tx: WriteTx, user: User, key: UserKey, nowMs: number): void {

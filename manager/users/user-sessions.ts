@@ -1,5 +1,6 @@
 import type { Clock, Timer } from '#base/clock.js'
 import { StatusError } from '#base/errors.js'
+import { isOfJob } from '#model/access/issuer.js'
 import {
   hasExpired,
   keepsRights,
@@ -127,7 +128,7 @@ function explainRefusal(name: string, key: UserKey | undefined): string {
     return `this swarm does not know your key, or it was removed: ${invitation}. If you had signed in, run ${login}`
   const reason = `this key of user ${name} expired at ${new Date(key.expiresAtMs).toISOString()}`
   if (!key.origin) return `${reason}: ${invitation}`
-  return key.origin.identity.run
+  return isOfJob(key.origin)
     ? `${reason}: for longer jobs, an admin gives the rule a longer --expires`
     : `${reason}: run ${login}`
 }

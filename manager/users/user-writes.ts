@@ -3,7 +3,8 @@ import { delay, type Clock } from '#base/clock.js'
 import { conflict, notFound, StatusError } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { Actor } from '#model/access/actor.js'
-import { rightsLeaseMs, type User } from '#model/access/user.js'
+import type { SignInOrigin } from '#model/access/issuer.js'
+import { rightsLeaseMs, type User, type UserKey } from '#model/access/user.js'
 import type { SigningCa } from '#pki/root-ca.js'
 import type { ReadTx, Store, WriteTx } from '../store/store.js'
 import { apiPortIn } from './rules/api-addresses.js'
@@ -39,6 +40,21 @@ export function writeAsAdmin<T>(deps: UserDeps, actor: Actor | undefined, decide
 export function createUser(tx: WriteTx, user: Omit<User, 'meta'>): void {
   if (tx.count('user') >= usersMax) throw conflict(`a swarm may have ${usersMax} users: remove one first`)
   tx.create('user', user)
+}
+
+/** Removes the users and keys that these sign-ins gave. */
+export function endSignIns(tx: WriteTx, isEnded: (origin: SignInOrigin) => boolean): void {
+  for (const user of tx.list('user')) if (user.origin && isEnded(user.origin)) tx.remove('user', user.id)
+  endKeys(tx, isEnded)
+}
+
+/** Removes the keys that these sign-ins gave, and returns them. */
+export function endKeys(tx: WriteTx, isEnded: (origin: SignInOrigin) => boolean): UserKey[] {
+  return tx.list('user').flatMap((user) => {
+    const ended = user.keys.filter(({ origin }) => origin && isEnded(origin))
+    if (ended.length > 0) tx.update('user', { ...user, keys: user.keys.filter((key) => !ended.includes(key)) })
+    return ended
+  })
 }
 
 export function findUser(tx: ReadTx, name: string): User {

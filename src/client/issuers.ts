@@ -1,6 +1,13 @@
 import { errorCodeOf, invalid, StatusError } from '#base/errors.js'
-import { issuersPath, type IssuersJson, type IssuerSpecJson, type RuleSpecJson } from '#model/access/issuer-json.js'
-import { issuersSince } from '#model/access/issuer.js'
+import {
+  issuersPath,
+  type IssuerChangeJson,
+  type IssuerSavedJson,
+  type IssuersJson,
+  type IssuerSpecJson,
+  type RuleSpecJson,
+} from '#model/access/issuer-json.js'
+import { issuersSince, issuerUpdatesSince } from '#model/access/issuer.js'
 import type { Client } from './client.js'
 
 /** Not in Docker's API: the issuers whose tokens a swarm exchanges for keys. */
@@ -11,8 +18,14 @@ export class IssuersClient {
     return this.call('GET', issuersPath)
   }
 
-  async add(spec: IssuerSpecJson): Promise<void> {
-    await this.call('POST', issuersPath, spec)
+  async add(spec: IssuerSpecJson): Promise<IssuerSavedJson> {
+    // Managers of 0.4.0 answer without a body.
+    return (await this.call<IssuerSavedJson | undefined>('POST', issuersPath, spec)) ?? { Warnings: [] }
+  }
+
+  async update(name: string, change: IssuerChangeJson): Promise<IssuerSavedJson> {
+    const needs = `updates of issuers need skep ${issuerUpdatesSince}`
+    return this.call('POST', `${issuersPath}/${pathPart(name)}`, change, needs)
   }
 
   async remove(name: string): Promise<void> {
@@ -27,12 +40,17 @@ export class IssuersClient {
     await this.call('DELETE', `${issuersPath}/${pathPart(name)}/rules/${pathPart(id)}`)
   }
 
-  private async call<T>(method: string, path: string, body?: object): Promise<T> {
+  private async call<T>(
+    method: string,
+    path: string,
+    body?: object,
+    needs = `issuers need skep ${issuersSince}`,
+  ): Promise<T> {
     try {
       return await this.client.json(method, path, body && { body })
     } catch (thrown) {
       if (errorCodeOf(thrown) !== 'no-route') throw thrown
-      throw new StatusError('unsupported', `issuers need skep ${issuersSince} or later: upgrade the managers`)
+      throw new StatusError('unsupported', `${needs} or later: upgrade the managers`)
     }
   }
 }

@@ -17,7 +17,7 @@ import type { Service, ServiceSpec } from './service.js'
 import type { SourceChange, SourceDetails, SyncRequest } from './stacks/source-requests.js'
 import type { RevisionDetails, StackDetails } from './stacks/stack-history.js'
 import type { Task } from './task.js'
-import type { Issuer, IssuerSpec, RuleSpec, SignedIn, VerifiedSignIn } from './access/issuer.js'
+import type { Issuer, IssuerSpec, RefusedSignIn, RuleSpec, SignedIn, VerifiedSignIn } from './access/issuer.js'
 import type { InvitationRequest, KeyRef, NewUser, Redemption, User, UserChange, UserKey } from './access/user.js'
 import type { Volume, VolumeSpec } from './volume.js'
 
@@ -121,6 +121,8 @@ export interface Control {
 
   listIssuers(): Promise<Issuer[]>
   addIssuer(spec: IssuerSpec, actor: Actor | undefined): Promise<void>
+  /** Returns how many valid keys have ended, because the URL or the client is another. */
+  updateIssuer(spec: IssuerSpec, version: number, actor: Actor | undefined): Promise<number>
   /** This and `removeIssuerRule` also remove the keys and users that came of it. */
   removeIssuer(name: string, actor: Actor | undefined): Promise<void>
   /** Returns the rule's id. */
@@ -128,6 +130,8 @@ export interface Control {
   removeIssuerRule(issuer: string, id: string, actor: Actor | undefined): Promise<void>
   /** Throws `unauthorized` for a token that was used before. */
   signIn(request: VerifiedSignIn): Promise<SignedIn>
+  /** Removes the keys and the user that the person's earlier sign-ins gave. */
+  refuseSignIn(request: RefusedSignIn): Promise<void>
 
   listNetworks(): Promise<Network[]>
   getNetwork(ref: string): Promise<Network>

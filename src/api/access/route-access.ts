@@ -223,6 +223,7 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'POST /skep/v1/users/:name/invitations': { role: 'admin' },
   'GET /skep/v1/issuers': { role: 'admin' },
   'POST /skep/v1/issuers': { role: 'admin' },
+  'POST /skep/v1/issuers/:name': { role: 'admin' },
   'DELETE /skep/v1/issuers/:name': { role: 'admin' },
   'POST /skep/v1/issuers/:name/rules': { role: 'admin' },
   'DELETE /skep/v1/issuers/:name/rules/:id': { role: 'admin' },

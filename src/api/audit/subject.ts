@@ -76,6 +76,7 @@ export function withBody(subject: Subject, body: unknown): Subject {
 const userFlags = {
   URL: 'url',
   ClientID: 'client-id',
+  Scopes: 'scope',
   Claims: 'claim',
   User: 'user',
   Role: 'role',

@@ -1,4 +1,4 @@
-import type { Identity, Issuer, IssuerSpec, VerifiedSignIn } from '#model/access/issuer.js'
+import type { Identity, Issuer, IssuerSpec, RefusedSignIn, VerifiedSignIn } from '#model/access/issuer.js'
 import type { Credential, UserSession } from '#model/access/user.js'
 
 export interface SignInRequest {
@@ -9,6 +9,8 @@ export interface SignInRequest {
   keyName: string
   /** Called once the token's signature has proved right, even if the token is then refused. */
   onIdentified(issuer: string, identity: Identity): void
+  /** Called for a person who has signed in before, and matches no rule any more. */
+  onRefused(signIn: RefusedSignIn): Promise<void>
 }
 
 /** What this manager knows of users without asking the leader. */
@@ -20,8 +22,8 @@ export interface UsersBackend {
   /** See `SwarmAddress`. Empty while the API port is closed. */
   swarmAddress(): string
   listIssuers(): Issuer[]
-  /** Throws `invalid` unless the issuer answers with its keys. */
-  checkIssuer(spec: IssuerSpec): Promise<void>
+  /** Returns warnings. Throws `invalid` unless the issuer answers with its keys. */
+  checkIssuer(spec: IssuerSpec): Promise<string[]>
   /** Throws `unauthorized` unless the token matches a rule. */
   verifyToken(request: SignInRequest): Promise<VerifiedSignIn>
 }

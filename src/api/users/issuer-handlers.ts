@@ -1,10 +1,12 @@
-import { invalid } from '#base/errors.js'
+import { invalid, notFound } from '#base/errors.js'
 import { formatClaim, parseClaim } from '#model/access/claims.js'
 import {
   encodeIdentity,
   issuersPath,
   signInBytesMax,
   signInPath,
+  type IssuerChangeJson,
+  type IssuerSavedJson,
   type IssuersJson,
   type IssuerSpecJson,
   type RuleJson,
@@ -20,15 +22,15 @@ import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
 import { userConnectionOf } from './user-connection.js'
 
-const issuerSpec = complete<IssuerSpecJson>({
-  Name: text,
-  URL: text,
+const issuerSettings = {
   ClientID: maybe(text),
   PublicSecret: maybe(text),
   Scopes: maybe(listOf(text)),
   RedirectPort: maybe(count),
   CACert: maybe(text),
-})
+}
+const issuerSpec = complete<IssuerSpecJson>({ Name: text, URL: text, ...issuerSettings })
+const issuerChange = complete<IssuerChangeJson>({ URL: maybe(text), ...issuerSettings })
 const ruleSpec = complete<RuleSpecJson>({
   Claims: listOf(text),
   User: maybe(text),
@@ -55,9 +57,24 @@ export function issuerRoutes({ swarm, users }: Pick<ApiDeps, 'swarm' | 'users'>)
 
   const add: Handler = async (exchange) => {
     const spec = decodeIssuer(await exchange.readJson(issuerSpec))
-    await users.checkIssuer(spec)
+    const warnings = await users.checkIssuer(spec)
     await swarm.control().addIssuer(spec, exchange.actor)
-    exchange.empty(201)
+    exchange.json(201, { Warnings: warnings } satisfies IssuerSavedJson)
+  }
+
+  const update: Handler = async (exchange) => {
+    using _held = userConnectionOf(exchange)?.hold()
+    const [name, change] = [exchange.param('name'), await exchange.readJson(issuerChange)]
+    const before = (await swarm.control().listIssuers()).find(({ id }) => id === name)
+    if (!before) throw notFound(`issuer ${name} not found: "skep issuer ls" shows the issuers`)
+    const spec = applyChange(before, change)
+    const warnings = await users.checkIssuer(spec)
+    const ended = await swarm.control().updateIssuer(spec, before.meta.version, exchange.actor)
+    if (ended > 0)
+      warnings.push(
+        `${ended === 1 ? '1 key was' : `${ended} keys were`} removed, because issuer ${name} has another ${spec.url === before.url ? 'client' : 'URL'}. People sign in again with "skep context login"`,
+      )
+    exchange.json(200, { Warnings: warnings } satisfies IssuerSavedJson)
   }
 
   const remove: Handler = async (exchange) => {
@@ -97,6 +114,7 @@ export function issuerRoutes({ swarm, users }: Pick<ApiDeps, 'swarm' | 'users'>)
       publicKeyPem,
       keyName,
       onIdentified: (issuer, identity) => exchange.audited?.noteClient({ SignIn: encodeIdentity(issuer, identity) }),
+      onRefused: (refused) => swarm.control().refuseSignIn(refused),
     })
     const { user, keyId, certPem, lifetimeMs } = await swarm.control().signIn(verified)
     exchange.audited?.noteClient({ User: user, Object: user, Key: shortKeyId({ ID: keyId }) })
@@ -106,6 +124,7 @@ export function issuerRoutes({ swarm, users }: Pick<ApiDeps, 'swarm' | 'users'>)
   return [
     { method: 'GET', path: issuersPath, handle: list },
     { method: 'POST', path: issuersPath, handle: add },
+    { method: 'POST', path: `${issuersPath}/:name`, handle: update },
     { method: 'DELETE', path: `${issuersPath}/:name`, handle: remove },
     { method: 'POST', path: `${issuersPath}/:name/rules`, handle: addRule },
     { method: 'DELETE', path: `${issuersPath}/:name/rules/:id`, handle: removeRule },
@@ -126,6 +145,15 @@ function decodeIssuer({
   const scopes = ClientID !== '' && Scopes.length === 0 ? ['profile', 'email'] : Scopes
   const secret = PublicSecret !== undefined && { publicSecret: PublicSecret }
   return { id: Name, url: URL, clientId: ClientID, ...secret, scopes, redirectPort: RedirectPort, caPem: CACert }
+}
+
+function applyChange(before: IssuerSpec, change: IssuerChangeJson): IssuerSpec {
+  const { URL = before.url, ClientID = before.clientId, CACert = before.caPem } = change
+  // A secret belongs to one client, and an issuer without a client has no scopes or redirect port.
+  const secret = change.PublicSecret ?? (ClientID === before.clientId ? before.publicSecret : '')
+  const { Scopes = ClientID ? before.scopes : [], RedirectPort = ClientID ? before.redirectPort : 0 } = change
+  const settings = { URL, ClientID, Scopes, RedirectPort, CACert, ...(secret && { PublicSecret: secret }) }
+  return decodeIssuer({ Name: before.id, ...settings })
 }
 
 function encodeIssuer({ id, url, clientId, scopes, redirectPort, caPem }: IssuerSpec): IssuerSpecJson {

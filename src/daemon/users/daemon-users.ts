@@ -89,8 +89,8 @@ export class DaemonUsers implements UsersBackend {
     return this.requireManager().manager.store.view().list('issuer')
   }
 
-  async checkIssuer(spec: IssuerSpec): Promise<void> {
-    await (await this.loadVerifier()).checkIssuer(spec)
+  async checkIssuer(spec: IssuerSpec): Promise<string[]> {
+    return (await this.loadVerifier()).checkIssuer(spec)
   }
 
   async verifyToken(request: SignInRequest): Promise<VerifiedSignIn> {

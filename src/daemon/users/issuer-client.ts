@@ -1,10 +1,10 @@
 import { createLocalJWKSet, errors, type JSONWebKeySet, type JWTVerifyGetKey } from 'jose'
 import { customFetch, discovery, fetchUserInfo, type Configuration } from 'openid-client'
 import { TimeLimit, type Clock } from '#base/clock.js'
-import { StatusError, unavailable } from '#base/errors.js'
+import { invalid, messageOf, StatusError, unavailable } from '#base/errors.js'
 import { quoteClaim, showClaim, type TokenClaims } from '#model/access/claims.js'
 import type { IssuerSpec } from '#model/access/issuer.js'
-import { explainFetchFailure, type LimitedFetch } from '#registry/limited-fetch.js'
+import { explainFetchFailure, isCertificateFailure, type LimitedFetch } from '#registry/limited-fetch.js'
 
 /** However many tokens strangers send, an issuer is asked for its keys only this often, also while it fails. */
 export const keysPauseMs = 10_000
@@ -14,9 +14,15 @@ const timeoutMs = 8_000
 /** Each customer of the issuer can cause such a question. */
 const userInfosAtOnceMax = 8
 
+const noKeys = 'it publishes no signing key, so choose an RSA or EC key for its tokens there'
+
+/** Its message names the remedy. */
+class WrongSettings extends Error {}
+
 interface Published {
   configuration: Configuration
   findKey: JWTVerifyGetKey
+  hasKeys: boolean
   readAtMs: number
 }
 
@@ -72,8 +78,25 @@ export class IssuerClient {
     }
   }
 
+  /** Returns warnings for the admin who adds or changes the issuer. Throws `invalid` unless it answers with its keys. */
+  async check(): Promise<string[]> {
+    const { id, scopes } = this.spec
+    const { configuration, hasKeys } = await this.current().catch((thrown: unknown) => {
+      throw invalid(messageOf(thrown) + adviceFor((thrown as Error).cause))
+    })
+    const warnings = hasKeys ? [] : [`nobody can sign in at issuer ${id}: ${noKeys}`]
+    // An issuer need not list all of its scopes, or any (OpenID Connect Discovery 1.0, section 3).
+    const { scopes_supported: supported } = configuration.serverMetadata()
+    const unknown = Array.isArray(supported) ? scopes.filter((scope) => !supported.includes(scope)) : []
+    for (const scope of unknown)
+      warnings.push(
+        `issuer ${id} does not list the scope "${scope}", so it may refuse every sign-in. It lists ${showClaim(supported)}. Choose among them with "skep issuer update ${id} --scope SCOPE"`,
+      )
+    return warnings
+  }
+
   /** The issuer's settings and keys. */
-  current(): Promise<Published> {
+  private current(): Promise<Published> {
     const { published } = this
     const isFresh = published && this.clock.monotonicMs() - published.readAtMs < keysMaxAgeMs
     return isFresh ? Promise.resolve(published) : this.refresh()
@@ -89,26 +112,54 @@ export class IssuerClient {
     return result
   }
 
-  /** OpenID Connect Discovery 1.0, section 4. */
   private async read(): Promise<Published> {
-    const { id, url, clientId } = this.spec
     const readAtMs = this.clock.monotonicMs()
     try {
-      // The library wants a client's ID, which jobs do not have.
-      const configuration = await discovery(new URL(url), clientId || 'skep', undefined, undefined, {
-        [customFetch]: this.fetch,
-        timeout: timeoutMs / 1000,
-      })
-      const { issuer, jwks_uri: keysUrl } = configuration.serverMetadata()
-      if (issuer !== url) throw new Error(`it calls itself ${quoteClaim(issuer)}, so that must be its URL`)
-      if (!keysUrl) throw new Error('it publishes no keys')
-      using limit = new TimeLimit(this.clock, timeoutMs, () => new Error('timeout'))
-      const answer = await this.fetch(keysUrl, { method: 'GET', headers: {}, signal: limit.signal })
-      if (!answer.ok) throw new Error(`it answers with status ${answer.status} for its keys`)
-      this.published = { configuration, findKey: createLocalJWKSet((await answer.json()) as JSONWebKeySet), readAtMs }
+      const configuration = await this.discover()
+      const keys = await this.readKeys(configuration)
+      this.published = { configuration, findKey: createLocalJWKSet(keys), hasKeys: keys.keys.length > 0, readAtMs }
       return this.published
     } catch (thrown) {
-      throw unavailable(`cannot read the keys of issuer ${id} at ${url}: ${showClaim(explainFetchFailure(thrown))}`)
+      const { id, url } = this.spec
+      const reason = showClaim(explainFetchFailure(thrown))
+      throw unavailable(`cannot read the keys of issuer ${id} at ${url}: ${reason}`, thrown)
     }
   }
+
+  /** OpenID Connect Discovery 1.0, section 4. */
+  private async discover(): Promise<Configuration> {
+    const { url, clientId } = this.spec
+    // Given the document's own address, the library does not compare the issuer. Its error would not name the right URL.
+    const document = new URL(`${url.replace(/\/+$/, '')}/.well-known/openid-configuration`)
+    // The library wants a client's ID, which jobs do not have.
+    const configuration = await discovery(document, clientId || 'skep', undefined, undefined, {
+      [customFetch]: this.fetch,
+      timeout: timeoutMs / 1000,
+    })
+    const { issuer } = configuration.serverMetadata()
+    if (issuer === url) return configuration
+    // Entra has this placeholder in the documents of `common` and `organizations`.
+    throw new WrongSettings(
+      issuer.includes('{tenantid}')
+        ? `it serves many tenants, so its URL must be ${quoteClaim(issuer)} with the ID of yours`
+        : `it calls itself ${quoteClaim(issuer)}, so that must be its URL`,
+    )
+  }
+
+  private async readKeys(configuration: Configuration): Promise<JSONWebKeySet> {
+    const { jwks_uri: keysUrl } = configuration.serverMetadata()
+    if (!keysUrl) throw new WrongSettings(noKeys)
+    using limit = new TimeLimit(this.clock, timeoutMs, () => new Error('timeout'))
+    const answer = await this.fetch(keysUrl, { method: 'GET', headers: {}, signal: limit.signal })
+    if (!answer.ok) throw new Error(`it answers with status ${answer.status} for its keys`)
+    const published = (await answer.json()) as JSONWebKeySet | null
+    // Without a signing key, Authentik signs with the client's secret and publishes `{}`.
+    if (!Array.isArray(published?.keys)) throw new WrongSettings(noKeys)
+    return published
+  }
+}
+
+function adviceFor(cause: unknown): string {
+  if (cause instanceof WrongSettings) return ''
+  return isCertificateFailure(cause) ? '. If it has a private CA, give that with --ca-cert' : '. Check the URL'
 }

@@ -1,24 +1,31 @@
 import { decodeJwt, errors, jwtVerify, type JWTPayload, type JWTVerifyResult } from 'jose'
 import type { SignInRequest } from '#api/users/backend.js'
 import type { Clock } from '#base/clock.js'
-import { invalid, messageOf, StatusError } from '#base/errors.js'
+import { kindOf, messageOf, StatusError } from '#base/errors.js'
 import { RecentMap } from '#base/recent-map.js'
 import type { ReadTx } from '#manager/store/store.js'
+import { hasEarlierSignIn, listSupersededKeys } from '#manager/users/rules/earlier-sign-ins.js'
 import { checkIssuerSpec } from '#manager/users/rules/issuer-spec.js'
 import { checkTokenIsUnused } from '#manager/users/rules/used-tokens.js'
 import { apiCaDigestIn } from '#manager/users/rules/api-addresses.js'
 import {
+  dependsOnMissingClaim,
   identityOf,
   matchRules,
-  outsiderEventOf,
   quoteClaim,
-  runsInOtherProject,
   showClaim,
   withoutUnverifiedEmail,
   type TokenClaims,
 } from '#model/access/claims.js'
-import { clockToleranceMs, type Issuer, type IssuerSpec, type VerifiedSignIn } from '#model/access/issuer.js'
+import {
+  clockToleranceMs,
+  type Issuer,
+  type IssuerSpec,
+  type RefusedSignIn,
+  type VerifiedSignIn,
+} from '#model/access/issuer.js'
 import { isAddressOf, keyBinding } from '#model/access/swarm-address.js'
+import { hasExpired } from '#model/access/user.js'
 import { sha256 } from '#pki/user-certificate.js'
 import { limitedFetch } from '#registry/limited-fetch.js'
 import type { ProxySettings } from '#registry/proxies.js'
@@ -26,6 +33,7 @@ import { Transport } from '#registry/transport.js'
 import { TrustStore } from '#registry/trust-store.js'
 import { version } from '#sys/version.js'
 import { hashAccessToken } from './access-token-hash.js'
+import { explainMismatch } from './explain-mismatch.js'
 import { IssuerClient } from './issuer-client.js'
 
 /** Neither `none` nor a shared secret (RFC 8725, section 3.1). */
@@ -33,28 +41,12 @@ const algorithms = ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512', 'ES256
 /** A used token has to be remembered for as long as it is accepted. GitLab's last as long as their job may. */
 const tokenMaxAgeMs = 24 * 3_600_000
 const clientsMax = 64
-/** The claims that a refusal shows, so that an admin can write a rule for the token. */
-const shownClaims = [
-  'sub',
-  'repository_id',
-  'project_id',
-  'ref',
-  'ref_path',
-  'ref_protected',
-  'event_name',
-  'workflow_ref',
-  'pipeline_source',
-  'email',
-  'hd',
-  'groups',
-  'roles',
-]
 
 const refused = (message: string): StatusError => new StatusError('unauthorized', message)
 
 /**
  * Verifies tokens as OpenID Connect Core 1.0 says in section 3.1.3.7. It runs on the manager that was called, so the
- * leader hears only of tokens that match a rule.
+ * leader hears only of tokens that match a rule, or whose owner has signed in before.
  */
 export class TokenVerifier implements Disposable {
   private readonly transport: Transport
@@ -72,13 +64,10 @@ export class TokenVerifier implements Disposable {
     this.transport[Symbol.dispose]()
   }
 
-  /** Throws `invalid` unless the issuer answers with its keys. */
-  async checkIssuer(spec: IssuerSpec): Promise<void> {
+  /** Returns warnings. Throws `invalid` unless the issuer answers with its keys. */
+  async checkIssuer(spec: IssuerSpec): Promise<string[]> {
     checkIssuerSpec(spec)
-    const client = await this.createClient(spec)
-    await client.current().catch((thrown: unknown) => {
-      throw invalid(`${messageOf(thrown)}. Check the URL, and give a private CA with --ca-cert`)
-    })
+    return (await this.createClient(spec)).check()
   }
 
   /** Throws `unauthorized`, or `unavailable` if another try may succeed. No error repeats a token. */
@@ -86,7 +75,8 @@ export class TokenVerifier implements Disposable {
     const { idToken, accessToken, publicKeyPem, keyName } = request
     const issuer = findIssuer(tx, idToken)
     const client = await this.clientOf(issuer)
-    const { payload, protectedHeader } = await this.verifyJwt(idToken, issuer, client)
+    const verified = await this.verifyJwt(idToken, issuer, client)
+    const { payload } = verified
     const { sub: subject, iat = 0, exp = 0 } = payload
     const identity = identityOf(payload)
     // People are told apart by it, so it must be stored whole. The specification allows 255 ASCII characters.
@@ -98,19 +88,24 @@ export class TokenVerifier implements Disposable {
     // One signature can be written in several ways, so it is left out.
     const id = sha256(idToken.slice(0, idToken.lastIndexOf('.')))
     checkTokenIsUnused(tx, id)
-    // Many issuers tell a person's groups only at their UserInfo endpoint. It answers for the client that got the access
-    // token, so the token of another application would bring that application's roles (section 16.11).
-    const offersUserInfo = isPerson && accessToken !== ''
-    const isPair = offersUserInfo && payload['at_hash'] === hashAccessToken(accessToken, protectedHeader.alg)
-    const userInfo = isPair ? await client.readUserInfo(accessToken, subject) : {}
-    const claims = { ...withoutUnverifiedEmail(userInfo), ...withoutUnverifiedEmail(payload) }
-    const rules = matchRules(issuer.rules, claims, isPerson)
-    if (rules.length === 0) {
-      const mismatch = explainMismatch(issuer, claims, 'email' in payload || 'email' in userInfo)
-      throw refused(offersUserInfo && !isPair ? `${mismatch}. ${explainUnusedUserInfo(payload)}` : mismatch)
+    const userInfo = isPerson ? await readUserInfo(client, verified, accessToken) : { claims: {} }
+    const claims = { ...withoutUnverifiedEmail(userInfo.claims), ...withoutUnverifiedEmail(payload) }
+    const ruleIds = matchRules(issuer.rules, claims, isPerson).map((rule) => rule.id)
+    const origin = { issuer: issuer.id, ruleIds, identity, ...(isPerson && { issuedAtMs: iat * 1000 }) }
+    const signIn = { origin, issuerVersion: issuer.meta.version }
+    // A claim that could not be read is no proof that the person has lost it.
+    const failure = issuer.rules.some((rule) => dependsOnMissingClaim(rule, claims)) ? userInfo.failure : undefined
+    const endsValidKey = (): boolean =>
+      listSupersededKeys(tx, origin).some((key) => !hasExpired(key, this.clock.nowMs()))
+    if (failure && (ruleIds.length === 0 || endsValidKey())) throw failure
+    if (ruleIds.length === 0) {
+      const sentences = [explainMismatch(issuer, claims, 'email' in payload || 'email' in userInfo.claims)]
+      if (userInfo.note) sentences.push(userInfo.note)
+      if (isPerson && hasEarlierSignIn(tx, origin)) sentences.push(await endEarlierSignIns(request, signIn))
+      throw refused(sentences.join('. '))
     }
     return {
-      origin: { issuer: issuer.id, ruleIds: rules.map((rule) => rule.id), identity },
+      ...signIn,
       token: { id, expiresAtMs: Math.min(exp * 1000, iat * 1000 + tokenMaxAgeMs) + clockToleranceMs },
       names: [claims['email'], claims['preferred_username']].filter((one) => typeof one === 'string').map(showClaim),
       publicKeyPem,
@@ -144,6 +139,48 @@ export class TokenVerifier implements Disposable {
     const { caPem } = spec
     const trust = caPem ? { id: sha256(caPem), insecure: false, ca: [caPem] } : await this.trustStore.of([], false)
     return new IssuerClient(spec, limitedFetch(this.transport, trust), this.clock)
+  }
+}
+
+interface UserInfo {
+  claims: TokenClaims
+  /** Why the issuer's claims are unknown this time. */
+  failure?: unknown
+  /** A sentence for a refusal, if this issuer's UserInfo never counts. */
+  note?: string
+}
+
+/**
+ * Many issuers tell a person's groups only at their UserInfo endpoint. It answers for the client that got the access
+ * token, so the token of another application would bring that application's roles (section 16.11).
+ */
+async function readUserInfo(
+  client: IssuerClient,
+  { payload, protectedHeader }: JWTVerifyResult,
+  accessToken: string,
+): Promise<UserInfo> {
+  if (!('at_hash' in payload))
+    return {
+      claims: {},
+      note: 'Only the ID token counts, and not UserInfo, because it has no claim "at_hash" that ties the access token to it. If a claim is missing, an admin can make the issuer put it into the ID token',
+    }
+  try {
+    if (payload['at_hash'] !== hashAccessToken(accessToken, protectedHeader.alg))
+      throw refused('the ID token\'s claim "at_hash" is not that of the access token: send both tokens of one sign-in')
+    return { claims: await client.readUserInfo(accessToken, payload.sub ?? '') }
+  } catch (failure) {
+    return { claims: {}, failure }
+  }
+}
+
+/** Returns the sentence for the refusal. */
+async function endEarlierSignIns(request: SignInRequest, signIn: RefusedSignIn): Promise<string> {
+  try {
+    await request.onRefused(signIn)
+    return 'The keys of your earlier sign-ins were removed'
+  } catch (thrown) {
+    if (kindOf(thrown) !== 'unsupported') throw thrown
+    return 'The keys of your earlier sign-ins stay valid, because the leader runs an older release of skep'
   }
 }
 
@@ -186,23 +223,4 @@ function explainInvalid(thrown: unknown): string {
   return thrown.reason === 'check_failed' && ['nbf', 'iat'].includes(thrown.claim)
     ? 'this token is not valid yet: check the clocks of the issuer and the managers'
     : `the claim "${thrown.claim}" of this token is not valid`
-}
-
-function explainUnusedUserInfo(payload: JWTPayload): string {
-  const cause =
-    'at_hash' in payload
-      ? 'its claim "at_hash" is not that of the access token'
-      : 'it has no claim "at_hash" that ties the access token to it'
-  return `Only the ID token counts, and not UserInfo, because ${cause}. If a claim is missing, an admin can make the issuer put it into the ID token`
-}
-
-/** Explains why a token matches no rule, without revealing the rules to the caller. */
-function explainMismatch({ id }: Issuer, claims: TokenClaims, hasEmail: boolean): string {
-  if (runsInOtherProject(claims)) return 'a job for a merge request between two projects cannot sign in'
-  const event = outsiderEventOf(claims)
-  if (event)
-    return `anybody can start the event ${event}, so it needs a rule with its event_name and workflow_ref=${showClaim(claims['workflow_ref'])}`
-  const shown = shownClaims.filter((name) => name in claims).map((name) => `${name}=${showClaim(claims[name])}`)
-  if (hasEmail && !('email' in claims)) shown.push('an email address that the issuer has not verified')
-  return `no rule of issuer ${id} matches ${shown.join(', ')}: an admin can add one with "skep issuer allow"`
 }

@@ -23,6 +23,10 @@ const repositoryClaims = [...gitHubOwnerClaims, 'project_id', 'namespace_id']
 const ownerClaims = [...repositoryClaims, 'organization_id', 'email', 'hd', 'tid', 'oid']
 /** Matches the claims with groups or roles, including `cognito:groups`, GitLab's `groups_direct`, and URLs. */
 const groupClaim = /(^|[:/])(groups|roles)(_direct|\/\w+)?$/
+/** Matches Keycloak's `realm_access.roles` and `resource_access.CLIENT.roles`, and their like. */
+const nestedGroupClaim = /\.(groups|roles)$/
+/** Providers differ in the case in which they keep an address or a domain. */
+const caselessClaims = ['email', 'hd']
 /** Matches the subject of a CI job, which consists of names rather than ids. */
 const jobSubject = /^(repo|project_path):/
 /**
@@ -56,13 +60,10 @@ export function checkRuleClaims(issuerUrl: string, claims: readonly Claim[]): vo
   const pattern = claims.find(({ value }) => value.includes('*'))
   if (pattern)
     throw invalid(`invalid claim ${quoteClaim(formatClaim(pattern))}: values are exact, so "*" matches nothing`)
-  const isGitHub = gitHubIssuer.test(issuerUrl)
-  const namesOwner = ({ name, value }: Claim): boolean => {
-    if (isGitHub) return gitHubOwnerClaims.includes(name)
-    return name === 'sub' ? !jobSubject.test(value) : ownerClaims.includes(name) || groupClaim.test(name)
-  }
-  if (!claims.some(namesOwner)) {
-    const wanted = isGitHub ? 'repository_id' : 'project_id (GitLab), or groups, email or sub (people)'
+  if (!claims.some((claim) => namesOwner(issuerUrl, claim))) {
+    const wanted = gitHubIssuer.test(issuerUrl)
+      ? 'repository_id'
+      : 'project_id (GitLab), or groups, roles, email or sub (people)'
     throw invalid(
       `other customers of the issuer could match this rule, also by taking over a name: add the claim ${wanted}`,
     )
@@ -72,6 +73,24 @@ export function checkRuleClaims(issuerUrl: string, claims: readonly Claim[]): vo
     throw invalid(
       `anybody can start the event ${event.value}: add the claim workflow_ref, and name a workflow that runs no code of a fork`,
     )
+}
+
+function namesOwner(issuerUrl: string, { name, value }: Claim): boolean {
+  if (gitHubIssuer.test(issuerUrl)) return gitHubOwnerClaims.includes(name)
+  if (name === 'sub') return !jobSubject.test(value)
+  return ownerClaims.includes(name) || groupClaim.test(name) || nestedGroupClaim.test(name)
+}
+
+/** Whether only a nested claim ties the rule to its owner. Managers of 0.4.0 refuse such a rule, and never match it. */
+export function reliesOnNestedClaim(issuerUrl: string, claims: readonly Claim[]): boolean {
+  return claims.every((claim) => !namesOwner(issuerUrl, claim) || nestedGroupClaim.test(claim.name))
+}
+
+/** A warning for a value with spaces or quotes around it, which are rarely meant. */
+export function describeStrayCharacters(claim: Claim): string | undefined {
+  const bare = claim.value.replace(/^[\s"'\u2018\u201c]+|[\s"'\u2019\u201d]+$/g, '')
+  if (bare === claim.value) return undefined
+  return `the value of the claim ${claim.name} has spaces or quotes around it, so the rule does not match ${formatClaim({ ...claim, value: bare })}`
 }
 
 /** An address counts only where the issuer has verified it. */
@@ -106,6 +125,15 @@ export function matchRules(rules: readonly IssuerRule[], claims: TokenClaims, is
   return isPerson ? matching.filter(({ rights }) => rights?.role === highest) : []
 }
 
+/** Whether a rule could still match if the issuer told more claims than these. */
+export function dependsOnMissingClaim(rule: IssuerRule, claims: TokenClaims): boolean {
+  const unmet = rule.claims.filter((claim) => !hasClaim(claims, claim))
+  // Only jobs have a repository, and they have no UserInfo.
+  const isMissing = ({ name }: Claim): boolean =>
+    readClaim(claims, name) === undefined && !repositoryClaims.includes(name)
+  return unmet.length > 0 && unmet.every(isMissing)
+}
+
 function matchesRule(rule: IssuerRule, claims: TokenClaims): boolean {
   const asksFor = (names: readonly string[]): boolean => rule.claims.some(({ name }) => names.includes(name))
   if (runsInOtherProject(claims)) return false
@@ -134,9 +162,25 @@ export function showClaim(value: unknown): string {
 
 export const quoteClaim = (value: unknown): string => `"${showClaim(value)}"`
 
+/**
+ * The claim with exactly this name, or else the one inside an object: `realm_access.roles`. Any part of the path may have
+ * dots of its own, as a URL or a client's ID does.
+ */
+export function readClaim(claims: unknown, name: string): unknown {
+  if (typeof claims !== 'object' || claims === null || Array.isArray(claims)) return undefined
+  if (Object.hasOwn(claims, name)) return Reflect.get(claims, name)
+  return Object.entries(claims)
+    .filter(([key]) => name.startsWith(`${key}.`))
+    .map(([key, inner]) => readClaim(inner, name.slice(key.length + 1)))
+    .find((value) => value !== undefined)
+}
+
 /** A list, such as `groups`, has each of its items. */
 function hasClaim(claims: TokenClaims, { name, value }: Claim): boolean {
-  return [claims[name]].flat().some((one) => isScalar(one) && String(one) === value)
+  // Only ASCII is folded, because `toLowerCase` also turns the Kelvin sign into a "k".
+  const fold = (text: string): string =>
+    caselessClaims.includes(name) ? text.replace(/[A-Z]/g, (letter) => letter.toLowerCase()) : text
+  return [readClaim(claims, name)].flat().some((one) => isScalar(one) && fold(String(one)) === fold(value))
 }
 
 function isScalar(value: unknown): value is string | number | boolean {

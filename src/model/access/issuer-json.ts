@@ -22,6 +22,13 @@ export interface IssuerSpecJson {
   CACert?: string
 }
 
+/** An absent field keeps its value, and an empty one gets its default. */
+export type IssuerChangeJson = Partial<Omit<IssuerSpecJson, 'Name'>>
+
+export interface IssuerSavedJson {
+  Warnings: string[]
+}
+
 export interface RuleSpecJson {
   /** Each is `NAME=VALUE`. */
   Claims: string[]

@@ -3,6 +3,8 @@ import type { Rights } from './user.js'
 
 /** The first release whose managers have the tables `issuer` and `usedToken`. */
 export const issuersSince = '0.4.0'
+/** The first release whose managers can update an issuer, and match nested claims. */
+export const issuerUpdatesSince = '0.5.0'
 
 /** How far the clock of an issuer may differ from a manager's. */
 export const clockToleranceMs = 60_000
@@ -66,6 +68,15 @@ export interface SignInOrigin {
   issuer: string
   ruleIds: string[]
   identity: Identity
+  /**
+   * When a person's token was issued, by the issuer's clock. It is absent for a job. Managers of 0.4.0 drop it, and the
+   * key's own time then stands in.
+   */
+  issuedAtMs?: number
+}
+
+export function isOfJob({ identity }: SignInOrigin): boolean {
+  return identity.run !== ''
 }
 
 /** A token that a manager has verified, with the rules that it matches. */
@@ -76,6 +87,14 @@ export interface VerifiedSignIn {
   names: string[]
   publicKeyPem: string
   keyName: string
+  /** The version of the issuer by which the token was verified. Managers of 0.4.0 do not send it. */
+  issuerVersion?: number
+}
+
+/** A person's token that a manager has verified, and that matches no rule. */
+export interface RefusedSignIn {
+  origin: SignInOrigin
+  issuerVersion: number
 }
 
 export interface SignedIn {

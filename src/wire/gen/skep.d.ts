@@ -5214,6 +5214,9 @@ export namespace skep {
             /** SignInOrigin identity. */
             identity?: (skep.v1.SignInIdentity.$Properties|null);
 
+            /** SignInOrigin issuedAtMs. */
+            issuedAtMs?: (number|null);
+
             /**
              * Creates a new SignInOrigin instance using the specified properties.
              * @param [properties] Properties to set
@@ -5254,6 +5257,9 @@ export namespace skep {
 
                 /** SignInOrigin identity */
                 identity?: (skep.v1.SignInIdentity.$Properties|null);
+
+                /** SignInOrigin issuedAtMs */
+                issuedAtMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -33929,6 +33935,142 @@ export namespace skep {
         }
 
         /**
+         * Properties of an IssuerUpdate.
+         * @deprecated Use skep.v1.IssuerUpdate.$Properties instead.
+         */
+        interface IIssuerUpdate extends skep.v1.IssuerUpdate.$Properties {
+        }
+
+        /** Represents an IssuerUpdate. */
+        class IssuerUpdate {
+
+            /**
+             * Constructs a new IssuerUpdate.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.IssuerUpdate.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** IssuerUpdate spec. */
+            spec?: (skep.v1.Issuer.$Properties|null);
+
+            /** IssuerUpdate version. */
+            version: number;
+
+            /**
+             * Creates a new IssuerUpdate instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns IssuerUpdate instance
+             */
+            static create(properties: skep.v1.IssuerUpdate.$Shape): skep.v1.IssuerUpdate & skep.v1.IssuerUpdate.$Shape;
+            static create(properties?: skep.v1.IssuerUpdate.$Properties): skep.v1.IssuerUpdate;
+
+            /**
+             * Encodes the specified IssuerUpdate message. Does not implicitly {@link skep.v1.IssuerUpdate.verify|verify} messages.
+             * @param message IssuerUpdate message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.IssuerUpdate.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an IssuerUpdate message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.IssuerUpdate & skep.v1.IssuerUpdate.$Shape} IssuerUpdate
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.IssuerUpdate & skep.v1.IssuerUpdate.$Shape;
+        }
+
+        namespace IssuerUpdate {
+
+            /** Properties of an IssuerUpdate. */
+            interface $Properties {
+
+                /** IssuerUpdate spec */
+                spec?: (skep.v1.Issuer.$Properties|null);
+
+                /** IssuerUpdate version */
+                version?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an IssuerUpdate. */
+            type $Shape = skep.v1.IssuerUpdate.$Properties;
+        }
+
+        /**
+         * Properties of an IssuerUpdated.
+         * @deprecated Use skep.v1.IssuerUpdated.$Properties instead.
+         */
+        interface IIssuerUpdated extends skep.v1.IssuerUpdated.$Properties {
+        }
+
+        /** Represents an IssuerUpdated. */
+        class IssuerUpdated {
+
+            /**
+             * Constructs a new IssuerUpdated.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.IssuerUpdated.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** IssuerUpdated endedKeys. */
+            endedKeys: number;
+
+            /**
+             * Creates a new IssuerUpdated instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns IssuerUpdated instance
+             */
+            static create(properties: skep.v1.IssuerUpdated.$Shape): skep.v1.IssuerUpdated & skep.v1.IssuerUpdated.$Shape;
+            static create(properties?: skep.v1.IssuerUpdated.$Properties): skep.v1.IssuerUpdated;
+
+            /**
+             * Encodes the specified IssuerUpdated message. Does not implicitly {@link skep.v1.IssuerUpdated.verify|verify} messages.
+             * @param message IssuerUpdated message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.IssuerUpdated.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an IssuerUpdated message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.IssuerUpdated & skep.v1.IssuerUpdated.$Shape} IssuerUpdated
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.IssuerUpdated & skep.v1.IssuerUpdated.$Shape;
+        }
+
+        namespace IssuerUpdated {
+
+            /** Properties of an IssuerUpdated. */
+            interface $Properties {
+
+                /** IssuerUpdated endedKeys */
+                endedKeys?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an IssuerUpdated. */
+            type $Shape = skep.v1.IssuerUpdated.$Properties;
+        }
+
+        /**
          * Properties of a NewIssuerRule.
          * @deprecated Use skep.v1.NewIssuerRule.$Properties instead.
          */
@@ -34104,6 +34246,9 @@ export namespace skep {
             /** VerifiedSignIn keyName. */
             keyName: string;
 
+            /** VerifiedSignIn issuerVersion. */
+            issuerVersion?: (number|null);
+
             /**
              * Creates a new VerifiedSignIn instance using the specified properties.
              * @param [properties] Properties to set
@@ -34151,12 +34296,86 @@ export namespace skep {
                 /** VerifiedSignIn keyName */
                 keyName?: (string|null);
 
+                /** VerifiedSignIn issuerVersion */
+                issuerVersion?: (number|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a VerifiedSignIn. */
             type $Shape = skep.v1.VerifiedSignIn.$Properties;
+        }
+
+        /**
+         * Properties of a RefusedSignIn.
+         * @deprecated Use skep.v1.RefusedSignIn.$Properties instead.
+         */
+        interface IRefusedSignIn extends skep.v1.RefusedSignIn.$Properties {
+        }
+
+        /** Represents a RefusedSignIn. */
+        class RefusedSignIn {
+
+            /**
+             * Constructs a new RefusedSignIn.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RefusedSignIn.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RefusedSignIn origin. */
+            origin?: (skep.v1.SignInOrigin.$Properties|null);
+
+            /** RefusedSignIn issuerVersion. */
+            issuerVersion: number;
+
+            /**
+             * Creates a new RefusedSignIn instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RefusedSignIn instance
+             */
+            static create(properties: skep.v1.RefusedSignIn.$Shape): skep.v1.RefusedSignIn & skep.v1.RefusedSignIn.$Shape;
+            static create(properties?: skep.v1.RefusedSignIn.$Properties): skep.v1.RefusedSignIn;
+
+            /**
+             * Encodes the specified RefusedSignIn message. Does not implicitly {@link skep.v1.RefusedSignIn.verify|verify} messages.
+             * @param message RefusedSignIn message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RefusedSignIn.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RefusedSignIn message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RefusedSignIn & skep.v1.RefusedSignIn.$Shape} RefusedSignIn
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RefusedSignIn & skep.v1.RefusedSignIn.$Shape;
+        }
+
+        namespace RefusedSignIn {
+
+            /** Properties of a RefusedSignIn. */
+            interface $Properties {
+
+                /** RefusedSignIn origin */
+                origin?: (skep.v1.SignInOrigin.$Properties|null);
+
+                /** RefusedSignIn issuerVersion */
+                issuerVersion?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RefusedSignIn. */
+            type $Shape = skep.v1.RefusedSignIn.$Properties;
         }
 
         /**

@@ -7944,6 +7944,15 @@ export const skep = $root.skep = (() => {
             SignInOrigin.prototype.issuer = "";
             SignInOrigin.prototype.ruleIds = $util.emptyArray;
             SignInOrigin.prototype.identity = null;
+            SignInOrigin.prototype.issuedAtMs = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SignInOrigin.prototype, "_issuedAtMs", {
+                get: $util.oneOfGetter($oneOfFields = ["issuedAtMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             SignInOrigin.create = function(properties) {
                 return new SignInOrigin(properties);
@@ -7963,6 +7972,8 @@ export const skep = $root.skep = (() => {
                         writer.uint32(18).string(message.ruleIds[i]);
                 if (message.identity != null)
                     $root.skep.v1.SignInIdentity.encode(message.identity, writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.issuedAtMs != null)
+                    writer.uint32(33).double(message.issuedAtMs);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -8017,6 +8028,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.identity = $root.skep.v1.SignInIdentity.decode(reader, reader.size(), $undefined, _depth + 1, message.identity);
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 1)
+                                break;
+                            message.issuedAtMs = reader.double();
+                            message._issuedAtMs = "issuedAtMs";
                             continue;
                         }
                     }
@@ -51960,6 +51978,187 @@ export const skep = $root.skep = (() => {
             return IssuersPart;
         })();
 
+        v1.IssuerUpdate = (function() {
+
+            const IssuerUpdate = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            IssuerUpdate.prototype.spec = null;
+            IssuerUpdate.prototype.version = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            IssuerUpdate.create = function(properties) {
+                return new IssuerUpdate(properties);
+            };
+
+            IssuerUpdate.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.spec != null)
+                    $root.skep.v1.Issuer.encode(message.spec, writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.version != null && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
+                    writer.uint32(16).uint64(message.version);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            IssuerUpdate.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.IssuerUpdate();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.spec = $root.skep.v1.Issuer.decode(reader, reader.size(), $undefined, _depth + 1, message.spec);
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.version = value;
+                            else
+                                delete message.version;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return IssuerUpdate;
+        })();
+
+        v1.IssuerUpdated = (function() {
+
+            const IssuerUpdated = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            IssuerUpdated.prototype.endedKeys = 0;
+
+            IssuerUpdated.create = function(properties) {
+                return new IssuerUpdated(properties);
+            };
+
+            IssuerUpdated.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.endedKeys != null && message.endedKeys !== 0)
+                    writer.uint32(8).uint32(message.endedKeys);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            IssuerUpdated.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.IssuerUpdated();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.endedKeys = value;
+                            else
+                                delete message.endedKeys;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return IssuerUpdated;
+        })();
+
         v1.NewIssuerRule = (function() {
 
             const NewIssuerRule = function (properties) {
@@ -52168,6 +52367,15 @@ export const skep = $root.skep = (() => {
             VerifiedSignIn.prototype.names = $util.emptyArray;
             VerifiedSignIn.prototype.publicKeyPem = "";
             VerifiedSignIn.prototype.keyName = "";
+            VerifiedSignIn.prototype.issuerVersion = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(VerifiedSignIn.prototype, "_issuerVersion", {
+                get: $util.oneOfGetter($oneOfFields = ["issuerVersion"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             VerifiedSignIn.create = function(properties) {
                 return new VerifiedSignIn(properties);
@@ -52191,6 +52399,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(34).string(message.publicKeyPem);
                 if (message.keyName != null && message.keyName !== "")
                     writer.uint32(42).string(message.keyName);
+                if (message.issuerVersion != null)
+                    writer.uint32(48).uint64(message.issuerVersion);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -52262,6 +52472,13 @@ export const skep = $root.skep = (() => {
                                 delete message.keyName;
                             continue;
                         }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            message.issuerVersion = reader.uint64();
+                            message._issuerVersion = "issuerVersion";
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -52280,6 +52497,101 @@ export const skep = $root.skep = (() => {
             };
 
             return VerifiedSignIn;
+        })();
+
+        v1.RefusedSignIn = (function() {
+
+            const RefusedSignIn = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            RefusedSignIn.prototype.origin = null;
+            RefusedSignIn.prototype.issuerVersion = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            RefusedSignIn.create = function(properties) {
+                return new RefusedSignIn(properties);
+            };
+
+            RefusedSignIn.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.origin != null)
+                    $root.skep.v1.SignInOrigin.encode(message.origin, writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.issuerVersion != null && (typeof message.issuerVersion === "object" ? message.issuerVersion.low || message.issuerVersion.high : message.issuerVersion !== 0))
+                    writer.uint32(16).uint64(message.issuerVersion);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            RefusedSignIn.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.RefusedSignIn();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.origin = $root.skep.v1.SignInOrigin.decode(reader, reader.size(), $undefined, _depth + 1, message.origin);
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.issuerVersion = value;
+                            else
+                                delete message.issuerVersion;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RefusedSignIn;
         })();
 
         v1.SignedIn = (function() {

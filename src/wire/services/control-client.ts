@@ -66,10 +66,12 @@ export function controlClient(client: Client<ControlMethods>): Control {
 
     listIssuers: () => all(client.listIssuers({})),
     addIssuer: (spec, actor) => done(client.addIssuer(spec, { actor })),
+    updateIssuer: async (spec, version, actor) => (await client.updateIssuer({ spec, version }, { actor })).endedKeys,
     removeIssuer: (ref, actor) => done(client.removeIssuer({ ref }, { actor })),
     addIssuerRule: async (issuer, rule, actor) => (await client.addIssuerRule({ issuer, rule }, { actor })).ref,
     removeIssuerRule: (issuer, id, actor) => done(client.removeIssuerRule({ issuer, id }, { actor })),
     signIn: (request) => client.signIn(request),
+    refuseSignIn: (request) => done(client.refuseSignIn(request)),
 
     getAlerts: () => client.getAlerts({}),
     addAlertChannel: (spec) => done(client.addAlertChannel(spec)),

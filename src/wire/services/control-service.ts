@@ -30,7 +30,7 @@ import type { Service, ServiceSpec } from '#model/service.js'
 import type { SourceChange, SourceDetails, SyncRequest } from '#model/stacks/source-requests.js'
 import type { RevisionDetails, StackDetails } from '#model/stacks/stack-history.js'
 import type { Task } from '#model/task.js'
-import type { Issuer, IssuerSpec, RuleSpec, SignedIn, VerifiedSignIn } from '#model/access/issuer.js'
+import type { Issuer, IssuerSpec, RefusedSignIn, RuleSpec, SignedIn, VerifiedSignIn } from '#model/access/issuer.js'
 import type { InvitationRequest, KeyRef, NewUser, Redemption, User, UserChange, UserKey } from '#model/access/user.js'
 import type { Volume, VolumeSpec } from '#model/volume.js'
 import { codec, type Codec } from '../encoding/codec.js'
@@ -214,10 +214,16 @@ export const controlService = service('Control', {
 
   listIssuers: serverStream(emptyCodec, codec<ListPart<Issuer>>(skep.v1.IssuersPart), managers, readOnly),
   addIssuer: unary(codec<IssuerSpec>(skep.v1.Issuer), emptyCodec, managers),
+  updateIssuer: unary(
+    codec<{ spec: IssuerSpec; version: number }>(skep.v1.IssuerUpdate),
+    codec<{ endedKeys: number }>(skep.v1.IssuerUpdated),
+    managers,
+  ),
   removeIssuer: actOnRef,
   addIssuerRule: unary(codec<{ issuer: string; rule: RuleSpec }>(skep.v1.NewIssuerRule), refCodec, managers),
   removeIssuerRule: unary(codec<{ issuer: string; id: string }>(skep.v1.IssuerRuleRef), emptyCodec, managers),
   signIn: unary(codec<VerifiedSignIn>(skep.v1.VerifiedSignIn), codec<SignedIn>(skep.v1.SignedIn), managers),
+  refuseSignIn: unary(codec<RefusedSignIn>(skep.v1.RefusedSignIn), emptyCodec, managers),
 
   getAlerts: unary(emptyCodec, codec<AlertOverview>(skep.v1.AlertOverview), managers, readOnly),
   addAlertChannel: unary(codec<AlertChannelSpec>(skep.v1.AlertChannelSpec), emptyCodec, managers),
@@ -344,10 +350,14 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
 
     listIssuers: () => parts(control.listIssuers()),
     addIssuer: (spec, { actor }) => done(control.addIssuer(spec, actor)),
+    updateIssuer: async ({ spec, version }, { actor }) => ({
+      endedKeys: await control.updateIssuer(spec, version, actor),
+    }),
     removeIssuer: ({ ref }, { actor }) => done(control.removeIssuer(ref, actor)),
     addIssuerRule: async ({ issuer, rule }, { actor }) => ({ ref: await control.addIssuerRule(issuer, rule, actor) }),
     removeIssuerRule: ({ issuer, id }, { actor }) => done(control.removeIssuerRule(issuer, id, actor)),
     signIn: (request) => control.signIn(request),
+    refuseSignIn: (request) => done(control.refuseSignIn(request)),
 
     getAlerts: () => control.getAlerts(),
     addAlertChannel: (spec) => done(control.addAlertChannel(spec)),

@@ -317,6 +317,8 @@ export class FakeControl implements Control {
   noteKeyUse: Control['noteKeyUse'] = async () => undefined
   listIssuers: Control['listIssuers'] = async () => []
   addIssuer: Control['addIssuer'] = async () => undefined
+  updateIssuer: Control['updateIssuer'] = async () => 0
+  refuseSignIn: Control['refuseSignIn'] = async () => undefined
   removeIssuer: Control['removeIssuer'] = async () => undefined
   addIssuerRule: Control['addIssuerRule'] = async () => ''
   removeIssuerRule: Control['removeIssuerRule'] = async () => undefined

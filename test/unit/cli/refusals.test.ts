@@ -27,7 +27,8 @@ const ofAdmins = `alert ls; alert rm a; alert test a; audit; builder prune -f; c
   swarm join-token worker; swarm join-token -q manager; swarm join-token --rotate worker; swarm unlock-key; swarm leave
   swarm update --task-history-limit 1; swarm rebalance; swarm resume; system df; system prune -f; user ls; user keys a; user rm a
   user create a --role admin; user invite a; user update a --role admin; volume create v; volume prune -f; volume confirm v
-  issuer ls; issuer address; issuer add a https://127.0.0.1; issuer allow a --user a; issuer revoke a b; issuer rm a`
+  issuer ls; issuer address; issuer add a https://127.0.0.1; issuer allow a --user a; issuer revoke a b; issuer rm a
+  issuer update a --scope b`
 const ofDeployers = `${deploy} shop; stack rm shop; stack rm --volumes shop; stack rollback shop; service rm shop_web
   service scale -d shop_web=2; service update -d --force shop_web; service rollback -d shop_web; service promote shop_web
   service proceed shop_web; stack follow shop -e A=b; stack unfollow shop; stack sync shop; stack approve shop; stack source shop

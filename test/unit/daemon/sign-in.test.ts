@@ -10,6 +10,7 @@ import { apiRoutes } from '#api/routes.js'
 import { ApiServer } from '#api/server.js'
 import type { UsersBackend } from '#api/users/backend.js'
 import type { Clock } from '#base/clock.js'
+import { StatusError } from '#base/errors.js'
 import { nullLogger } from '#base/log.js'
 import { signInWithBrowser } from '#cli/commands/context/browser-sign-in.js'
 import { ensureJobKey } from '#client/config/contexts/job-key.js'
@@ -22,14 +23,16 @@ import { TokenVerifier } from '#daemon/users/token-verifier.js'
 import { restoreSteps, type RestoreContext } from '#manager/swarm-backup/restore-steps.js'
 import { apiCaDigestIn } from '#manager/users/rules/api-addresses.js'
 import { UserSessions } from '#manager/users/user-sessions.js'
-import { checkRuleClaims, parseClaim } from '#model/access/claims.js'
+import { checkRuleClaims, parseClaim, readClaim } from '#model/access/claims.js'
 import { signInBytesMax, signInPath, type IssuerSpecJson } from '#model/access/issuer-json.js'
 import type { IssuerSpec, RuleSpec, SignedIn } from '#model/access/issuer.js'
 import { formatSwarmAddress, keyBinding, type SwarmAddress } from '#model/access/swarm-address.js'
+import { NodeRole } from '#model/node.js'
 import { sha256 } from '#pki/user-certificate.js'
 import { systemClock } from '#sys/system-clock.js'
 import { fakeDeps } from '#test/support/api/fake-backends.js'
 import { atHashOf, clientId, clientWithSecret, OidcIssuer } from '#test/support/api/oidc-issuer.js'
+import { node } from '#test/support/cluster/objects.js'
 import { eventually } from '#test/support/eventually.js'
 import { freePort } from '#test/support/free-port.js'
 import { refused } from '../manager/control/fixture.js'
@@ -73,6 +76,30 @@ describe('the claims of a rule', () => {
   })
 })
 
+describe('the name of a claim', () => {
+  it('is a path into objects, whose parts may have dots', () => {
+    const claims = {
+      realm_access: { roles: ['a'] },
+      resource_access: { my: { roles: ['b'] }, 'my.app': { roles: ['c'] } },
+      'https://example.com/roles': ['d'],
+      'https://example.com/app': { groups: ['e'] },
+    }
+    const found = {
+      'realm_access.roles': ['a'],
+      'resource_access.my.app.roles': ['c'],
+      'https://example.com/roles': ['d'],
+      'https://example.com/app.groups': ['e'],
+    }
+    for (const [name, value] of Object.entries(found)) assert.deepEqual(readClaim(claims, name), value, name)
+    for (const name of ['roles', 'realm_access.roles.length', 'realm_access.constructor.name', 'realm_access.'])
+      assert.equal(readClaim(claims, name), undefined, name)
+  })
+
+  it('means the claim with exactly that name, if there is one', () => {
+    assert.equal(readClaim({ a: { roles: 'nested' }, 'a.roles': 'exact' }, 'a.roles'), 'exact')
+  })
+})
+
 describe('the hash of an access token', () => {
   it('is that of the example in OpenID Connect Core 1.0, appendix A.3', () => {
     assert.equal(hashAccessToken('jHkWEdUXMU1BwAsC4vtUsZwnNvTIxEl0z9K3vx5KF0Y', 'RS256'), '77QmUPtjPfzWtF2AnpK9RQ')
@@ -104,17 +131,30 @@ describe('signing in with a token', function () {
     )
   const signJob = (claims: Claims = {}): Promise<string> =>
     issuer.sign({ ...job, aud: formatSwarmAddress(address), ...claims })
-  const exchange = async (idToken: string, accessToken = ''): Promise<SignedIn> => {
-    const request = { idToken, accessToken, publicKeyPem, keyName: '', onIdentified: () => undefined }
-    return swarm.control.signIn(await verifier.verify(swarm.store.view(), request))
-  }
+  const verify = (idToken: string, accessToken = '', onRefused = swarm.control.refuseSignIn) =>
+    verifier.verify(swarm.store.view(), {
+      idToken,
+      accessToken,
+      publicKeyPem,
+      keyName: '',
+      onIdentified() {},
+      onRefused,
+    })
+  const exchange = async (idToken: string, accessToken = ''): Promise<SignedIn> =>
+    swarm.control.signIn(await verify(idToken, accessToken))
+  const signPerson = (sub: string, claims: Claims): Promise<string> =>
+    issuer.sign({ sub, aud: clientId, nonce: sha256(keyBinding(address.caDigest, publicKeyPem)), ...claims })
+  const updateIssuer = (change: Partial<IssuerSpec>): Promise<number> =>
+    swarm.control.updateIssuer(
+      { ...spec, ...change },
+      swarm.store.view().get('issuer', 'id')?.meta.version ?? 0,
+      socket,
+    )
   const signInJob = async (claims?: Claims): Promise<SignedIn> => exchange(await signJob(claims))
   const signInPerson = async (sub: string, claims: Claims, inToken: Claims = {}, tokenOf = sub): Promise<SignedIn> => {
     issuer.people.set(tokenOf, claims)
-    const nonce = sha256(keyBinding(address.caDigest, publicKeyPem))
     const accessToken = await issuer.issueAccessToken(tokenOf)
-    const idToken = await issuer.sign({ sub, aud: clientId, nonce, at_hash: atHashOf(accessToken), ...inToken })
-    return exchange(idToken, accessToken)
+    return exchange(await signPerson(sub, { at_hash: atHashOf(accessToken), ...inToken }), accessToken)
   }
   const userOf = (name: string) => swarm.store.view().get('user', name)
   const keyIdsOf = (name: string): string[] | undefined => userOf(name)?.keys.map(({ id }) => id)
@@ -242,8 +282,7 @@ describe('signing in with a token', function () {
     await allow('repository_id=75', { user: 'ci' })
     await signInJob()
     const { keyId } = await signInJob({ repository_id: '75' })
-    const request = { idToken: await signJob(), accessToken: '', publicKeyPem, keyName: '', onIdentified() {} }
-    const underWay = await verifier.verify(swarm.store.view(), request)
+    const underWay = await verify(await signJob())
     await swarm.control.removeIssuerRule('id', mainRule, socket)
     await refused('unavailable', 'have changed', swarm.control.signIn(underWay))
     assert.deepEqual(keyIdsOf('ci'), [invited, keyId])
@@ -271,7 +310,7 @@ describe('signing in with a token', function () {
   it('refuses wrong issuers and rules', async () => {
     await refused('invalid', 'must begin with https://', verifier.checkIssuer({ ...spec, url: 'http://127.0.0.1' }))
     await refused('invalid', 'so that must be its URL', verifier.checkIssuer({ ...spec, url: `${issuer.url}/` }))
-    await refused('invalid', 'failed to verify certificate', verifier.checkIssuer({ ...spec, caPem: '' }))
+    await refused('invalid', 'give that with --ca-cert', verifier.checkIssuer({ ...spec, caPem: '' }))
     await refused('invalid', 'only the secret', verifier.checkIssuer({ ...spec, publicSecret: '{"installed": {}}' }))
     await refused('conflict', 'already exists', swarm.control.addIssuer({ ...spec, id: 'second' }, socket))
     await refused('forbidden', 'only an admin', swarm.control.removeIssuer('id', { kind: 'user', name: 'ci' }))
@@ -347,6 +386,168 @@ describe('signing in with a token', function () {
       await allow('roles=reader', { rights: { role: 'viewer', stacks: [] } })
       const { user } = await signInPerson('1', { groups: ['ops'] }, { roles: ['reader'], at_hash: undefined })
       assert.deepEqual(rightsOf(user), ['viewer', []])
+    })
+
+    it('matches an address in any case of its ASCII letters, and a group only in its own', async () => {
+      await allow('email=Kim@Example.com', { user: 'ci' })
+      assert.equal((await signInPerson('1', { ...ada, email: 'kim@example.COM' })).user, 'ci')
+      await refused('unauthorized', 'no rule', signInPerson('2', { ...ada, email: '\u212aim@example.com' }))
+      await refused('unauthorized', 'no rule', signInPerson('2', { groups: ['Ops'] }))
+    })
+
+    it('shows many groups in a refusal, and counts the rest', async () => {
+      const groups = Array.from({ length: 60 }, (_, at) => `a-group-with-a-long-name-${at}`)
+      await refused('unauthorized', '"a-group-with-a-long-name-49"] and 10 more', signInPerson('1', { groups }))
+    })
+
+    it('takes a rule for a nested claim only when all managers can match it', async () => {
+      const old = node('old', { spec: { name: '', labels: {}, role: NodeRole.manager, availability: 'active' } })
+      await swarm.store.update((tx) => tx.create('node', old))
+      await refused('conflict', 'needs skep 0.5.0 on all managers', allow('realm_access.roles=ops', { user: 'ci' }))
+      await allow('https://example.com/roles=ops', { user: 'ci' })
+      await swarm.store.update((tx) => tx.remove('node', old.id))
+      await allow('realm_access.roles=ops', { user: 'ci' })
+      assert.equal((await signInPerson('1', {}, { realm_access: { roles: ['ops'] } })).user, 'ci')
+    })
+
+    describe('who has signed in before', () => {
+      const name = 'ada@example.com'
+      const failUserInfo = (): void => void (issuer.standIn = (_request, response) => response.writeHead(503).end())
+      let adminKey: string
+
+      beforeEach(async () => {
+        adminKey = (await signInPerson('1', { ...ada, groups: ['ops'] })).keyId
+        swarm.clock.jump(2_000)
+      })
+
+      it("ends her keys and connections when no rule matches, and nobody else's", async () => {
+        const other = await signInPerson('2', { preferred_username: 'bob', groups: ['ops'] })
+        const { store, clock, control } = swarm
+        using sessions = new UserSessions({
+          store,
+          clock,
+          noteKeyUse: control.noteKeyUse,
+          barrier: async () => undefined,
+        })
+        let isClosed = false
+        sessions.open({ kind: 'key', name, keyId: adminKey }, () => (isClosed = true)).user()
+        await refused('unauthorized', 'earlier sign-ins were removed', signInPerson('1', { ...ada, groups: [] }))
+        assert.deepEqual([userOf(name), isClosed, keyIdsOf('bob')], [undefined, true, [other.keyId]])
+      })
+
+      it('keeps her keys while the same rules match, and ends them with a lower role', async () => {
+        const second = await signInPerson('1', { ...ada, groups: ['ops', 'staff'] })
+        assert.deepEqual(keyIdsOf(name), [adminKey, second.keyId])
+        const { keyId } = await signInPerson('1', { ...ada, groups: ['staff'] })
+        assert.deepEqual([...rightsOf(name), keyIdsOf(name)], ['viewer', [], [keyId]])
+      })
+
+      it('ends only her keys of a shared user, and her own user when she gets the shared one', async () => {
+        await allow('groups=deployers', { user: 'ci' })
+        const others = [
+          (await signInJob({ sub: '1' })).keyId,
+          (await signInPerson('2', { groups: ['deployers'] })).keyId,
+        ]
+        for (const groups of [['staff'], []]) {
+          const { keyId } = await signInPerson('1', { ...ada, groups: ['deployers'] })
+          assert.deepEqual([userOf(name), keyIdsOf('ci')], [undefined, [...others, keyId]])
+          await signInPerson('1', { ...ada, groups }).catch(() => assert.equal(groups.length, 0))
+          assert.deepEqual(keyIdsOf('ci'), others)
+        }
+      })
+
+      it('ends nothing for a token that is forged, expired, for another key, or older than her latest', async () => {
+        const { index } = swarm.store.view()
+        const [first, second] = [await signPerson('1', {}), await signPerson('2', {})]
+        const tokens: [string, string][] = [
+          [first.replace(/[^.]+$/, second.split('.')[2] ?? ''), 'not valid'],
+          [await signPerson('1', { exp: nowSeconds() - 61 }), 'has expired'],
+          [await signPerson('1', { nonce: 'other' }), 'another key'],
+          [await signPerson('1', { aud: 'wiki' }), 'audience'],
+          [await signPerson('1', { iat: nowSeconds() - 10 }), 'older than your latest'],
+          [await signPerson('1', { iat: nowSeconds() - 10, groups: ['staff'] }), 'older than your latest'],
+        ]
+        for (const [token, reason] of tokens) await refused('unauthorized', reason, exchange(token))
+        assert.equal(swarm.store.view().index, index)
+      })
+
+      it('gives no higher role for a token from before her latest sign-in', async () => {
+        const kept = await signPerson('1', { groups: ['ops'] })
+        swarm.clock.jump(2_000)
+        await signInPerson('1', { ...ada, groups: ['staff'] })
+        await refused('unauthorized', 'older than your latest', exchange(kept))
+      })
+
+      it("ends a key that lacks the time of its token, as an older release's does", async () => {
+        await swarm.store.update((tx) => {
+          const user = userOf(name) ?? assert.fail('no user')
+          const origin = { issuer: 'id', ruleIds: [adminRule], identity: user.origin?.identity ?? assert.fail() }
+          tx.update('user', { ...user, origin, keys: user.keys.map((key) => ({ ...key, origin })) })
+        })
+        await refused('unauthorized', 'older than', exchange(await signPerson('1', { iat: nowSeconds() - 90 })))
+        await refused('unauthorized', 'were removed', exchange(await signPerson('1', {})))
+      })
+
+      it('ends nothing for a job with the same subject, whether another rule matches it or none', async () => {
+        await allow('repository_id=74 ref=refs/heads/next', { user: 'ci' })
+        // Some CI systems have no claim for the run.
+        const same = { sub: '1', run_id: undefined }
+        const jobs = [await signInJob(same), await signInJob({ ...same, ref: 'refs/heads/next' })]
+        await refused('unauthorized', 'no rule', signInJob({ ...same, ref: 'refs/heads/other' }))
+        assert.deepEqual([keyIdsOf(name), keyIdsOf('ci')], [[adminKey], jobs.map(({ keyId }) => keyId)])
+      })
+
+      it('ends nothing while UserInfo cannot be read, and lets in whom the ID token alone admits', async () => {
+        await refused('unauthorized', 'at_hash', exchange(await signPerson('1', { at_hash: atHashOf('withheld') })))
+        await allow('roles=reader', { rights: { role: 'viewer', stacks: [] } })
+        failUserInfo()
+        await refused('unauthorized', 'status 503', signInPerson('1', {}))
+        await refused('unauthorized', 'status 503', signInPerson('1', {}, { roles: ['reader'] }))
+        const { keyId } = await signInPerson('1', {}, { groups: ['ops'] })
+        assert.deepEqual(keyIdsOf(name), [adminKey, keyId])
+        assert.deepEqual(rightsOf((await signInPerson('2', {}, { roles: ['reader'] })).user), ['viewer', []])
+      })
+
+      it('ends her keys while UserInfo fails, if the ID token itself has lost the group', async () => {
+        failUserInfo()
+        await refused('unauthorized', 'were removed', signInPerson('1', {}, { groups: ['other'] }))
+      })
+
+      it('ends nothing by rules that have changed since, and says so if the leader cannot end keys', async () => {
+        const token = await signPerson('1', { groups: ['new'] })
+        const afterNewRule: typeof swarm.control.refuseSignIn = async (signIn) => {
+          await allow('groups=newer', { user: 'ci' })
+          return swarm.control.refuseSignIn(signIn)
+        }
+        await refused('unavailable', 'have changed', verify(token, '', afterNewRule))
+        const oldLeader = () => Promise.reject(new StatusError('unsupported', 'no such method'))
+        await refused('unauthorized', 'stay valid', verify(token, '', oldLeader))
+        assert.deepEqual(keyIdsOf(name), [adminKey])
+      })
+
+      it('keeps rules and users when the issuer changes, and ends keys only with another client or URL', async () => {
+        const { keyId } = await signInJob()
+        assert.equal(await updateIssuer({ scopes: ['email'], redirectPort: 8400 }), 0)
+        const underWay = await verify(await signPerson('1', { groups: ['ops'] }))
+        assert.equal(await updateIssuer({ clientId: 'other' }), 1)
+        await refused('unavailable', 'have changed', swarm.control.signIn(underWay))
+        assert.deepEqual([keyIdsOf(name), keyIdsOf('ci')], [[], [keyId]])
+        await refused('unauthorized', 'audience', signInPerson('1', { groups: ['ops'] }))
+        assert.equal(await updateIssuer({ url: `${issuer.url}/moved` }), 1)
+        await refused('unauthorized', 'does not trust', signInJob())
+        await updateIssuer({})
+        assert.equal((await signInPerson('1', { groups: ['ops'] })).user, name)
+      })
+
+      it('refuses a change of the issuer that its rules do not allow, or that another has overtaken', async () => {
+        await swarm.control.addIssuer({ ...spec, id: 'second', url: `${issuer.url}/second` }, socket)
+        await refused('conflict', 'people cannot sign in', updateIssuer({ clientId: '' }))
+        await refused('conflict', 'other customers', updateIssuer({ url: `${issuer.url}/_services/token` }))
+        await refused('conflict', 'already has the URL', updateIssuer({ url: `${issuer.url}/second` }))
+        await refused('conflict', 'changed meanwhile', swarm.control.updateIssuer(spec, 1, socket))
+        await refused('forbidden', 'only an admin', swarm.control.updateIssuer(spec, 1, { kind: 'user', name: 'ci' }))
+        assert.deepEqual(keyIdsOf(name), [adminKey])
+      })
     })
 
     it("refuses another person's access token, another client's token, and roles for a job", async () => {
@@ -495,6 +696,7 @@ describe('signing in with a token', function () {
       const key = await createKey(address, 'the address', systemClock)
       const send = (IDToken: string) => key.ask('POST', signInPath, { IDToken, PublicKey: publicKeyPem })
       await refused('invalid', `at most ${signInBytesMax} bytes`, send('x'.repeat(signInBytesMax)))
+      await refused('invalid', 'many groups', exchangeToken(key, { IDToken: 'x'.repeat(signInBytesMax) }, systemClock))
       for (let count = 0; count < 58; count++) await key.ask('GET', signInPath)
       await refused('exhausted', 'too many requests', send(await signJob()))
       assert.deepEqual(issuer.requests, [])

@@ -1,42 +1,79 @@
-import { conflict, notFound } from '#base/errors.js'
-import { flag } from '#base/flags.js'
+import { conflict, invalid, notFound } from '#base/errors.js'
+import { flag, type FlagValues } from '#base/flags.js'
 import { joinWords } from '#base/words.js'
-import type { IssuerJson, RuleJson } from '#model/access/issuer-json.js'
+import { describeStrayCharacters, parseClaim } from '#model/access/claims.js'
+import type { IssuerChangeJson, IssuerJson, RuleJson } from '#model/access/issuer-json.js'
 import { readTextFile } from '#sys/read-text.js'
 import { noun, verb } from '../../command.js'
+import type { Context } from '../../context.js'
 import { forEachArgument } from '../../each.js'
 import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
 import { naturalOrder } from '../../table.js'
+import { escapeControls } from '../../terminal-text.js'
 import { parseRole, parseSeconds } from '../user/flags.js'
 import { describeStacks } from '../user/whoami.js'
+
+const settingFlags = {
+  'ca-cert': flag.string("Trust only this CA for the issuer's HTTPS certificate", { valueName: 'file' }),
+  'client-id': flag.string('Let people sign in through their browser, with this client'),
+  'public-secret': flag.string(
+    'File with the secret of a public client. Anybody who reaches the API port can read it',
+    { valueName: 'file' },
+  ),
+  'redirect-port': flag.int('Port of the redirect URI (default any)'),
+  scope: flag.list('Scope to ask for besides "openid", in place of the default "profile" and "email"'),
+}
+
+/** Has only the settings whose flags were given. */
+function readSettings(flags: FlagValues<typeof settingFlags>): IssuerChangeJson {
+  const { 'ca-cert': caFile, 'client-id': clientId, 'public-secret': secretFile, 'redirect-port': port } = flags
+  return {
+    ...(flags.scope.length > 0 && { Scopes: flags.scope.filter((scope) => scope !== '') }),
+    ...(clientId !== undefined && { ClientID: clientId }),
+    ...(secretFile !== undefined && { PublicSecret: secretFile && readSecret(secretFile) }),
+    ...(port !== undefined && { RedirectPort: port }),
+    ...(caFile !== undefined && { CACert: caFile && readTextFile(caFile) }),
+  }
+}
+
+function readSecret(path: string): string {
+  const secret = readTextFile(path).trim()
+  if (secret === '') throw invalid(`${path} is empty: it must have the client's secret`)
+  return secret
+}
+
+function printWarnings({ stderr }: Context, warnings: readonly string[]): void {
+  for (const warning of warnings) stderr.write(`WARNING: ${escapeControls(warning)}\n`)
+}
 
 const add = verb({
   name: 'add',
   summary: 'Trust an OpenID Connect issuer',
   details:
-    'URL is the claim "iss" of its tokens, such as https://token.actions.githubusercontent.com or https://gitlab.com. Its tokens give nothing until "skep issuer allow" adds a rule.\n\nFor people, register a public client there: one without a secret, with PKCE and the redirect URI http://127.0.0.1/callback. If the issuer wants a port in that URI, give it with --redirect-port.\n\nAt Google (https://accounts.google.com), create a client of the type "Desktop app", and give its secret with --public-secret. Google has no groups, so write rules for "email", or for your domain in "hd".',
+    'URL is the claim "iss" of its tokens, such as https://token.actions.githubusercontent.com or https://gitlab.com. Its tokens give nothing until "skep issuer allow" adds a rule.\n\nFor people, register a public client there: one without a secret, with PKCE and the redirect URI http://127.0.0.1/callback. If the issuer wants a port in that URI, give it with --redirect-port.\n\nThere are examples for Keycloak, Authentik, Google and Entra in docs/operate/users.md.',
   usage: 'NAME URL',
   minArgs: 2,
-  flags: {
-    'ca-cert': flag.string("Trust only this CA for the issuer's HTTPS certificate", { valueName: 'file' }),
-    'client-id': flag.string('Let people sign in through their browser, with this client'),
-    'public-secret': flag.string(
-      'File with the secret of a public client. Anybody who reaches the API port can read it',
-      { valueName: 'file' },
-    ),
-    'redirect-port': flag.int('Port of the redirect URI (default any)'),
-    scope: flag.list('Scope to ask for besides "openid", such as "groups" (default "profile" and "email")'),
-  },
+  flags: settingFlags,
   async run({ context, args: [name = '', url = ''], flags }) {
-    await context.api.issuers.add({
-      Name: name,
-      URL: url,
-      Scopes: flags.scope,
-      ...(flags['client-id'] && { ClientID: flags['client-id'] }),
-      ...(flags['public-secret'] && { PublicSecret: readTextFile(flags['public-secret']).trim() }),
-      ...(flags['redirect-port'] && { RedirectPort: flags['redirect-port'] }),
-      ...(flags['ca-cert'] && { CACert: readTextFile(flags['ca-cert']) }),
-    })
+    const { PublicSecret, ...settings } = readSettings(flags)
+    const spec = { Name: name, URL: url, ...settings, ...(PublicSecret && { PublicSecret }) }
+    printWarnings(context, (await context.api.issuers.add(spec)).Warnings)
+    context.stdout.write(`${name}\n`)
+  },
+})
+
+const update = verb({
+  name: 'update',
+  summary: 'Change an issuer, and keep its rules and users',
+  details:
+    'A setting without a flag keeps its value. An empty value, or the port 0, restores the default.\n\nAnother --url ends all keys from this issuer. Use it only for a provider that has moved, because the rules apply to whatever the new URL vouches for. Another --client-id ends the keys of people, and drops the secret.',
+  usage: 'ISSUER',
+  minArgs: 1,
+  flags: { ...settingFlags, url: flag.string('New URL of the issuer, as in the claim "iss"') },
+  async run({ context, args: [name = ''], flags, given }) {
+    if (given.size === 0) throw invalid('you must provide one or more flags when using this command')
+    const change = { ...readSettings(flags), ...(flags.url !== undefined && { URL: flags.url }) }
+    printWarnings(context, (await context.api.issuers.update(name, change)).Warnings)
     context.stdout.write(`${name}\n`)
   },
 })
@@ -58,7 +95,7 @@ const allow = verb({
   name: 'allow',
   summary: 'Add a rule that gives a key for tokens with certain claims',
   details:
-    'A token must have all claims with exactly these values. A list, such as "groups", must contain the value, and "email" counts only if it is verified. One claim must be yours alone, such as repository_id (GitHub), project_id (GitLab), groups, email or sub.\n\nIf several rules match, the --user rule with the most claims wins. Without one, a person gets the highest --role, with the stacks of all rules for that role.\n\nAnybody can start some GitHub events, such as pull_request_target, workflow_run and issue_comment. They match only a rule that has their event_name and workflow_ref. A GitLab job for a merge request between two projects matches no rule.',
+    'A token must have all claims with exactly these values. A list, such as "groups", must contain the value, and "email" counts only if it is verified. Case matters, except in "email" and "hd". A nested claim is named by its path, such as realm_access.roles. One claim must be yours alone, such as repository_id (GitHub), project_id (GitLab), groups, roles, email or sub.\n\nIf several rules match, the --user rule with the most claims wins. Without one, a person gets the highest --role, with the stacks of all rules for that role.\n\nAnybody can start some GitHub events, such as pull_request_target, workflow_run and issue_comment. They match only a rule that has their event_name and workflow_ref. A GitLab job for a merge request between two projects matches no rule.',
   usage: 'ISSUER',
   minArgs: 1,
   flags: {
@@ -78,6 +115,11 @@ const allow = verb({
       ...(flags.role !== undefined && { Role: parseRole(flags.role) }),
       ...(flags.expires !== undefined && { KeySeconds: parseSeconds('expires', flags.expires) }),
     })
+    const strays = flags.claim.flatMap((text) => describeStrayCharacters(parseClaim(text)) ?? [])
+    printWarnings(
+      context,
+      strays.map((stray) => `${stray}. Remove it with "skep issuer revoke ${name} ${ID}"`),
+    )
     context.stdout.write(`${ID}\n`)
   },
 })
@@ -178,4 +220,5 @@ export const issuer = noun('issuer', 'Manage sign-in with OpenID Connect (OIDC)'
   revoke,
   rm,
   rules,
+  update,
 ])
