@@ -36,6 +36,15 @@ export function writeHostJournal(db: KeyValueStore, journal: HostJournal): Promi
   return db.bucket<HostJournal>('migration').put('journal', journal)
 }
 
+/** Docker's data directory at the time of the last migration. */
+export function readDockerRoot(db: KeyValueStore): string | undefined {
+  return db.bucket<string>('migration').get('docker-root')
+}
+
+export function writeDockerRoot(db: KeyValueStore, path: string): Promise<void> {
+  return db.bucket<string>('migration').put('docker-root', path)
+}
+
 /** The path that a task gets for the source of a bind mount. */
 export function resolveBindSource(db: KeyValueStore, { serviceAnnotations }: Task, source: string): string {
   return resolveSocket(db, serviceAnnotations.labels[stackLabel] ?? serviceAnnotations.name, source)

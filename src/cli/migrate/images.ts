@@ -1,8 +1,11 @@
 import { conflict, internal, kindOf, messageOf } from '#base/errors.js'
 import { groupBy } from '#base/group.js'
+import { asSentence } from '#base/sentence.js'
 import { registryAuthOf } from '#client/config/credentials/store.js'
 import type { EngineApi } from '#client/engine.js'
 import { splitReference } from '#model/images/image-reference.js'
+import { isSameImageName } from '#model/images/pinned-image.js'
+import { deepEqual } from '#model/schema/equality.js'
 import { serviceNameLabel } from '#model/hosts/migration.js'
 import type { ContainerSummary } from '#model/engine-api/container.js'
 import type { ImageInspect } from '#model/engine-api/image.js'
@@ -76,7 +79,7 @@ export async function findImageFaults(images: readonly ImageCopy[]): Promise<str
 }
 
 /** There an id is the digest of a manifest. In Docker's older store and in skep, it is the digest of the configuration. */
-function hasContainerdStore({ dockerInfo }: Host): boolean {
+export function hasContainerdStore({ dockerInfo }: Pick<Host, 'dockerInfo'>): boolean {
   return dockerInfo.DriverStatus?.flat().includes('io.containerd.snapshotter.v1') ?? false
 }
 
@@ -90,28 +93,67 @@ function describeContent({ Created, RootFS, Config }: ImageInspect): string {
 
 export async function copyImages({ context, hosts, skep }: Swarms, images: readonly ImageCopy[]): Promise<void> {
   await onEach(hosts, async (host) => {
-    for (const { name, id } of images.filter((image) => image.host === host)) {
-      const { digest } = splitReference(name)
-      if (digest !== '' && (await findId(host.skep, name)) !== undefined) continue
-      // A pull also brings the manifest and the signatures. Docker's copy serves if the registry is gone or refuses.
-      if (
-        digest === '' ||
-        !(await pull(context, host.skep, name).then(
-          () => true,
-          () => false,
-        ))
-      )
-        await host.run({ Kind: 'copy-image', Id: id, Name: name })
-    }
+    for (const { name, id } of images.filter((image) => image.host === host))
+      if (!name.includes('@') || (await findId(host.skep, name)) === undefined)
+        await host.run({ Kind: 'copy-image', Id: await pullInsteadOfCopy(context, host, id, name), Name: name })
   })
   // An image without a digest means what a manager has tagged last, and the nodes get it from each other.
   for (const [name, host] of new Map(images.map((image) => [image.name, image.host]))) {
     if (name.includes('@') || name.startsWith('sha256:')) continue
-    if ((await findId(skep, name)) !== (await findId(host.skep, name)))
-      await finishProgress(await skep.images.load(await host.skep.images.save([name]), { quiet: true }))
+    const image = await findImage(host.skep, name)
+    let source = name
+    if (image && (await findId(skep, name)) !== image.Id) {
+      const pulled = await pullByDigest(context, skep, image, name).catch(() => undefined)
+      if (pulled) source = pulled.name
+      else await finishProgress(await skep.images.load(await host.skep.images.save([name]), { quiet: true }))
+    }
     const { name: repository, tag } = splitReference(name)
-    await skep.images.tag(name, repository, tag || 'latest')
+    await skep.images.tag(source, repository, tag || 'latest')
   }
+}
+
+/**
+ * Pulls Docker's image `id` from the registry of its name, because Docker's archive has neither the registry's manifest
+ * nor signatures, and a copy would count as a local build. Returns the id for the step `copy-image`: skep's after a pull,
+ * and else Docker's.
+ */
+export async function pullInsteadOfCopy(
+  context: Swarms['context'],
+  host: Pick<Host, 'name' | 'docker' | 'skep' | 'dockerInfo'>,
+  id: string,
+  name: string,
+): Promise<string> {
+  const image = await findImage(host.docker, id)
+  try {
+    return (image && (await pullByDigest(context, host.skep, image, name))?.id) ?? id
+  } catch (thrown) {
+    // In containerd's store, an image that was built on the host has a digest too.
+    if (!hasContainerdStore(host) && !name.includes('@'))
+      context.stderr.write(
+        `warning: ${host.name} cannot pull ${name}, and gets Docker's copy, which a new host cannot get from the registry. ${asSentence(messageOf(thrown))}\n`,
+      )
+    return id
+  }
+}
+
+/** Undefined if the image has no digest of the name's repository, or that leads to another platform's image here. */
+async function pullByDigest(
+  context: Swarms['context'],
+  api: EngineApi,
+  image: ImageInspect,
+  written: string,
+): Promise<{ name: string; id: string } | undefined> {
+  const { name: repository, digest } = splitReference(written)
+  const name =
+    digest === ''
+      ? image.RepoDigests?.find((one) => isSameImageName(splitReference(one).name, repository))
+      : `${repository}@${digest}`
+  if (name === undefined) return undefined
+  // skep finds a loaded image by its digest too, but only a pulled one has that among its names.
+  const isPulled = (await findImage(api, name))?.RepoDigests?.some((one) => isSameImageName(one, name))
+  if (!isPulled) await pull(context, api, name)
+  const pulled = await findImage(api, name)
+  return pulled?.Id && deepEqual(pulled.RootFS?.Layers, image.RootFS?.Layers) ? { name, id: pulled.Id } : undefined
 }
 
 /** Gives Docker the images that it lacks for its `services`: it may have pruned them, or a task has changed its host. */

@@ -11,9 +11,9 @@ import type { Node } from '#model/engine-api/swarm.js'
 import type { SystemInfo } from '#model/engine-api/system.js'
 import type { Volume } from '#model/engine-api/volume.js'
 import type { DockerContainer, DockerContents } from '#model/hosts/docker-contents.js'
-import { listDockerds, readDataRoot } from '#node/beside-docker/dockerd.js'
+import { listDataRoots, listDockerds, readDataRoot } from '#node/beside-docker/dockerd.js'
 import { isDockerEnabled, readStoredContainers } from '#node/beside-docker/stored-containers.js'
-import { readHostJournal, readMigrationRecord } from '#node/migration-record.js'
+import { readDockerRoot, readHostJournal, readMigrationRecord } from '#node/migration-record.js'
 
 interface DockerReaderDeps {
   db: KeyValueStore
@@ -64,10 +64,10 @@ export class DockerReader {
     return join(this.root, await this.findDataRoot(), 'volumes', name, '_data')
   }
 
-  private findDataRoot(): Promise<string> {
+  private async findDataRoot(): Promise<string> {
     const { root } = this
-    const [dockerd = { root, args: [] }] = this.isDockers(this.usualSocket) ? listDockerds(root) : []
-    return readDataRoot(dockerd)
+    const [dockerd] = this.isDockers(this.usualSocket) ? listDockerds(root) : []
+    return dockerd ? readDataRoot(dockerd) : (await listDataRoots(root, readDockerRoot(this.deps.db)))[0]
   }
 
   private get usualSocket(): string {

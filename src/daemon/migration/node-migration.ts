@@ -5,7 +5,9 @@ import type { MigrationBackend, MigrationRequest } from '#api/migration/backend.
 import { conflict, internal, unavailable } from '#base/errors.js'
 import type { Bucket } from '#base/key-value.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
+import { RecentEntries } from '#base/recent-entries.js'
 import type { ContainerSummary } from '#model/engine-api/container.js'
+import type { SystemInfo } from '#model/engine-api/system.js'
 import { isRunning, nameOfContainer } from '#model/hosts/docker-contents.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import { parseReference } from '#model/images/image-reference.js'
@@ -15,6 +17,7 @@ import {
   readHostJournal,
   readMigrationRecord,
   resolveSocket,
+  writeDockerRoot,
   writeHostJournal,
   writeMigrationRecord,
 } from '#node/migration-record.js'
@@ -47,6 +50,7 @@ interface Session {
   signal: AbortSignal
 }
 
+const copiedImagesMax = 1_000
 const programFolders = ['/bin', '/lib', '/lib64', '/usr']
 
 /** This host's part in `skep migrate`. The command decides, and this does the steps that need the host's files. */
@@ -55,9 +59,12 @@ export class NodeMigration implements MigrationBackend {
   /** A new session's steps wait until those of the last one have ended. */
   private readonly turns = new KeyedSequencer()
   private readonly paused: Bucket<string>
+  /** skep's ids by Docker's, which differ with containerd's image store. */
+  private readonly copiedImages: RecentEntries<string>
 
   constructor(private readonly deps: NodeMigrationDeps) {
     this.paused = deps.parts.db.bucket('migration-pauses')
+    this.copiedImages = new RecentEntries(deps.parts.db.bucket('migration-images'), copiedImagesMax)
     deps.parts.engine.context.bindSource = (name, labels, source) =>
       resolveSocket(deps.parts.db, unitOfContainer(name, labels), source)
   }
@@ -102,8 +109,7 @@ export class NodeMigration implements MigrationBackend {
     if (step.Kind === 'examine')
       return { ...(await volumes.examine(step.Side, step.Volumes)), ProgramFolders: programFolders.filter(existsSync) }
     if (step.Kind === 'read-journal') return { Entries: readHostJournal(parts.db)?.states ?? [] }
-    if (step.Kind === 'compare-settings')
-      return compareSettings(await docker.client.json('GET', '/info', { signal }), this.deps.config)
+    if (step.Kind === 'compare-settings') return compareSettings(await this.readInfo(session), this.deps.config)
     if (step.Kind === 'probe') return { Answers: await probeSites(step.Sites, signal) }
     if (step.Kind === 'check-removal') return readRemovalFacts(this.deps, step, { socket: docker.socket, signal })
     if (!session.isExclusive) throw conflict(`the step ${step.Kind} needs an exclusive session`)
@@ -172,6 +178,13 @@ export class NodeMigration implements MigrationBackend {
     )
   }
 
+  /** Each migration asks for this. A stopped Docker does not tell where its data is, so that is recorded. */
+  private async readInfo({ docker, signal }: Session): Promise<SystemInfo> {
+    const info = await docker.client.json<SystemInfo>('GET', '/info', { signal })
+    if (info.DockerRootDir) await writeDockerRoot(this.deps.parts.db, info.DockerRootDir)
+    return info
+  }
+
   private get isBusy(): boolean {
     return [...this.sessions.values()].some(({ isExclusive }) => isExclusive)
   }
@@ -185,11 +198,11 @@ export class NodeMigration implements MigrationBackend {
   /** Docker saves an image that it has pulled by digest only under its id, so the name is set here. Returns skep's id. */
   private async copyImage({ docker, signal }: Session, id: string, name: string): Promise<string> {
     const { images } = this.deps.parts
-    // With containerd's image store, Docker's id is not skep's.
-    let ownId = images.has(id) ? id : undefined
+    let ownId = [id, this.copiedImages.get(id)].find((one) => one !== undefined && images.has(one))
     if (ownId === undefined) {
       const noteId = ({ stream = '' }: { stream?: string }): void => void (ownId ??= /sha256:\w{64}/.exec(stream)?.[0])
       await images.load(await docker.images.save([id]), { quiet: true }, noteId, signal)
+      if (ownId !== undefined) await this.copiedImages.put(id, ownId)
     }
     if (ownId === undefined) throw internal(`Docker's archive of ${name} has no image`)
     if (name !== id && !images.store.isIdReference(name) && images.store.lookUp(name)?.id !== ownId)

@@ -1,5 +1,5 @@
 /** Finds out about dockerd from the host's files. `root` is the root directory of the host's file system. */
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 
@@ -28,6 +28,22 @@ export function sharesNetwork(root: string, pid: string): boolean {
 export async function readDataRoot(dockerd: Dockerd): Promise<string> {
   const given = flagValue(dockerd.args, '--data-root') ?? (await readField(configPathOf(dockerd), 'data-root'))
   return given || '/var/lib/docker'
+}
+
+/** See bin/dockerd-wrapper in github.com/canonical/docker-snap. The snap's dockerd is not in the PATH. */
+const snap = { dataRoot: '/var/snap/docker/common/var-lib-docker', folder: '/snap/docker/current' }
+
+export const hasDockerSnap = (root: string): boolean => existsSync(join(root, snap.folder))
+
+/**
+ * The data directories that a stopped dockerd may have, the likeliest first. If none exists, it is the one that is
+ * configured. `recorded` is that of the last migration.
+ */
+export async function listDataRoots(root: string, recorded: string | undefined): Promise<[string, ...string[]]> {
+  const configured = await readDataRoot({ root, args: [] })
+  const candidates = [...new Set([recorded ?? configured, configured, snap.dataRoot])]
+  const [first = configured, ...others] = candidates.filter((path) => existsSync(join(root, path)))
+  return [first, ...others]
 }
 
 export function configPathOf({ root, args }: Dockerd): string {

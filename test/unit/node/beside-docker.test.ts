@@ -8,6 +8,7 @@ import { portsNotice, portsWarning } from '#cli/commands/swarm/ports.js'
 import { dockerFindings } from '#daemon/doctor/docker-findings.js'
 import type { SystemInfo } from '#model/engine-api/system.js'
 import { hostPorts } from '#node/beside-docker/docker-swarm.js'
+import { listDataRoots } from '#node/beside-docker/dockerd.js'
 import { keepPorts, PortChoice } from '#node/beside-docker/port-choice.js'
 import type { SwarmState } from '#node/state-file.js'
 
@@ -28,6 +29,15 @@ describe("finding Docker's swarm on a host", () => {
     symlinkSync(root, join(root, `proc/${pid}/root`))
   }
   const find = () => hostPorts(root).findDockerSwarm()
+
+  it("looks for a stopped Docker's data where it was at the last migration, and in the snap's directory", async () => {
+    const ofSnap = '/var/snap/docker/common/var-lib-docker'
+    assert.deepEqual(await listDataRoots(root, '/srv/docker'), ['/var/lib/docker'])
+    write(`${ofSnap}/engine-id`, '')
+    assert.deepEqual(await listDataRoots(root, undefined), [ofSnap])
+    write('srv/docker/engine-id', '')
+    assert.deepEqual(await listDataRoots(root, '/srv/docker'), ['/srv/docker', ofSnap])
+  })
 
   it('reads the files of a stopped dockerd, in the directory that daemon.json names', async () => {
     addProcess('1', 1, 'init')

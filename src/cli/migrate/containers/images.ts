@@ -2,12 +2,12 @@ import { splitReference } from '#model/images/image-reference.js'
 import type { Entry } from '#model/hosts/migration-entry.js'
 import { labelOf } from '../../compose/names.js'
 import type { Swarms } from '../hosts.js'
-import { findImage } from '../images.js'
+import { findImage, pullInsteadOfCopy } from '../images.js'
 import { findRecord, labelsOf, onEachHost, type Container } from './containers.js'
 
 export const imageNameOf = ({ details }: Container): string => details.Config?.Image ?? ''
 
-/** Copies the images that the containers run, whatever their names mean in Docker by now, and records skep's ids. */
+/** Gets the images that the containers run, whatever their names mean in Docker by now, and records skep's ids. */
 export async function copyContainerImages(swarms: Swarms, entry: Entry): Promise<void> {
   await onEachHost(swarms, 'docker', entry, async (containers, host) => {
     const inUse = (await host.skep.containers.list({ all: true })).map(({ ImageID }) => ImageID)
@@ -21,7 +21,7 @@ export async function copyContainerImages(swarms: Swarms, entry: Entry): Promise
         const present = (await findImage(host.skep, name))?.Id
         // Another image under the name would make `compose up` replace the containers that skep has already.
         const isTaken = (present !== undefined && inUse.includes(present)) || id.includes(name)
-        const Id: string = copy ?? id
+        const Id: string = copy ?? (await pullInsteadOfCopy(swarms.context, host, id, name))
         copy = (await host.run({ Kind: 'copy-image', Id, Name: isTaken ? Id : name })).Id
       }
       const record = findRecord(entry, one)

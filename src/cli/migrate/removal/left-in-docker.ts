@@ -2,10 +2,12 @@
 import { humanSize } from '#base/byte-size.js'
 import { listSome } from '#base/list-some.js'
 import { isAsideName } from '#model/data/kept-volume.js'
+import type { ImageSummary } from '#model/engine-api/image.js'
 import { isRunning, nameOfContainer } from '#model/hosts/docker-contents.js'
 import { serviceNameLabel } from '#model/hosts/migration.js'
 import type { Entry } from '#model/hosts/migration-entry.js'
 import { movedSuffix, unitOfContainer } from '#model/hosts/moved-containers.js'
+import { hasContainerdStore } from '../images.js'
 import type { HostSurvey } from './survey-host.js'
 import type { Verdict } from './verdict.js'
 
@@ -40,18 +42,28 @@ function checkContainers({ contents, docker }: HostSurvey, { breaks, lost, unkno
     unknown.push('Docker\'s swarm is locked. Run "docker swarm unlock".')
 }
 
-/** With containerd's image store, a built image has a digest like a pulled one, so all others get a note. */
-function checkImages({ docker, facts, skep }: HostSurvey, { lost, note }: Verdict): void {
-  const known = new Set(skep.images.flatMap(({ Id, RepoTags, RepoDigests }) => [Id, RepoTags, RepoDigests].flat()))
+function checkImages({ docker, facts, skep }: HostSurvey, { lost, unknown, note }: Verdict): void {
+  const known = new Set(skep.images.flatMap(({ Id, RepoDigests }) => [Id, RepoDigests].flat()))
+  // With containerd's image store a copy has another id. Docker may also have built a newer image for the same tag.
+  const hasTag = (tag: string, created = 0): boolean =>
+    skep.images.some(({ RepoTags, Created = 0 }) => RepoTags?.includes(tag) && Created >= created)
   const others: string[] = []
-  for (const { Id: id, RepoTags: tags, RepoDigests: digests } of docker?.images ?? facts.Stored?.Images ?? []) {
+  const images: ImageSummary[] = docker?.images ?? facts.Stored?.Images ?? []
+  for (const { Id: id, RepoTags: tags, RepoDigests: digests, Created: created } of images) {
     const name = tags?.find((tag) => tag !== '<none>:<none>')
-    if (name === undefined || [id, tags, digests].flat().some((one) => one && known.has(one))) continue
+    if (name === undefined || [id, digests].flat().some((one) => one && known.has(one))) continue
+    if (tags?.some((tag) => hasTag(tag, created))) continue
     if (digests?.length) others.push(name)
     else lost.push(`The image ${name} is in no registry. Copy it with "docker save ${name} | skep load", or remove it.`)
   }
-  if (others.length > 0)
-    note.push(`skep lacks the images ${listSome(others.sort(), 10)}. Copy those that no registry has.`)
+  if (others.length === 0) return
+  const lacking = `skep lacks the images ${listSome(others.sort(), 10)}`
+  // There a built image has a digest like a pulled one.
+  if (docker && hasContainerdStore({ dockerInfo: docker.info }))
+    unknown.push(
+      `${lacking}, and Docker does not tell whether a registry has them. Copy those that you need with "docker save IMAGE | skep load", and remove the others.`,
+    )
+  else note.push(`${lacking}. Copy those that no registry has.`)
 }
 
 function checkPluginVolumes({ contents, skep }: HostSurvey, { lost }: Verdict): void {
@@ -63,6 +75,8 @@ function checkPluginVolumes({ contents, skep }: HostSurvey, { lost }: Verdict): 
 function checkWithoutDockerd({ host, facts, contents }: HostSurvey, { lost, unknown, note }: Verdict): void {
   const { Dockerd: dockerd, Stored: stored } = facts
   const root = facts.DockerRoot.Path
+  for (const other of facts.OtherRoots ?? [])
+    unknown.push(`Docker's directory ${other} was not examined. Name it with --docker-root, or remove it.`)
   if (contents.State === 'silent') unknown.push(`Docker has not answered at ${host.socket}. Restart it, or stop it.`)
   else if (dockerd === 'running') unknown.push(`dockerd runs, but not at ${host.socket}. Name its socket with --from.`)
   else if (!stored && dockerd === 'installed')
@@ -72,8 +86,10 @@ function checkWithoutDockerd({ host, facts, contents }: HostSurvey, { lost, unkn
     const state = dockerd === 'installed' ? 'stopped' : 'not installed'
     const ofImages = stored.Images ? ', and its images too' : ', but not its images'
     note.push(`Docker is ${state}. Its volumes and containers in ${root} were examined${ofImages}.`)
-    if (!stored.Images && dockerd === 'installed')
-      unknown.push('Only a running Docker can list its images, of which some may be in no registry. Start Docker.')
+    const remedy =
+      dockerd === 'installed' ? 'Start Docker' : `Start Docker, or remove ${root} if you need nothing of it`
+    if (!stored.Images)
+      unknown.push(`Only a running Docker can list its images, of which some may be in no registry. ${remedy}.`)
     const containers = stored.Containers.filter((name) => !name.endsWith(movedSuffix)).sort()
     if (containers.length > 0)
       lost.push(`Docker has the containers ${listSome(containers, 10)}. Start Docker, and move or remove them.`)

@@ -2,7 +2,8 @@ import { kindOf } from '#base/errors.js'
 import type { HostPath, RemovalFacts, RemovalQuestion } from '#model/hosts/docker-removal.js'
 import { isSameSocket } from '#model/hosts/migration.js'
 import { findProgram } from '#engine/runtime/programs.js'
-import { listDockerds, readDataRoot } from '#node/beside-docker/dockerd.js'
+import { hasDockerSnap, listDataRoots, listDockerds, readDataRoot } from '#node/beside-docker/dockerd.js'
+import { readDockerRoot } from '#node/migration-record.js'
 import type { DaemonConfig } from '../../config.js'
 import type { HostParts } from '../../host-parts.js'
 import { findBorrowed } from './borrowed.js'
@@ -31,12 +32,14 @@ export async function readRemovalFacts(
     }
   }
   const [dockerd] = listDockerds('/')
-  const isInstalled = (await findProgram('dockerd', environment)) !== undefined
-  const root = question.DockerRoot ?? (await readDataRoot(dockerd ?? { root: '/', args: [] }))
+  const isInstalled = (await findProgram('dockerd', environment)) !== undefined || hasDockerSnap('/')
+  const known = question.DockerRoot ?? (dockerd && (await readDataRoot(dockerd)))
+  const [root, ...others] = known === undefined ? await listDataRoots('/', readDockerRoot(parts.db)) : [known]
   const stored = await readStored(root, question.Volumes, environment, signal)
   return {
     Dockerd: dockerd ? 'running' : isInstalled ? 'installed' : 'removed',
     DockerRoot: await locate(root),
+    OtherRoots: others,
     ...(stored && { Stored: stored }),
     ServesSocket: config.host.some((host) => isSameSocket(host.replace(/^unix:\/\//, ''), socket)),
     Dependents: await listDependents(deps, locate),
