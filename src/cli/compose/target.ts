@@ -4,6 +4,7 @@ import { refuseJobs } from '#compose/jobs.js'
 import { loadProject, type Project, type ProjectOptions } from '#compose/project.js'
 import { readTextStream } from '#sys/read-text.js'
 import type { Context } from '../context.js'
+import { ofStack } from '../stack/names.js'
 import { containersOf, type ProjectContainer } from './observed.js'
 import { isRemote, remoteFiles } from './remote/fetch.js'
 import { isOn, rootFlags } from './root-flags.js'
@@ -101,6 +102,7 @@ export async function targets(
   const found = await projectOrName(context, selects ? services : [])
   const { project } = found
   const all = await containersOf(context.api, found.name, { oneOff })
+  if (all.length === 0) await pointToStack(context, found.name)
   if (project) refuseJobs(project, services)
   const known = project ? { ...project.services, ...project.disabled } : {}
   for (const service of services)
@@ -112,4 +114,13 @@ export async function targets(
       throw notFound(`no such service: ${service}`)
   const wanted = services.length > 0 ? services : project && !undeclared ? Object.keys(project.services) : undefined
   return { ...found, containers: all.filter(({ service }) => wanted?.includes(service) ?? true) }
+}
+
+/** After a stack has replaced the project, its commands find nothing. Only a manager can tell. */
+async function pointToStack({ api, stderr }: Context, name: string): Promise<void> {
+  const services = await api.services.list({ filters: ofStack(name) }).catch(() => [])
+  if (services.length > 0)
+    stderr.write(
+      `${name} runs as a stack, and its project has no containers. See "skep stack ps ${name}" and "skep stack logs ${name}".\n`,
+    )
 }

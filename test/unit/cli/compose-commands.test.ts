@@ -63,6 +63,16 @@ describe('skep compose', () => {
     }
   })
 
+  it('points to the stack that has replaced the project', async () => {
+    folder.write({ 'compose.yml': '{name: shop, services: {web: {image: x}}}' })
+    for (const line of ['ps', 'logs web']) {
+      const { code, stderr } = await run(line, { ...empty, 'GET /services': [{ Spec: { Name: 'shop_web' } }] })
+      assert.equal(code, 0)
+      assert.match(stderr, /^shop runs as a stack.*"skep stack ps shop" and "skep stack logs shop"/)
+      assert.equal((await run(line, empty)).stderr, '')
+    }
+  })
+
   it('pulls an image again when its time has come', async () => {
     const image = { Id: 'sha256:1', Metadata: { LastTagTime: '2026-01-01T00:00:00Z' } }
     const pulls = async (policy: string, nowMs: number): Promise<boolean> => {

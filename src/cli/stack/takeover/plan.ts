@@ -6,6 +6,7 @@ import type { ContainerSummary } from '#model/engine-api/container.js'
 import type { Network } from '#model/engine-api/network.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { nameOfContainer } from '#model/hosts/docker-contents.js'
+import type { ChangePlanJson } from '#model/stacks/change-plan.js'
 import { shortName, stackLabel } from '#model/stacks/stack.js'
 import { isAnonymousName } from '#model/stacks/takeover.js'
 import { labelOf } from '../../compose/names.js'
@@ -73,6 +74,23 @@ export function planTakeover(project: ReplacedProject, prepared: PreparedStack, 
       ...commands.map((one) => `${one.name} still runs a command in the project: wait for its end, or stop it`),
     ],
   }
+}
+
+type Change = ChangePlanJson['Changes'][number]
+
+/** To the managers each service is new, and its first tasks are there already. To the user, its containers restart. */
+export function withRestarts(
+  change: Change,
+  { name, containers }: Pick<ReplacedProject, 'name' | 'containers'>,
+  firstTasks: TakeoverPlan['firstTasks'],
+): Change {
+  if (change.Kind !== 'service') return change
+  const key = shortName(name, change.Name)
+  const old = containers.filter(({ service, running }) => service === key && running).length
+  const tasks = Math.max(change.Started, firstTasks.filter(({ Service }) => Service === change.Name).length)
+  const Replaced = Math.min(old, tasks)
+  const counts = { Replaced, Started: tasks - Replaced, Stopped: old - Replaced }
+  return { ...change, ...counts, Parallelism: 0, StartFirst: false, HasVolumes: true }
 }
 
 /** Each volume and directory that the containers write to must be the tasks' too. */
@@ -191,7 +209,7 @@ function describeDifferences(project: ReplacedProject, specs: readonly ServiceSp
       "the stack starts with this host's image, and the next deployment takes the registry's newest of that tag",
       ({ TaskTemplate: { ContainerSpec: container } = {} }, key) => {
         const { image, build } = file.services[key] ?? {}
-        // An image that `skep migrate` has copied has no digest, like one that was built here.
+        // An image that `skep migrate` could not pull has no digest, like one that was built here.
         const isCopied = container?.Skep?.FixedImage !== undefined && !build
         return !image?.includes('@') && (isCopied || container?.Image?.includes('@'))
       },

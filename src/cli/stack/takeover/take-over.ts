@@ -21,7 +21,7 @@ import { followApplied, printChanges } from '../apply.js'
 import type { StackFile } from '../load.js'
 import type { PreparedStack } from '../prepare.js'
 import { showsPlan, type ReviewOptions } from '../review.js'
-import { planTakeover, type TakeoverPlan } from './plan.js'
+import { planTakeover, withRestarts, type TakeoverPlan } from './plan.js'
 import { isOn, proxiesOf, type ReplacedProject } from './project.js'
 
 const proxyTimeoutMs = 10_000
@@ -57,7 +57,7 @@ export class Takeover {
     const waits = plan.Changes.flatMap(({ Name, Problem }) => (Problem ? `${Name} could not start: ${Problem}` : []))
     return {
       ...plan,
-      Changes: plan.Changes.map((change) => ({ ...change, HasVolumes: change.Kind === 'service' })),
+      Changes: plan.Changes.map((change) => withRestarts(change, this.project, this.plan.firstTasks)),
       Errors: [...plan.Errors.filter((error) => !taken.includes(error)), ...errors, ...waits],
       Notes: [...(plan.Notes ?? []), ...notes, ...openedPorts],
     }
