@@ -38,7 +38,7 @@ export function listRoutes(tx: ReadTx): ServiceRoute[] {
 }
 
 export function explainSameRoute(ownerName: string): { cause: string; remedy: string } {
-  return { cause: `${mention.service(ownerName)} has the same route`, remedy: 'remove one of them' }
+  return { cause: `${mention.service(ownerName)} has the same route`, remedy: 'give this route another name or path' }
 }
 
 /** The state of all routes without their tasks, sorted by name and path. */

@@ -8,7 +8,13 @@ import { limited } from '#model/settings/warnings.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { coversStack, type Rights } from '#model/access/user.js'
 import { directoryRecordsOf } from '../data/rules/directory-homes.js'
-import { guardedDataOf, isSameData, sharesVolumesLabel, writesAlone } from '../data/rules/rival-writers.js'
+import {
+  guardedDataOf,
+  isOfAnotherStack,
+  isSameData,
+  sharesVolumesLabel,
+  writesAlone,
+} from '../data/rules/rival-writers.js'
 import { hasStarted } from '../data/rules/volume-homes.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { shownServiceName } from './access/shown-names.js'
@@ -84,7 +90,7 @@ export function findReplacedServices(
       else if (isRenamed && (isRollback || !isJustCreated(tx, other, nowMs))) names.push(name)
       else
         warnings.push(
-          `${spec.name} and ${shownServiceName(tx, rights, other.spec)} run the same program on ${describeData(data)}, which damages most databases. Remove one of them, or set the label ${sharesVolumesLabel}=true if this is intended`,
+          `${spec.name} and ${shownServiceName(tx, rights, other.spec)} run the same program on ${describeData(data)}, which damages most databases. ${isOfAnotherStack(other.spec, spec) ? `Give ${spec.name} data of its own` : 'Remove one of them'}, or set the label ${sharesVolumesLabel}=true if this is intended`,
         )
     }
   }

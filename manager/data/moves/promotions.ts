@@ -88,7 +88,7 @@ export function planPromotion(tx: ReadTx, standbyId: string, nowMs: number): Pla
       `its standby copy is on ${targetName}, which the constraints of ${excluded.service.spec.name} exclude. Change them`,
     )
   if (isNameInUse(tx, target.id, volumes))
-    throw refuse(`a service uses another volume of that name on ${targetName}. Remove that service, or its mount`)
+    throw refuse(`a service uses another volume of that name on ${targetName}. Give that service's volume another name`)
   const unclean = findUncleanTarget(tx, volumes, target.id)
   if (unclean !== undefined) throw refuse(unclean)
   const lostMs = Math.max(0, nowMs - copy.momentMs)

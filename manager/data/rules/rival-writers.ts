@@ -14,6 +14,7 @@ import { serviceSettings } from '#model/settings/service-settings.js'
 import { valueOf } from '#model/settings/setting.js'
 import { countSleepingSlots } from '#model/services/sleep.js'
 import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import { isPlaced, taskName, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import type { Failure } from '#model/monitoring/failure.js'
@@ -72,7 +73,11 @@ function findRivalWaits(tx: ReadTx, task: VolumeUser): Failure[] {
     const wanted = rival && wantsTasks(rival.spec) ? findShared(volumeUserOf(rival, task.slot)) : undefined
     if (wanted && (goesFirst || writer)) {
       const detail = `waits for the ${mention.service(name)}, which writes ${describeData(wanted)}: a second writer would damage it`
-      const remedy = `To go on, run "${mention.removeCommand(name)}", which keeps the data. If both are meant to write there, give one the label ${sharesVolumesLabel}=true`
+      // A second copy of a file looks the same as a renamed stack, and the other service may be production's.
+      const step = isOfAnotherStack(rival?.spec, service.spec)
+        ? `give this service a ${wanted.kind === 'path' ? 'directory' : 'volume'} of its own`
+        : `run "${mention.removeCommand(name)}", which keeps the data`
+      const remedy = `To go on, ${step}. If both are meant to write there, give one the label ${sharesVolumesLabel}=true`
       return { kind: 'waiting', detail, remedy }
     }
     const data = writer && findShared(writer)
@@ -106,6 +111,10 @@ function hasPrecedence(a: Service, b: Service): boolean {
   if (!isReplaced || !isReplacing) return isReplaced === true
   // A service that was renamed and renamed back names the other one too.
   return a.meta.createdAtMs === b.meta.createdAtMs ? a.id < b.id : a.meta.createdAtMs < b.meta.createdAtMs
+}
+
+export function isOfAnotherStack(other: ServiceSpec | undefined, { labels }: ServiceSpec): boolean {
+  return ![undefined, labels[stackLabel]].includes(other?.labels[stackLabel])
 }
 
 const isSharing = ({ labels }: ServiceSpec): boolean => valueOf(serviceSettings.sharesVolumes, labels) === true

@@ -203,7 +203,10 @@ export class WriterGuard implements DataGuard {
             title: `the container ${name} of the project ${project}`,
             remedy: `Stop it first, or replace the project with "skep stack deploy ${project}" on its host`,
           }
-        : { title: `the service ${service}`, remedy: 'Remove that service first, or go on with "skep stack deploy"' }
+        : {
+            title: `the service ${service}`,
+            remedy: 'Give this project data of its own, or go on with "skep stack deploy"',
+          }
     return { ...(await this.writerOf(record)), ...words, container }
   }
 

@@ -136,7 +136,7 @@ const cases: Record<string, { says: string; ask(team: Team, actor: Actor): Promi
     },
   },
   'a wait for another writer': {
-    says: 'waits for the service NAME, which writes the volume shared: a second writer would damage it. To go on, run "skep service rm NAME"',
+    says: 'waits for the service NAME, which writes the volume shared: a second writer would damage it. To go on, give this service a volume of its own',
     async ask(team, actor) {
       await deploy(team, proxy(shared))
       const { id } = await team.control.createService(specOf(shared), admin)
