@@ -78,7 +78,7 @@ export function* writeChanges(
     tx,
     { ...deployment, request },
     ids,
-    { ...origin, alongside, file },
+    { ...origin, alongside, file, takenOverNodes: request.firstTasks?.map(({ nodeId }) => nodeId) },
     rollback?.untouched,
   )
   const obstacle = stack === undefined || rollback ? undefined : findObstacle(tx, stack, origin.actor)

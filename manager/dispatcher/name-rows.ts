@@ -11,6 +11,8 @@ import { serviceSettings } from '#model/settings/service-settings.js'
 import { valueOf } from '#model/settings/setting.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
+import { containerNameOf } from '#model/stacks/container-name.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import type { ReadTx } from '../store/store.js'
 
 /* The fields of the network tables that only the nodes' name servers read. */
@@ -69,4 +71,15 @@ function asksForStartingTasks({ labels }: ServiceSpec): boolean {
 function templateNodeOf(id: string, node: Node | undefined): TemplateNode {
   const { hostname = '', platform = { os: '', architecture: '' } } = node?.description ?? {}
   return { id, hostname, platform }
+}
+
+/** `aliases` are those on the row's network, and absent if the service's spec does not name that network. */
+export function stackNamesOf(
+  spec: Service['spec'],
+  aliases: readonly string[] | undefined,
+): Pick<NetworkService, 'stack' | 'nameInStack'> {
+  const [stack, name] = [spec.labels[stackLabel], containerNameOf(spec)]
+  if (stack === undefined || !aliases) return {}
+  const isWithheld = name !== undefined && !aliases.some((alias) => alias.toLowerCase() === name)
+  return { stack, ...(isWithheld && { nameInStack: name }) }
 }

@@ -27,7 +27,7 @@ import { othersInSlot } from '../orchestrator/rules/slot-tasks.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, StoreEvent } from '../store/store.js'
 import { HttpTable } from './http-table.js'
-import { addTaskNames, listsStartingTasks, serviceNamesOf } from './name-rows.js'
+import { addTaskNames, listsStartingTasks, serviceNamesOf, stackNamesOf } from './name-rows.js'
 import { applyTrafficCheck, listRivals } from './traffic-rows.js'
 
 /** One cluster network with its rows, by task and by service. */
@@ -452,6 +452,7 @@ export function servicesOf(service: Service): NetworkService[] {
     proxyProtocolPorts: proxyPortsOf(spec.labels),
     ...(sleep && { sleep }),
     ...serviceNamesOf(service, networkId),
+    ...stackNamesOf(spec, aliases.get(networkId)),
   }))
 }
 

@@ -34,6 +34,7 @@ import {
   checkStartOrder,
 } from './service-conflicts.js'
 import { checkName, serviceChecks } from './service-validate.js'
+import { settleContainerNames, sharedAliasWarnings } from './shared-names.js'
 import { sharedVolumeWarnings } from './shared-volumes.js'
 
 /** Whether the spec makes sense by itself. */
@@ -99,10 +100,12 @@ export function admit(tx: WriteTx, { spec: given, owner, actor, isFromFile, ...r
   const context = { tx, ...rest }
   const old = rest.present?.spec
   checkNetworkPrefixes(tx, actor, given)
-  const spec = withNetworkIds(tx, given)
+  const asked = withNetworkIds(tx, given)
   // A derived job has nothing that its service lacks, except labels that only skep may set.
-  const checked = owner ? { ...owner.spec, task: withoutSchedules(owner.spec.task) } : spec
+  const checked = owner ? { ...owner.spec, task: withoutSchedules(owner.spec.task) } : asked
   checkServiceAccess(tx, actor, checked, owner ?? rest.present)
+  const rights = rightsOf(tx, actor)
+  const { spec, withheld, doubled } = settleContainerNames(asked, context, rights)
   const stored = old ?? owner?.spec
   // The form of a restored or derived spec was accepted once, but its ports or secrets may be gone by now.
   const isFormAccepted = rest.isRollback || owner !== undefined
@@ -128,8 +131,8 @@ export function admit(tx: WriteTx, { spec: given, owner, actor, isFromFile, ...r
     }
   }
   // A deployment sends all services of its file. Those that it leaves as they are have no news.
-  if (old && isSameRevision(old, spec)) kept.clear()
-  const rights = rightsOf(tx, actor)
+  const isUnchanged = old !== undefined && isSameRevision(old, spec)
+  if (isUnchanged) kept.clear()
   const said = old ? lastingWarnings(tx.base, old, rights) : []
   const ofSecrets = old && rest.isRollback ? olderSecretWarnings(tx, old, spec) : []
   const losses = [...(old ? lostSettings(old, spec) : []), ...gained, ...ofSecrets]
@@ -138,6 +141,8 @@ export function admit(tx: WriteTx, { spec: given, owner, actor, isFromFile, ...r
     losses,
     warnings: [
       ...losses,
+      ...(isUnchanged ? [] : withheld),
+      ...(isFromFile ? doubled : []),
       ...lastingWarnings(tx, spec, rights, rest.alongside).filter((warning) => !said.includes(warning)),
       ...kept,
     ],
@@ -154,6 +159,7 @@ function lastingWarnings(
   return [
     ...settingWarnings(spec),
     ...hostnameWarnings(spec, { tx, alongside }, rights),
+    ...sharedAliasWarnings(tx, spec, rights),
     ...sharedVolumeWarnings(tx, spec, rights),
     ...routeWarnings(tx, spec),
     ...dockerSocketWarnings(tx, spec),

@@ -13,6 +13,8 @@ export interface CheckContext {
   isRollback: boolean
   /** The specs that services get in the same transaction, by name. One may take a port or route that another gives up. */
   alongside?: ReadonlyMap<string, ServiceSpec> | undefined
+  /** The nodes on which the services take the place of containers, and so their names. */
+  takenOverNodes?: readonly string[] | undefined
 }
 
 /** The spec that a service has at the end of the transaction. */

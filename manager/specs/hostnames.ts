@@ -4,6 +4,7 @@ import { limited } from '#model/settings/warnings.js'
 import type { Rights } from '#model/access/user.js'
 import { finalSpecOf, type CheckContext } from './check.js'
 import { withNetworkIds } from './networks.js'
+import { namesOn } from './shared-names.js'
 import { shownServiceName } from './access/shown-names.js'
 
 /** Warnings about host names that another service on one of the networks has too, as a host name or as its own name. */
@@ -51,9 +52,4 @@ function explainShadowed(
     name &&
     `the host name ${name} of service ${nameOf(spec)} leads to service ${nameOf(holder)} ${on}, which has that name. Give ${nameOf(spec)} another host name`
   )
-}
-
-function namesOn({ name, task }: ServiceSpec, networkId: string): string[] {
-  const aliases = task.networks.find(({ target }) => target === networkId)?.aliases ?? []
-  return [name, ...aliases].map((one) => one.toLowerCase())
 }

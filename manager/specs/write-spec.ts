@@ -49,6 +49,7 @@ export interface Origin {
   actor: Actor
   nowMs: number
   alongside?: CheckContext['alongside']
+  takenOverNodes?: CheckContext['takenOverNodes']
   file?: StackFile | undefined
 }
 
@@ -62,7 +63,8 @@ export interface Written {
  * Admits a spec and stores it. Nothing else sets a service's `spec`, `previousSpec` or their versions. A spec that is not
  * admitted throws a `StatusError` before anything is written, so the transaction can go on.
  */
-export function writeSpec(tx: WriteTx, change: SpecChange, { actor, nowMs, alongside, file }: Origin): Written {
+export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Written {
+  const { actor, nowMs, alongside, takenOverNodes, file } = origin
   const [id, present] = 'service' in change ? [change.service.id, change.service] : [change.id, undefined]
   const asked = 'spec' in change ? change.spec : previousSpecOf(change.service)
   const isRollback = !('spec' in change) || change.cause === 'restore'
@@ -73,6 +75,7 @@ export function writeSpec(tx: WriteTx, change: SpecChange, { actor, nowMs, along
     actor,
     nowMs,
     alongside,
+    takenOverNodes,
     spec: change.cause === 'scale' ? asked : withScaledReplicas(asked, present?.spec),
     isRollback,
     isFromFile: file !== undefined,

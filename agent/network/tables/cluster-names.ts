@@ -21,11 +21,11 @@ export class ClusterNames implements OverlayNames {
     return this.tables.isComplete
   }
 
-  scopeOf(networkId: string): NameScope | undefined {
+  scopeOf(networkId: string, asker?: string): NameScope | undefined {
     const table = this.tables.networks.get(networkId)
     // Tasks cannot reach each other on the ingress network, so it has no names, as in Docker.
     if (table?.network.spec.ingress) return localScope(table.network.spec.name, [])
-    return table && clusterScope(table)
+    return table && clusterScope(table, asker)
   }
 
   watch(onChange: () => void): void {

@@ -7,6 +7,8 @@ interface ClusterIndex {
   version: number
   /** By name and by alias. */
   services: Map<string, NetworkService[]>
+  /** By stack and `nameInStack`, with a space between. */
+  inStacks: Map<string, NetworkService[]>
   /** By the name of the container. */
   tasks: Map<string, NetworkEndpoint[]>
   byHostname: Map<string, NetworkEndpoint[]>
@@ -19,17 +21,20 @@ const indexes = new WeakMap<ClusterNetwork, ClusterIndex>()
 
 /**
  * The names on a cluster network, in the order in which they count: services and their aliases, `tasks.<service>`, tasks
- * and standalone containers, `<service>.<slot>`, and host names.
+ * and standalone containers, `<service>.<slot>`, and host names. `asker` is the address of the container that asks.
  */
-export function clusterScope(table: ClusterNetwork): NameScope {
-  return new ClusterScope(table)
+export function clusterScope(table: ClusterNetwork, asker = ''): NameScope {
+  return new ClusterScope(table, asker)
 }
 
 class ClusterScope implements NameScope {
   readonly networkName: string
   private readonly index: ClusterIndex
 
-  constructor(private readonly table: ClusterNetwork) {
+  constructor(
+    private readonly table: ClusterNetwork,
+    private readonly asker: string,
+  ) {
     this.networkName = table.network.spec.name
     this.index = indexOf(table)
   }
@@ -59,7 +64,7 @@ class ClusterScope implements NameScope {
   }
 
   lookupSrv(port: string, protocol: string, name: string): ServedPort[] | undefined {
-    const found = (this.index.services.get(name) ?? []).flatMap((service) => {
+    const found = (this.servicesNamed(name) ?? []).flatMap((service) => {
       const target = service.ports.find(
         (one) => one.protocol === protocol && (one.name.toLowerCase() === port || String(one.targetPort) === port),
       )?.targetPort
@@ -73,8 +78,16 @@ class ClusterScope implements NameScope {
     return found.length === 0 ? undefined : found
   }
 
+  /** A copy of a stack must not reach the original's database by the container name that the original holds. */
+  private servicesNamed(name: string): NetworkService[] | undefined {
+    const { services, inStacks, byAddress } = this.index
+    const row = inStacks.size > 0 ? byAddress.get(this.asker) : undefined
+    const stack = row && this.table.services.get(row.serviceId)?.stack
+    return (stack === undefined ? undefined : inStacks.get(`${stack} ${name}`)) ?? services.get(name)
+  }
+
   private findService(name: string): string[] | undefined {
-    const services = this.index.services.get(name)
+    const services = this.servicesNamed(name)
     // Other members use this name as the member's own. An alias that several services share is one for clients.
     if (services?.length === 1 && services[0]?.names?.isMember) return this.ownAddresses(services[0], () => true)
     return services?.flatMap((service) => {
@@ -87,14 +100,14 @@ class ClusterScope implements NameScope {
   }
 
   private findAllTasks(name: string): string[] | undefined {
-    const services = name.startsWith('tasks.') ? this.index.services.get(name.slice('tasks.'.length)) : undefined
+    const services = name.startsWith('tasks.') ? this.servicesNamed(name.slice('tasks.'.length)) : undefined
     return services?.flatMap((service) => this.listedAddresses(service))
   }
 
   /** No outside name ends in a number, so such a name is ours even if the service has no such slot. */
   private findSlot(name: string): string[] | undefined {
     const [, service = '', slot = ''] = /^(.+)\.([^.]+)$/.exec(name) ?? []
-    const found = this.index.services.get(service)?.flatMap((one) => this.ownAddresses(one, (its) => its === slot))
+    const found = this.servicesNamed(service)?.flatMap((one) => this.ownAddresses(one, (its) => its === slot))
     return found && (found.length > 0 || /^\d+$/.test(slot)) ? found : undefined
   }
 
@@ -162,6 +175,7 @@ function indexOf(table: ClusterNetwork): ClusterIndex {
   const index: ClusterIndex = {
     version: table.version,
     services: new Map(),
+    inStacks: new Map(),
     tasks: new Map(),
     byHostname: new Map(),
     slotsByHostname: new Map(),
@@ -170,6 +184,7 @@ function indexOf(table: ClusterNetwork): ClusterIndex {
   for (const service of table.services.values()) {
     for (const name of new Set([service.name, ...service.aliases].map((one) => one.toLowerCase())))
       append(index.services, name, service)
+    if (service.nameInStack !== undefined) append(index.inStacks, `${service.stack} ${service.nameInStack}`, service)
     for (const address of [service.virtualIp, service.virtualIpv6])
       if (address !== '') index.byAddress.set(address, service)
     for (const { hostname, addresses } of service.names?.slots ?? [])

@@ -12,7 +12,6 @@ type Key = keyof Service
 /** The keys of a service that mean nothing on a cluster, with the reason and the remedy if something is missing then. */
 const meaningless: Partial<Record<Key, string>> = {
   attach: '',
-  container_name: '',
   cpu_count: 'it is for Windows: use cpus',
   cpu_percent: 'it is for Windows: use cpus',
   cpu_rt_period: 'nodes keep no real-time share for tasks: use cpus of the reservations, or cpu_shares',
@@ -30,9 +29,9 @@ const meaningless: Partial<Record<Key, string>> = {
   volume_driver: 'name the driver in the top-level volumes',
 }
 /** Docker's clients name these on a line of their own. */
-const deprecated: ReadonlySet<string> = new Set<Key>(['container_name', 'expose', 'volume_driver', 'volumes_from'])
+const deprecated: ReadonlySet<string> = new Set<Key>(['expose', 'volume_driver'])
 /** A service works the same without these. */
-const harmless: ReadonlySet<string> = new Set(['attach', 'container_name', 'develop', 'expose', 'ports.app_protocol'])
+const harmless: ReadonlySet<string> = new Set(['attach', 'develop', 'expose', 'ports.app_protocol'])
 /** Keys of a service's networks. */
 const attachmentKeys: Readonly<Record<string, string>> = {
   link_local_ips: 'the managers choose the addresses: use ipv4_address or ipv6_address for a fixed one',
@@ -69,7 +68,7 @@ export function ignoredOptions(
       unusedSettings(service).filter(([option]) => !deployed.has(key) || !harmless.has(option)),
     ),
     ...Object.entries(file.networks ?? {}).flatMap(([name, network]) => bridgeOptions(name, network)),
-    ...conflicts.map((reason): Ignored => ['links', reason]),
+    ...conflicts,
     ...(file.jobs
       ? [
           [
@@ -109,6 +108,8 @@ export function ignoredOptions(
 function unusedSettings(service: Service): Ignored[] {
   const { networks = {}, volumes = [], volumes_from: others = [], ports = [], network_mode: mode } = service
   const keys = Object.keys(service) as Key[]
+  // The network with the highest priority gets the service's MAC address.
+  const isApplied = (key: string): boolean => key === 'priority' && service.mac_address !== undefined
   return [
     ...keys.flatMap((key): Ignored[] => (meaningless[key] === undefined ? [] : [[key, meaningless[key]]])),
     ...(['ipc', 'pid', 'uts'] as const).flatMap((key): Ignored[] =>
@@ -119,13 +120,18 @@ function unusedSettings(service: Service): Ignored[] {
     ...(mode === undefined || nodeNetworks.includes(mode) ? [] : [ignoredMode(mode)]),
     ...others.flatMap((from): Ignored[] =>
       from.startsWith('container:')
-        ? [['volumes_from', 'a container outside of the stack may be on another node: name its volumes as external']]
+        ? [
+            [
+              `volumes_from: ${from}`,
+              'a container outside of the stack may be on another node: name its volumes as external',
+            ],
+          ]
         : [],
     ),
     ...(service.pull_policy === 'build' ? [['pull_policy: build', ''] as const] : []),
     ...Object.values(networks).flatMap((attachment) =>
       Object.keys(attachment ?? {}).flatMap((key): Ignored[] =>
-        attachmentKeys[key] === undefined ? [] : [[`networks.${key}`, attachmentKeys[key]]],
+        attachmentKeys[key] === undefined || isApplied(key) ? [] : [[`networks.${key}`, attachmentKeys[key]]],
       ),
     ),
     ...(service.pre_start ?? []).flatMap((hook) =>

@@ -5,8 +5,8 @@ import type { Service } from '#compose/specification.js'
 export interface ImpliedNames {
   /** The names of a service on a network. */
   of(network: string, service: string): readonly string[]
-  /** Why some of the names cannot be given. */
-  conflicts: string[]
+  /** Why some of the names cannot be given, with the keys that ask for them. */
+  conflicts: [option: string, reason: string][]
 }
 
 /**
@@ -43,11 +43,17 @@ export function impliedNames(services: Readonly<Record<string, Service>>): Impli
           )
     }
   }
-  for (const [key, { container_name: name, networks = {} }] of Object.entries(services))
-    if (name !== undefined && name !== key) for (const network of Object.keys(networks)) claimName(network, name, key)
+  const ofContainers: ImpliedNames['conflicts'] = []
+  for (const [key, { container_name: name = key, networks = {} }] of Object.entries(services))
+    for (const network of name === key ? [] : Object.keys(networks))
+      if (!claimName(network, name, key))
+        ofContainers.push([
+          `container_name: ${name}`,
+          `another service has that name on network ${network}: use another name`,
+        ])
   return {
     of: (network, service) =>
       [...(names.get(network) ?? [])].flatMap(([name, holder]) => (holder === service ? [name] : [])),
-    conflicts: [...conflicts],
+    conflicts: [...[...conflicts].map((reason): [string, string] => ['links', reason]), ...ofContainers],
   }
 }

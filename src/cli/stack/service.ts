@@ -5,13 +5,14 @@ import { withSettingKeys } from '#compose/setting-keys.js'
 import type { Service } from '#compose/specification.js'
 import type { ContainerSpec, EndpointPortConfig, ServiceSpec, TaskSpec } from '#model/engine-api/swarm.js'
 import { proxyProtocolLabelPrefix } from '#model/networks/network-table.js'
+import { containerNameLabel } from '#model/stacks/container-name.js'
 import { healthcheckOf, ulimitsOf } from '../compose/common-fields.js'
 import { defined, nonEmpty } from '../compose/defined.js'
 import { deploySettings } from './deploy-section.js'
 import { containerExtension, startSettings } from './extension.js'
 import type { ImpliedNames } from './implied-names.js'
 import type { StackFile } from './load.js'
-import { imageLabel, nodeNetworks, scopedName, stackLabels } from './names.js'
+import { externalName, imageLabel, nodeNetworks, scopedName, stackLabels } from './names.js'
 import { routeLabel } from './routes.js'
 import { mountsOf } from './volumes.js'
 
@@ -49,6 +50,7 @@ export function serviceSpec(key: string, service: Service, scope: ServiceScope):
     Labels: stackLabels(scope.stack, {
       ...withSettingKeys('service', deploy.labels, service),
       ...portLabels(service),
+      ...containerNameLabels(key, service, scope),
       ...routeLabel(service, scope.secrets),
       [imageLabel]: image,
     }),
@@ -91,6 +93,18 @@ function networksOf(key: string, service: Service, scope: ServiceScope): NonNull
       // Keep docker's order, so that a stack deployed with either client is the same, and no task is replaced.
       .sort((a, b) => (a.Target < b.Target ? -1 : 1))
   )
+}
+
+/** Only on an external network can a second copy of the file have the name too. */
+function containerNameLabels(key: string, service: Service, { file, implied }: ServiceScope): Record<string, string> {
+  const { container_name: name, networks = {} } = service
+  if (name === undefined) return {}
+  const isShared = Object.keys(networks).some(
+    (network) =>
+      externalName(file.networks?.[network] ?? null, network) !== undefined &&
+      [key, ...implied.of(network, key)].includes(name),
+  )
+  return isShared ? { [containerNameLabel]: name } : {}
 }
 
 function priorityOf(attachment: NonNullable<Service['networks']>[string] | undefined): number {

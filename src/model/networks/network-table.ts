@@ -68,6 +68,10 @@ export interface NetworkService {
   sleep?: SleepState
   /** Absent if its tasks' rows say all about its names. */
   names?: ServiceNames
+  /** Absent outside stacks. */
+  stack?: string
+  /** A container name that another holder has on this network. Within the stack it still means this service. */
+  nameInStack?: string
 }
 
 export interface ServiceNames {

@@ -27223,6 +27223,12 @@ export namespace skep {
             /** NetworkService names. */
             names?: (skep.v1.ServiceNames.$Properties|null);
 
+            /** NetworkService stack. */
+            stack?: (string|null);
+
+            /** NetworkService nameInStack. */
+            nameInStack?: (string|null);
+
             /**
              * Creates a new NetworkService instance using the specified properties.
              * @param [properties] Properties to set
@@ -27293,6 +27299,12 @@ export namespace skep {
 
                 /** NetworkService names */
                 names?: (skep.v1.ServiceNames.$Properties|null);
+
+                /** NetworkService stack */
+                stack?: (string|null);
+
+                /** NetworkService nameInStack */
+                nameInStack?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -42032,12 +42032,26 @@ export const skep = $root.skep = (() => {
             NetworkService.prototype.http = null;
             NetworkService.prototype.sleep = null;
             NetworkService.prototype.names = null;
+            NetworkService.prototype.stack = null;
+            NetworkService.prototype.nameInStack = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(NetworkService.prototype, "_sleep", {
                 get: $util.oneOfGetter($oneOfFields = ["sleep"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(NetworkService.prototype, "_stack", {
+                get: $util.oneOfGetter($oneOfFields = ["stack"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(NetworkService.prototype, "_nameInStack", {
+                get: $util.oneOfGetter($oneOfFields = ["nameInStack"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -42080,6 +42094,10 @@ export const skep = $root.skep = (() => {
                     writer.uint32(98).string(message.sleep);
                 if (message.names != null)
                     $root.skep.v1.ServiceNames.encode(message.names, writer.uint32(162).fork(), _depth + 1).ldelim();
+                if (message.stack != null)
+                    writer.uint32(170).string(message.stack);
+                if (message.nameInStack != null)
+                    writer.uint32(178).string(message.nameInStack);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -42223,6 +42241,20 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.names = $root.skep.v1.ServiceNames.decode(reader, reader.size(), $undefined, _depth + 1, message.names);
+                            continue;
+                        }
+                    case 21: {
+                            if (wireType !== 2)
+                                break;
+                            message.stack = reader.stringVerify();
+                            message._stack = "stack";
+                            continue;
+                        }
+                    case 22: {
+                            if (wireType !== 2)
+                                break;
+                            message.nameInStack = reader.stringVerify();
+                            message._nameInStack = "nameInStack";
                             continue;
                         }
                     }

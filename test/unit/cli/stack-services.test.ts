@@ -179,7 +179,6 @@ services:
     assert.equal(code, 0)
     assert.deepEqual(stderr.trim().split(/\n+/), [
       'Ignoring unsupported options: attach, develop, networks.priority, pid: service:db, storage_opt',
-      'Ignoring deprecated options: container_name',
       'networks.priority: a task joins all of its networks before it starts: use gw_priority for the default gateway',
       'pid: service:db: tasks of two services may be on different nodes: run both programs in one service',
       "storage_opt: nodes do not limit a container's own files: put them on a tmpfs mount with a size",
@@ -213,6 +212,20 @@ networks: {front: {}, back: {}}
       stderr,
       /^links: other cannot have the name database for cache, because another service has it on network back/m,
     )
+  })
+
+  it('call a key ignored only where it has no effect', async () => {
+    const { stderr, services } = await deploy(`
+services:
+  web: {image: x, container_name: shop-web, mac_address: "02:42:ac:11:00:02", networks: {default: {priority: 5}, host: {}}}
+  db: {image: x, container_name: web}
+networks: {host: {external: true}}
+`)
+    assert.match(stderr, /^Ignoring unsupported options: container_name: web\n/)
+    assert.doesNotMatch(stderr, /deprecated|priority|shop-web/)
+    // Only a service on an external network can meet another stack's.
+    const labels = services.map(({ Name, Labels }) => `${Name} ${Labels?.['compose.container-name']}`)
+    assert.deepEqual(labels.sort(), ['st_db undefined', 'st_web shop-web'])
   })
 
   it('have the volumes of other services', async () => {

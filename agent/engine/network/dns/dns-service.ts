@@ -235,8 +235,9 @@ export class DnsService implements SandboxWatcher, Disposable {
     return isSearch ? { kind: 'absent' } : found
   }
 
-  private overlayScopeOf(networkId: string): NameScope | undefined {
-    return this.deps.overlayNames.scopeOf(networkId) ?? this.deps.inherited?.overlayNames?.scopeOf(networkId)
+  private overlayScopeOf(networkId: string, asker?: string): NameScope | undefined {
+    const { overlayNames, inherited } = this.deps
+    return overlayNames.scopeOf(networkId, asker) ?? inherited?.overlayNames?.scopeOf(networkId, asker)
   }
 
   /** Whether the names of one of its networks are still unknown, because the previous daemon left none. */
@@ -286,11 +287,12 @@ export class DnsService implements SandboxWatcher, Disposable {
   }
 
   private scopesOf({ endpoints }: Client): NameScope[] {
-    return byPriority(endpoints).flatMap(({ networkId, networkName, links = {} }) => {
+    return byPriority(endpoints).flatMap(({ networkId, networkName, links = {}, ipv4Address, ipv6Address }) => {
       const network = this.deps.network(networkId)
       if (network && hasLocalNames(network))
         return [withLinks(localScope(networkName, this.deps.endpointsOf(networkId)), links)]
-      const scope = network?.driver === 'overlay' ? this.overlayScopeOf(networkId) : undefined
+      const scope =
+        network?.driver === 'overlay' ? this.overlayScopeOf(networkId, ipv4Address || ipv6Address) : undefined
       return scope ? [withLinks(scope, links)] : []
     })
   }

@@ -4,8 +4,8 @@ import type { NameScope } from './names.js'
 export interface OverlayNames {
   /** False after a start of the daemon, until the names of all networks are known. */
   readonly isComplete: boolean
-  /** Undefined for a network whose names are unknown. */
-  scopeOf(networkId: string): NameScope | undefined
+  /** Undefined for a network whose names are unknown. `asker` is the address of the container that asks. */
+  scopeOf(networkId: string, asker?: string): NameScope | undefined
   /** Sets the function to call after each change. */
   watch(onChange: () => void): void
   /** The names of these networks as a record for `encodeRecord`, for the time when the daemon is away. */

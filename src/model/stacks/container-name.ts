@@ -1,0 +1,12 @@
+import type { ServiceSpec } from '../service.js'
+
+/**
+ * The `container_name` of a service on an external network, which tells that name from its other aliases. It does not
+ * begin with `skep.`, because older managers refuse such a label from a deployer if they do not know it.
+ */
+export const containerNameLabel = 'compose.container-name'
+
+/** In lower case. */
+export function containerNameOf({ labels }: Pick<ServiceSpec, 'labels'>): string | undefined {
+  return labels[containerNameLabel]?.toLowerCase()
+}
