@@ -216,7 +216,7 @@ class ChangeWriter {
       return this.recordService('update', rollBackService(tx, old, origin), old)
     const spec = withFileIds(tx, given)
     const id = old?.id ?? deployment.newServiceIds.get(spec.name) ?? (this.ids.objectId() as ServiceId)
-    const next = old ? this.withKeptParts(withFollowedDigest(spec, old.spec, origin.actor), old.spec) : spec
+    const next = old ? this.withKeptParts(withFollowedDigest(spec, old, origin.actor), old.spec) : spec
     recordPresentVolumes(
       tx,
       deployment.presentVolumes.filter(({ serviceId }) => serviceId === id),

@@ -1,6 +1,6 @@
 import { compileTemplate } from '#base/template/template.js'
 import type { Node } from '#model/node.js'
-import { pinnedIdsOf } from '#model/images/pinned-image.js'
+import { listPinnedBuilds, pinnedIdsOf } from '#model/images/pinned-image.js'
 import { isUpdateOver, type ServiceSpec, type TaskSpec } from '#model/service.js'
 import type { ServiceNeeds, VolumeProtection } from '#model/services/service-needs.js'
 import { isPlaced } from '#model/task.js'
@@ -39,7 +39,7 @@ export function serviceNeeds(tx: ReadTx, node: Node, volumes: readonly string[])
     for (const one of previousSpec ? [spec, previousSpec] : [spec]) {
       const { image, mounts = [] } = one.task.container ?? {}
       if (image !== undefined && (one === spec || isOpen)) images.add(image)
-      for (const id of pinnedIdsOf(one.task)) images.add(id)
+      for (const { id } of listPinnedBuilds(one)) images.add(id)
       for (const { type, source } of mounts) {
         if (type === 'image') images.add(source)
         if (type !== 'volume') continue
@@ -50,7 +50,7 @@ export function serviceNeeds(tx: ReadTx, node: Node, volumes: readonly string[])
       }
     }
   }
-  for (const { spec } of keptServices(tx)) for (const id of pinnedIdsOf(spec.task)) images.add(id)
+  for (const { spec } of keptServices(tx)) for (const { id } of listPinnedBuilds(spec)) images.add(id)
   for (const image of preStartImages(tx)) images.add(image)
   // After several updates that did not finish, a task may be older than both specs.
   for (const task of tx.tasksByNode(node.id))
@@ -89,7 +89,8 @@ export function cleanupNeeds(tx: ReadTx, node: Node): ServiceNeeds {
 
 /** A `pre_start` runs again with each update, and its job is gone in between. Rollbacks skip it. */
 function preStartImages(tx: ReadTx): string[] {
-  return tx.list('service').flatMap(({ spec }) => spec.before?.preStart.flatMap(({ image }) => image || []) ?? [])
+  const hooks = tx.list('service').flatMap(({ spec }) => spec.before?.preStart ?? [])
+  return hooks.flatMap(({ image, fixedImage }) => fixedImage?.builds.map(({ id }) => id) ?? (image || []))
 }
 
 function imagesOf(spec: TaskSpec): string[] {

@@ -2,7 +2,7 @@ import { alignedDelayMs } from '#base/clock.js'
 import { kindOf } from '#base/errors.js'
 import { diskObstacleOf, Availability, NodeRole, nodeName, type Node } from '#model/node.js'
 import { serviceSubject, type Fault } from '#model/monitoring/problem.js'
-import { pinnedIdsOf, type KeepImageRequest } from '#model/images/pinned-image.js'
+import { listPinnedBuilds, type KeepImageRequest } from '#model/images/pinned-image.js'
 import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { Service } from '#model/service.js'
@@ -205,8 +205,8 @@ function listNeeded(tx: ReadTx, known: ReadonlyMap<string, Needed>): Map<string,
 }
 
 function requestsOf({ spec, previousSpec }: Pick<Service, 'spec' | 'previousSpec'>): KeepImageRequest[] {
-  return [spec, ...(previousSpec ? [previousSpec] : [])].flatMap(({ task }) =>
-    pinnedIdsOf(task).map((id) => ({ id, name: task.container?.image ?? '', service: spec.name })),
+  return [spec, ...(previousSpec ? [previousSpec] : [])].flatMap((one) =>
+    listPinnedBuilds(one).map((build) => ({ ...build, service: spec.name })),
   )
 }
 

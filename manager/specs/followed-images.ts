@@ -34,10 +34,16 @@ export function failedDigestsAfter(present: Service, next: ServiceSpec, actor: A
 
 /**
  * A commit leaves the digest to the following of the image, as long as the tag is the same. Its own look-up of the tag
- * could bring a digest that has failed, or one at a time that the user has not chosen.
+ * could bring a digest that has failed, or one at a time that the user has not chosen. Other services get the digest
+ * that the commit has looked up, unless that has failed.
  */
-export function withFollowedDigest(spec: ServiceSpec, old: ServiceSpec, actor: Actor): ServiceSpec {
-  if (!isGitFollower(actor) || !deploysNewImages(spec)) return spec
+export function withFollowedDigest(
+  spec: ServiceSpec,
+  { spec: old, failedDigests }: Service,
+  actor: Actor,
+): ServiceSpec {
+  const hasFailed = failedDigests?.digests.includes(digestOfSpec(spec)) === true
+  if (!isGitFollower(actor) || !(deploysNewImages(spec) || hasFailed)) return spec
   const tag = followedTagOf(spec)
   return tag !== undefined && tag === followedTagOf(old) ? withImage(spec, old.task.container?.image ?? tag) : spec
 }

@@ -16,7 +16,7 @@ export interface Changes {
   RolledBackServices?: string[]
   /** The entries of `Services` that keep their build although their tasks are replaced by force. */
   RestartedServices?: string[]
-  /** Only for a plan: images for which their planned builds stand, tagged `TAG.skep-plan`. */
+  /** Only for a plan: images for which a daemon of 0.4.0 takes the builds that are tagged `TAG.skep-plan`. */
   PlannedImages?: string[]
   /** Credentials for the services' images, by the services' names, as in `X-Registry-Auth`. */
   RegistryAuth?: Record<string, string>

@@ -1,4 +1,5 @@
 import { invalid, StatusError } from '#base/errors.js'
+import { pinnedImage } from './images/pinned-image.js'
 import * as json from './schema/json-check.js'
 import type { Canary } from './services/canary.js'
 import { containerHook } from './containers/container-extensions.js'
@@ -287,6 +288,8 @@ const preStartHook = message('PreStartHook', {
   image: field(6, 'Image', text),
   /** Run it as many times as the service has replicas. */
   perReplica: field(7, 'PerReplica', flag),
+  /** The build that `image` means, if the stack has built it. */
+  fixedImage: optional(8, 'FixedImage', pinnedImage),
 })
 export interface PreStartHook extends ModelOf<typeof preStartHook.fields> {}
 

@@ -1,4 +1,6 @@
 import type { CompletedSpec, ImageIntent, ServiceImagesBackend } from '#api/services/image-backend.js'
+import { conflict, invalid } from '#base/errors.js'
+import { shortId } from '#base/short-id.js'
 import { isDigest } from '#engine/image/descriptor.js'
 import { withNetworkIds } from '#manager/specs/networks.js'
 import { withFileIds } from '#manager/store/resolve.js'
@@ -6,11 +8,18 @@ import type { ReadTx } from '#manager/store/store.js'
 import { deepEqual, taskSpecsEqual, withoutCredentials } from '#model/schema/equality.js'
 import { splitReference } from '#model/images/image-reference.js'
 import { nodeName } from '#model/node.js'
-import { buildFor, isSameImageName, withPinnedImage, type PinnedImage } from '#model/images/pinned-image.js'
-import type { Service, ServiceSpec } from '#model/service.js'
+import {
+  buildFor,
+  isSameImageName,
+  withHookImage,
+  withPinnedImage,
+  type PinnedImage,
+} from '#model/images/pinned-image.js'
+import type { PreStartHook, Service, ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { ImageFinder, type FoundImage, type ImageFinderDeps, type ImageSearch } from './image-finder.js'
 import { eligibleNodes, listNodes, shortIdOf, warnOfUnservedNodes } from './image-warnings.js'
+import { findRunningBuild, findShadowedBuild, isBuiltByStackOf, withBuildInputs } from './stack-builds.js'
 
 /** One write of a service. `current` is its pinned image, unless the name of the image changes. */
 interface Write {
@@ -37,7 +46,8 @@ interface Choice {
 /**
  * Decides which bytes a service runs if the client has sent no digest. No registry is asked: an image counts as in none
  * if it was neither pulled nor pushed under its name. The name means the image that a manager has tagged last. Tags of
- * workers do not count, or any worker could have its own program run with the secrets of a service.
+ * workers do not count, or any worker could have its own program run with the secrets of a service. A deployment that has
+ * built the image sends its id, and no tag is looked up.
  */
 export class ImagePinner implements ServiceImagesBackend {
   private readonly finder: ImageFinder
@@ -51,8 +61,44 @@ export class ImagePinner implements ServiceImagesBackend {
   }
 
   async pin(sent: ServiceSpec, stored: Service | undefined, intent: ImageIntent): Promise<CompletedSpec> {
+    const given = (intent.isRollback && stored?.previousSpec) || sent
+    const { spec: pinned, warnings, notices } = await this.pinTask(given, stored, intent)
+    const spec = withBuildInputs(pinned, stored?.spec, given.task.container?.fixedImage?.wantedId !== undefined)
+    if (!spec.before) return { spec, warnings, notices }
+    const preStart: PreStartHook[] = []
+    for (const hook of spec.before.preStart) {
+      const choice = await this.pinHook(spec, hook, stored, intent)
+      preStart.push(withHookImage(hook, choice.pinned))
+      warnings.push(...choice.warnings)
+    }
+    return { spec: { ...spec, before: { ...spec.before, preStart } }, warnings: [...new Set(warnings)], notices }
+  }
+
+  /** A hook's own image is pinned on request, and then treated as if it were the service's. */
+  private async pinHook(
+    spec: ServiceSpec,
+    { image, fixedImage: given }: PreStartHook,
+    stored: Service | undefined,
+    { isRollback, keepsImage = false }: ImageIntent,
+  ): Promise<Choice> {
+    const pinOf = (one: ServiceSpec | undefined): PinnedImage | undefined =>
+      one?.before?.preStart.find((hook) => isSameImageName(hook.image, image))?.fixedImage
+    if (image === '' || hasImageName(spec, image) || !(given ?? pinOf(stored?.spec))) return { warnings: [] }
+    const asService = (one: ServiceSpec, pinned = pinOf(one)): ServiceSpec => {
+      const container = one.task.container && { ...one.task.container, image, pullPolicy: '' as const }
+      return { ...one, task: withPinnedImage({ ...one.task, ...(container && { container }) }, pinned) }
+    }
+    const before = stored && {
+      ...stored,
+      spec: asService(stored.spec),
+      ...(stored.previousSpec && { previousSpec: asService(stored.previousSpec) }),
+    }
+    const result = await this.pinTask(asService(spec, given), before, { wasLookedUp: false, isRollback, keepsImage })
+    return { pinned: result.spec.task.container?.fixedImage, warnings: result.warnings }
+  }
+
+  private async pinTask(spec: ServiceSpec, stored: Service | undefined, intent: ImageIntent): Promise<CompletedSpec> {
     const { wasLookedUp, skipsLookUp = false, isRollback, keepsImage = false } = intent
-    const spec = (isRollback && stored?.previousSpec) || sent
     const { container } = spec.task
     if (!container) return { spec, warnings: [], notices: [] }
     const { image, fixedImage: given } = container
@@ -84,10 +130,13 @@ export class ImagePinner implements ServiceImagesBackend {
       const warning = `${spec.name} no longer runs the pinned build of image ${image}: its pull policy is "always"`
       return { warnings: current ? [warning] : [] }
     }
+    const wantedId = spec.task.container?.fixedImage?.wantedId
+    if (wantedId !== undefined) return this.pinById(write, wantedId)
+    const { view } = this.deps.manager()
     const here = this.deps.findHere(source)
     if (hasImageName(stored?.spec, image) && !wantsLatest) {
       const choice = await this.keepPin(write, current)
-      if (current && here && isNewsTo(write, here, current))
+      if (current && here && isNewsTo(write, here, current) && !findShadowedBuild(view, spec, here))
         choice.warnings.push(
           `${spec.name} keeps build ${shortIdOf(current)} of image ${image}, and this host has a newer one: roll it out with "skep service update --image ${image} ${spec.name}"`,
         )
@@ -96,6 +145,8 @@ export class ImagePinner implements ServiceImagesBackend {
     if (here?.isInRegistry && !current && !wantsLatest) return { warnings: [] }
     const { found, silent } = await this.search(source)
     const [newest] = found
+    const own = newest && findShadowedBuild(view, spec, newest)
+    if (own && !isSameBuild(current ?? own, newest)) return this.passOverOtherStack(write, current ?? own, newest)
     const choice = await (current ? this.renewPin(write, current, newest) : this.chooseFirstPin(write, newest))
     if (current && silent.length > 0)
       choice.warnings.push(
@@ -104,9 +155,32 @@ export class ImagePinner implements ServiceImagesBackend {
     return choice
   }
 
+  /** The build has to have a tag in the image's repository. Otherwise a grant for one name would cover every image. */
+  private async pinById(write: Write, id: string): Promise<Choice> {
+    const { spec, image, current } = write
+    if (!isDigest(id)) throw invalid(`FixedImage.WantedID of ${spec.name} must be "sha256:" and 64 hex digits`)
+    const name = `${splitReference(image).name}@${id}`
+    const running = findRunningBuild(this.deps.manager().view, spec, id)
+    const build = running ?? this.deps.findHere(name) ?? (await this.finder.askManagers(name)).found[0]
+    if (!build)
+      throw conflict(`no manager has build ${shortId(id)} of image ${image}, which ${spec.name} needs. Build it again`)
+    const { builds, taggedAtMs } = build
+    const pinned = current && isSameBuild(build, current) ? current : { builds, taggedAtMs, isOwnBuild: true }
+    return this.keepPin(write, pinned, build !== running)
+  }
+
+  private async passOverOtherStack(write: Write, own: PinnedImage, { node }: FoundImage): Promise<Choice> {
+    const { spec, image } = write
+    const choice = await this.keepPin(write, own)
+    choice.warnings.push(
+      `${spec.name} runs its stack's build ${shortIdOf(own)} of image ${image}, because another stack has built the newest one. To run that one, use "skep tag ${image} ${image}" on ${nodeName(node)} and try again`,
+    )
+    return choice
+  }
+
   /** For a service whose image is pinned already, under the same name. */
   private async renewPin(write: Write, current: PinnedImage, newest: FoundImage | undefined): Promise<Choice> {
-    if (!newest || isSameBuild(newest, current)) return this.keepPin(write, current, newest)
+    if (!newest || isSameBuild(newest, current)) return this.keepPin(write, current, newest !== undefined)
     const { spec, image, stored, asksForLatest } = write
     const isWithdrawn = !asksForLatest && stored !== undefined && wasWithdrawn(this.deps.manager().view, stored, newest)
     const isNewer = newest.taggedAtMs > current.taggedAtMs
@@ -142,18 +216,19 @@ export class ImagePinner implements ServiceImagesBackend {
     return { pinned: staysUnpinned ? undefined : this.pinTo(write, build).pinned, warnings: [warning] }
   }
 
-  private pinTo({ image, source, wasLookedUp }: Write, { builds, taggedAtMs, node }: FoundImage): Choice {
-    const pinned = { builds, taggedAtMs }
+  private pinTo({ spec, image, source, wasLookedUp }: Write, found: FoundImage): Choice {
+    const { builds, taggedAtMs, node } = found
+    const pinned = { builds, taggedAtMs, ...(isBuiltByStackOf(spec, found) && { isOwnBuild: true }) }
     const here = this.deps.findHere(source)
     const isWorthSaying = wasLookedUp || !here || !isSameBuild(here, pinned)
     const notice = `image ${image} is pinned to build ${shortIdOf(pinned)} of ${nodeName(node)}: nodes get it from each other, and all run the same`
     return { pinned, warnings: [], notices: isWorthSaying ? [notice] : [] }
   }
 
-  /** Warns if the image is lost. `known` is a copy that was found already. */
-  private async keepPin({ spec, image }: Write, pinned: PinnedImage | undefined, known?: FoundImage): Promise<Choice> {
+  /** Warns if the image is lost. With `isFound`, a node is known to have it. */
+  private async keepPin({ spec, image }: Write, pinned: PinnedImage | undefined, isFound = false): Promise<Choice> {
     const id = pinned?.builds[0]?.id
-    if (!pinned || id === undefined || known || this.deps.findHere(id)) return { pinned, warnings: [] }
+    if (!pinned || id === undefined || isFound || this.deps.findHere(id)) return { pinned, warnings: [] }
     const { managers, workers, isEveryNode } = this.finder.listReachable()
     const answers = [...managers, ...workers].map(async (node) => {
       if ((await this.finder.askAll([node], id)).found.length === 0) throw new Error('the node lacks the image')

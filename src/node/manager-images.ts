@@ -4,6 +4,7 @@ import { unavailable } from '#base/errors.js'
 import type { ImageStore } from '#engine/image/image-store.js'
 import { isImageReference, parseReference } from '#model/images/image-reference.js'
 import { buildFor } from '#model/images/pinned-image.js'
+import { builderOfName } from '#model/images/planned-build.js'
 import { NodeRole, NodeState, type Node } from '#model/node.js'
 import { ImageFinder, type FoundImage, type ImageFinderDeps } from './image-finder.js'
 import { listNodes } from './image-warnings.js'
@@ -52,20 +53,21 @@ export class ManagerImages implements ManagerImagesBackend {
     if (id === undefined || id === buildFor(this.deps.findHere(name), platform)?.id) return
     await this.deps.fetch(id, name, signal)
     // The original stays the newest, because only it has the other platforms and the attestations.
-    await this.deps.store.setName(parseReference(name), id, newest.taggedAtMs - 1)
+    await this.deps.store.setName(parseReference(name), id, newest.taggedAtMs - 1, newest.builder)
   }
 
   private async find(name: string, search: HolderSearch, signal?: AbortSignal): Promise<FoundImage[]> {
     const { clock } = this.deps
-    // An id means the same image everywhere.
-    if (!this.deps.isManager() || (isId(name) && this.deps.findHere(name))) return []
+    // An id means the same image everywhere, and so does the temporary name of a deployment's build.
+    const isUnique = isId(name) || builderOfName(name) !== undefined
+    if (!this.deps.isManager() || (isUnique && this.deps.findHere(name))) return []
     const deadlineMs = clock.monotonicMs() + silentWaitMs
     for (;;) {
       const { found, silent } = await this.finder.askManagers(name)
       const [newest] = found
       const isOfRegistry = newest?.isInRegistry && this.deps.findHere(name)?.isInRegistry !== false
       if (isOfRegistry && !search.withRegistryImages) return []
-      if (!search.mustBeSure || (newest && (isId(name) || name.includes('@')))) return found
+      if (!search.mustBeSure || (newest && (isUnique || name.includes('@')))) return found
       const doubtful = [...silent, ...this.listDownSince(newest?.taggedAtMs ?? 0)]
       if (doubtful.length === 0) return found
       // After an election, the state of a manager that is up is unknown for a moment.

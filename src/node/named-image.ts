@@ -3,7 +3,7 @@ import type { ImageRecord } from '#engine/image/image-record.js'
 import { tagTimeOf, type ImageStore } from '#engine/image/image-store.js'
 import { isLocalImage } from '#engine/image/local-image.js'
 import type { NamedImage } from '#model/images/pinned-image.js'
-import { parseReference } from '#model/images/image-reference.js'
+import { canonicalName, parseReference, withDefaultTag } from '#model/images/image-reference.js'
 
 /** Undefined if this host has no such image, or the name is malformed. */
 export function findNamedImage(store: ImageStore, name: string): NamedImage | undefined {
@@ -20,9 +20,11 @@ export function findNamedImage(store: ImageStore, name: string): NamedImage | un
     .map((one) => ({ platform: formatPlatform(one.platform), id: one.record.id }))
     // A node takes the first build of its architecture, and every CPU runs the lowest variant.
     .sort((a, b) => (a.platform < b.platform ? -1 : 1))
+  const builder = isId ? undefined : record.tagBuilders?.[canonicalName(withDefaultTag(parseReference(name)))]
   return {
     builds,
     taggedAtMs: Math.floor(isId ? (record.taggedAtMs ?? record.addedAtMs) : tagTimeOf(record, parseReference(name))),
     isInRegistry: !isLocalImage(store, name),
+    ...(builder !== undefined && { builder }),
   }
 }

@@ -4,6 +4,7 @@ import type { ImageUser, ImageUsers } from './image-record.js'
 import { deleteAncestors, deleteRecord, imageUsers, untag } from './image-remove.js'
 import type { ImageStore } from './image-store.js'
 import { createdMs, isBuildKitStep, type ImageFilters } from './image-view.js'
+import { awaitsDeployment } from './service-images.js'
 import {
   canonicalName,
   parseReference,
@@ -37,7 +38,7 @@ export async function pruneImages(
     if (createdMs(record) > untilMs || !filters.labels('label', labels)) continue
     if (filters.has('label!') && filters.labels('label!', labels)) continue
     const names = store.namesOf(record.id)
-    if (danglingOnly && names.length > 0) continue
+    if ((danglingOnly && names.length > 0) || awaitsDeployment(store, record, names)) continue
     const using = imageUsers(store, users, record)
     if (using.length > 0) {
       for (const name of unusedNames(names, using)) await untag(store, record.id, name, removed)

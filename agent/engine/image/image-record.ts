@@ -22,6 +22,8 @@ export interface ImageRecord {
   taggedAtMs?: number
   /** When it got each of its tags, by full name. An image that an older release has tagged has only `taggedAtMs`. */
   tagTimesMs?: Record<string, number>
+  /** For the tags that the deployment of a stack has given it, by full name: the `builderIdOf` that stack. */
+  tagBuilders?: Record<string, string>
   /** The latest builds that had it as their result, by the clients' references. */
   builds?: { ref: string; startedMs: number }[]
   /** Set if the image came for services, and no user has asked for it. See `service-images.ts`. */

@@ -317,8 +317,8 @@ export class ImageStore {
       if (this.names.get(canonicalName(withDefaultTag(name))) !== target) await this.setName(name, target)
   }
 
-  /** Makes a name lead to an image, given by its id, or to an index, given by its digest. */
-  async setName(reference: Reference, target: Digest, atMs = this.clock.nowMs()): Promise<void> {
+  /** Makes a name lead to an image, given by its id, or to an index, given by its digest. For `builder`, see `tagBuilders`. */
+  async setName(reference: Reference, target: Digest, atMs = this.clock.nowMs(), builder?: string): Promise<void> {
     const name = canonicalName(withDefaultTag(reference))
     const record = this.imageAt(target)
     if (!record) throw notFound(`No such image: ${target}`)
@@ -332,6 +332,10 @@ export class ImageStore {
       const times = tags.map((tag) => [canonicalName(tag), tagTimeOf(record, tag)] as const)
       const tagTimesMs = { ...Object.fromEntries(times), [name]: atMs }
       const tagged: ImageRecord = { ...record, taggedAtMs: this.clock.nowMs(), tagTimesMs }
+      const builders = Object.entries(record.tagBuilders ?? {}).filter(([tag]) => tag !== name && tag in tagTimesMs)
+      if (builder !== undefined) builders.push([name, builder])
+      if (builders.length > 0) tagged.tagBuilders = Object.fromEntries(builders)
+      else delete tagged.tagBuilders
       this.records.set(record.id, tagged)
       this.indexes.refresh()
       writes.push(this.imageBucket.put(record.id, tagged))

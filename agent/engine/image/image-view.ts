@@ -116,8 +116,8 @@ function summaryOf(
 }
 
 /** The index that an image is seen as, or else its manifest. */
-function descriptorOf(store: ImageStore, record: ImageRecord): Descriptor {
-  const { mediaType, digest, size } = store.indexes.get(store.target(record.id))?.descriptor ?? record.manifest
+function descriptorOf(store: ImageStore, record: ImageRecord, ref: string = record.id): Descriptor {
+  const { mediaType, digest, size } = store.indexes.get(store.target(ref))?.descriptor ?? record.manifest
   return { mediaType, digest, size }
 }
 
@@ -250,7 +250,7 @@ export async function inspectImage(store: ImageStore, ref: string, platform?: st
     Metadata: { LastTagTime: record.taggedAtMs === undefined ? zeroTime : rfc3339(record.taggedAtMs) },
     Descriptor:
       platform === undefined
-        ? descriptorOf(store, record)
+        ? descriptorOf(store, record, ref)
         : {
             mediaType: record.manifest.mediaType,
             digest: record.manifest.digest,

@@ -19,11 +19,11 @@ import type { ImageStore } from './image-store.js'
 import { imageBytes, imageHistory, inspectImage, listImages, manifestsOf, type ImageFilters } from './image-view.js'
 import { download } from './import-url.js'
 import type { Progress } from './progress.js'
-import { markForServices, newServiceMark } from './service-images.js'
+import { isServiceTag, markForServices, newServiceMark, removeTemporaryName } from './service-images.js'
 import { familiarName, parseReference, referenceOf } from '#model/images/image-reference.js'
 import { Proxies } from '#registry/proxies.js'
 import { isSameImageName } from '#model/images/pinned-image.js'
-import { plannedNameOf } from '#model/images/planned-build.js'
+import { builderOfName, plannedNameOf } from '#model/images/planned-build.js'
 import { withoutPadding } from './archive-padding.js'
 
 /** A container's changes, from which an image is created. */
@@ -103,9 +103,11 @@ export class Images {
     const { id } = this.store.find(ref)
     const name = referenceOf(repo, tag)
     const isApproval = isSameImageName(ref, plannedNameOf(familiarName(name)))
-    // A planned build that gets its name is like one that was built under it.
-    if (isApproval) markForServices(this.store, [id], newServiceMark(this.store, [name], true))
-    await this.store.setName(name, this.store.target(ref))
+    const builder = builderOfName(ref)
+    // A deployment's build that gets its name is like one that was built under it.
+    if (isApproval || (builder !== undefined && isServiceTag(this.store, ref)))
+      markForServices(this.store, [id], newServiceMark(this.store, [name], true))
+    await this.store.setName(name, this.store.target(ref), this.store.clock.nowMs(), builder)
     if (isApproval) await this.store.removeName(parseReference(ref))
     this.store.emit('tag', id, { name: familiarName(name) })
   }
@@ -123,6 +125,7 @@ export class Images {
     options: { force: boolean; prune: boolean; platforms?: string[] },
     kept: ReadonlyMap<string, string> = new Map(),
   ): Promise<ImageDeleteResponseItem[]> {
+    if (builderOfName(ref) !== undefined) return removeTemporaryName(this.store, ref)
     const users = withKeptImages(this.users, kept)
     const { platforms = [] } = options
     if (platforms.length === 0) return removeImage(this.store, users, ref, options)

@@ -1,7 +1,10 @@
-import { canonicalName, type Reference } from '#model/images/image-reference.js'
+import type { ImageDeleteResponseItem } from '#model/engine-api/image.js'
+import { canonicalName, parseReference, type Reference } from '#model/images/image-reference.js'
+import { builderOfName } from '#model/images/planned-build.js'
 import type { Digest } from './descriptor.js'
 import type { ImageRecord, ServiceMark } from './image-record.js'
-import type { ImageStore } from './image-store.js'
+import { untag } from './image-remove.js'
+import { tagTimeOf, type ImageStore } from './image-store.js'
 
 /*
  * An image that a pull or build brings for services gets a mark, and the automatic cleanup removes no other. It loses the
@@ -40,6 +43,30 @@ export async function keepForUser(store: ImageStore, ids: Iterable<Digest>): Pro
   const marked = [...ids].filter((id) => store.byId(id)?.forServices)
   for (const id of marked) store.setServiceMark(id, undefined)
   if (marked.length > 0) await store.save()
+}
+
+/** Whether the image has got this tag for services. */
+export function isServiceTag(store: ImageStore, ref: string): boolean {
+  return store.find(ref).forServices?.tags.includes(canonicalName(parseReference(ref))) === true
+}
+
+/** The image stays even without a name, because a service has just got its id, and another build may have its tag. */
+export async function removeTemporaryName(store: ImageStore, ref: string): Promise<ImageDeleteResponseItem[]> {
+  const { id, forServices: mark } = store.find(ref)
+  const name = parseReference(ref)
+  const removed: ImageDeleteResponseItem[] = []
+  if (mark) store.setServiceMark(id, { ...mark, tags: mark.tags.filter((tag) => tag !== canonicalName(name)) })
+  await untag(store, id, name, removed)
+  return removed
+}
+
+/** An older temporary name is from a deployment that was killed, or from a plan that nobody has approved. */
+const deploymentMaxMs = 60 * 60_000
+
+/** Whether a deployment has built the image, and may be about to give it to services. */
+export function awaitsDeployment(store: ImageStore, record: ImageRecord, names: readonly Reference[]): boolean {
+  const sinceMs = store.clock.nowMs() - deploymentMaxMs
+  return names.some((name) => builderOfName(canonicalName(name)) !== undefined && tagTimeOf(record, name) > sinceMs)
 }
 
 interface UnusedImageRules {
@@ -86,7 +113,7 @@ function isRemovable(store: ImageStore, record: ImageRecord, rules: UnusedImageR
   const { id, forServices: mark, taggedAtMs = 0 } = record
   if (!mark || store.isPinned(id) || rules.hasContainer(id)) return false
   const tags = tagsIn(store.namesOf(id))
-  if (tags.some((tag) => !mark.tags.includes(tag))) return false
+  if (tags.some((tag) => !mark.tags.includes(tag) && builderOfName(tag) === undefined)) return false
   return (
     Math.max(mark.usedAtMs, taggedAtMs) <= (mark.isBuilt && tags.length > 0 ? rules.taggedBuildsUntilMs : rules.untilMs)
   )

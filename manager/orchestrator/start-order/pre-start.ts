@@ -18,12 +18,17 @@ export function hookOf(job: Service, service: Service): number | undefined {
 }
 
 /** The service's pinned image does not hold for a hook with another image. */
-function withImage(container: ContainerSpec, image: string): ContainerSpec {
+function withImage(container: ContainerSpec, { image, fixedImage }: PreStartHook): ContainerSpec {
   if (image === '') return container
   if (isSameImageName(image, container.image)) return { ...container, image }
   const { fixedImage: _pin, registryAuth: _login, ...others } = container
   const registryAuth = loginFor(container, image)
-  return { ...others, image, ...(registryAuth !== undefined && { registryAuth }) }
+  return {
+    ...others,
+    image,
+    ...(fixedImage && { fixedImage, pullPolicy: '' }),
+    ...(registryAuth !== undefined && { registryAuth }),
+  }
 }
 
 /** A job with the settings of the service's tasks, and the command of one hook. */
@@ -52,7 +57,7 @@ export function commandTask(spec: TaskSpec, hook: PreStartHook): TaskSpec {
     ...jobResources(spec),
     ...(container && {
       container: {
-        ...withImage(container, hook.image),
+        ...withImage(container, hook),
         args: hook.command.length > 0 ? hook.command : container.args,
         env: [...container.env, ...hook.env],
         user: hook.user || container.user,

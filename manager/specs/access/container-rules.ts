@@ -1,4 +1,5 @@
 import { defaultCapabilities } from '#model/containers/capabilities.js'
+import type { PinnedImage } from '#model/images/pinned-image.js'
 import type { ContainerHook } from '#model/containers/container-extensions.js'
 import type { ContainerSpec, FileReference, MountSpec } from '#model/containers/container-spec.js'
 import { labelsOn } from './labels.js'
@@ -73,12 +74,19 @@ function securityMode(option: string): Rule<string> {
   return (mode) => (mode === 'default' ? [] : [allow('SecurityOpt', option)])
 }
 
+/** The manager that takes a request replaces the client's value with a build of the image's repository. */
+export const pinnedImageRule = fields<PinnedImage>({
+  builds: each(fields({ platform: open, id: open })),
+  taggedAtMs: open,
+  wantedId: open,
+  isOwnBuild: open,
+})
+
 /** What a deployer needs for each field of a service's container. */
 export const containerRule = fields<ContainerSpec>(
   {
     image: checkedAbove,
-    // The manager that takes a request replaces the client's value with what the image's name means.
-    fixedImage: fields({ builds: each(fields({ platform: open, id: open })), taggedAtMs: open }),
+    fixedImage: pinnedImageRule,
     registryAuth: open,
     pullPolicy: open,
     labels: labelsOn('container'),

@@ -1,7 +1,7 @@
 import { chosenPort } from '#model/access/grant.js'
-import type { PortConfig, ServiceSpec, TaskSpec, UpdateConfig } from '#model/service.js'
+import type { PortConfig, PreStartHook, ServiceSpec, TaskSpec, UpdateConfig } from '#model/service.js'
 import { backedUpVolumes } from './backups.js'
-import { containerRule, hookRules } from './container-rules.js'
+import { containerRule, hookRules, pinnedImageRule } from './container-rules.js'
 import { labelsOn } from './labels.js'
 import { copiedVolumes, dependency, imageNeeds, sharedNetworks } from './references.js'
 import { allow, checkedAbove, closed, each, fields, only, onlyKeys, open } from './rules.js'
@@ -87,7 +87,12 @@ export const serviceRule = fields<ServiceSpec>({
   endpoint: fields({ mode: open, ports: each(portRule) }),
   before: fields({
     dependsOn: each(fields({ service: dependency, condition: open, restart: open, optional: open })),
-    preStart: each(fields({ ...hookRules, image: imageNeeds, perReplica: open })),
+    preStart: each(
+      fields<PreStartHook>(
+        { ...hookRules, image: checkedAbove, fixedImage: pinnedImageRule, perReplica: open },
+        ({ image, fixedImage }, context) => (image === '' ? [] : imageNeeds(image, context, fixedImage !== undefined)),
+      ),
+    ),
   }),
   hasEmptyPrivileges: open,
   omitsEmptyResources: open,

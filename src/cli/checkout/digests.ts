@@ -5,16 +5,29 @@ import { resolve } from 'node:path'
 import { invalid } from '#base/errors.js'
 import { TarType } from '#base/tar/header.js'
 import type { DataObject } from '#compose/specification.js'
+import { imageRepositoryOf } from '#model/access/grant.js'
 import { splitReference } from '#model/images/image-reference.js'
+import { isSameImageName } from '#model/images/pinned-image.js'
 import { ignoreRulesOf, isRemote, textIfThere } from '../build/build-context.js'
 import { contextFiles } from '../build/context-files.js'
 import { buildOrder } from '../compose/build-order.js'
+import { imageName } from '../compose/names.js'
 import type { StackFile } from '../stack/load.js'
 
-export interface BuildInputs {
+/** The part of a build that the digest of a stack covers. A change of its form would deploy every followed stack again. */
+interface OwnInputs {
   digest: string
   /** The services whose images it may be built on. */
   bases: string[]
+}
+
+export interface BuildInputs extends OwnInputs {
+  /** The image's name, and those of `build.tags`. */
+  names: string[]
+  /** Also has the bases that it names by another of their names. */
+  allBases: string[]
+  /** Changes whenever the content behind its names may. For most builds it is `digest`. */
+  label: string
 }
 
 /** github.com/git-lfs/git-lfs, docs/spec.md */
@@ -46,9 +59,31 @@ export async function digestBuilds(file: StackFile, stack: string): Promise<Map<
     const bases = [...builds.keys()].filter(
       (other) => text.includes(`service:${other}`) || text.includes(splitReference(all[other]?.image ?? other).name),
     )
-    builds.set(key, { digest: digestOf([parts, bases.map((other) => builds.get(other)?.digest)]), bases })
+    const digest = digestOf([parts, bases.map((other) => builds.get(other)?.digest)])
+    const isNamed = (name: string): boolean => text.includes(imageRepositoryOf(name) ?? name)
+    const allBases = [...builds].flatMap(([other, { names }]) =>
+      bases.includes(other) || names.some(isNamed) ? other : [],
+    )
+    const names = [image ?? imageName({ name: stack.toLowerCase() }, key, {}), ...(build.tags ?? [])]
+    builds.set(key, { digest, bases, names, allBases, label: digest })
   }
+  for (const build of builds.values()) build.label = labelOf(build, builds)
   return builds
+}
+
+/** The labels of its bases have to be set. */
+function labelOf({ digest, bases, allBases, names }: BuildInputs, builds: ReadonlyMap<string, BuildInputs>): string {
+  const ofBases = allBases.flatMap((key) => {
+    const base = builds.get(key)
+    return !base || (bases.includes(key) && base.label === base.digest) ? [] : base.label
+  })
+  // Of several builds with one name, services get the last.
+  const ofRivals = [...builds.values()]
+    .filter((other) => other.names.some((one) => names.some((name) => isSameImageName(one, name))))
+    .map((other) => other.digest)
+  return ofBases.length === 0 && ofRivals.every((one) => one === digest)
+    ? digest
+    : digestOf([digest, ofBases, ofRivals])
 }
 
 /** The login for registries counts, because services keep the one that they were deployed with. */
@@ -61,7 +96,8 @@ export async function digestStack(
   const contents: unknown[] = []
   for (const objects of [secrets, configs])
     for (const key of Object.keys(objects).sort()) contents.push(await digestData(file, objects[key]))
-  return digestOf([services, networks, volumes, secrets, configs, contents, Object.fromEntries(builds), login])
+  const inputs = [...builds].map(([key, { digest, bases }]): [string, OwnInputs] => [key, { digest, bases }])
+  return digestOf([services, networks, volumes, secrets, configs, contents, Object.fromEntries(inputs), login])
 }
 
 async function digestContext(folder: string, dockerfile: string | undefined): Promise<string> {

@@ -16,6 +16,8 @@ export interface BuildOptions {
   push?: boolean
   arguments?: readonly string[]
   progress?: string
+  /** The tag that the build gets in place of its image's name. */
+  tag?: string
   /** Further flags of `skep build`. */
   more?: readonly string[]
 }
@@ -32,7 +34,7 @@ export async function buildService(
   if (!service || !build) return
   const { context: folder = '.', dockerfile_inline: inline } = build
   const words = [
-    ...each('--tag', imageName(project, name, service)),
+    ...each('--tag', options.tag ?? imageName(project, name, service)),
     ...(inline === undefined
       ? each('--file', dockerfilePath(folder, build.dockerfile ?? 'Dockerfile'))
       : ['--file', '-']),

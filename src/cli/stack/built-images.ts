@@ -1,18 +1,22 @@
 import { invalid } from '#base/errors.js'
-import { askForOwnImage, keepImage, keepsUnapprovedBuilds } from '#client/service-images.js'
+import { askForOwnImage, keepImage } from '#client/service-images.js'
 import type { Service } from '#compose/specification.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
-import type { ImageSummary } from '#model/engine-api/image.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { splitReference, withLatestTag } from '#model/images/image-reference.js'
 import { isSameImageName } from '#model/images/pinned-image.js'
-import { plannedNameOf } from '#model/images/planned-build.js'
 import type { StackFile } from './load.js'
-import { buildForPlan, type PlannedBuild } from './planned-builds.js'
-import { buildOrder, type BuildProject } from '../compose/build-order.js'
-import { buildService } from '../compose/build-service.js'
 import { imageName } from '../compose/names.js'
 import type { Context } from '../context.js'
+
+/** The content that a name stands for in one deployment. */
+export interface BuiltImage {
+  name: string
+  /** The image's id, or the digest of its index. */
+  id: string
+  /** Its names in registries, if it was pushed or pulled. */
+  repoDigests: readonly string[]
+}
 
 /** The file with an image for each service that only has `build`: the name that `skep compose build` gives it. */
 export function withImageNames(file: StackFile, stack: string): StackFile {
@@ -23,51 +27,46 @@ export function withImageNames(file: StackFile, stack: string): StackFile {
   return { ...file, services: Object.fromEntries(Object.entries(file.services).map(named)) }
 }
 
-/**
- * Builds the images of the services that have `build`, one after the other. With `needsApproval`, returns the builds that
- * have yet to get their names.
- */
-export async function buildImages(
-  context: Context,
-  file: StackFile,
-  stack: string,
-  { quiet, needsApproval }: { quiet: boolean; needsApproval: boolean },
-): Promise<PlannedBuild[]> {
-  const { services, disabled, environment, secrets = {} } = file
-  const project: BuildProject = { name: stack.toLowerCase(), services, disabled, environment, secrets }
-  if (needsApproval && Object.values(services).some(({ build }) => build)) {
-    if (await keepsUnapprovedBuilds(context.api)) return buildForPlan(context, project, quiet)
-    context.stderr.write(
-      'WARNING: this daemon tags the builds before the plan is approved, so "service update --force" would roll them out. Upgrade the managers\n',
-    )
-  }
-  for (const key of buildOrder(project, Object.keys(services)))
-    await buildService(context, project, key, { quiet, more: ['--for-services'] })
-  return []
+/** Throws `notFound` if the daemon has no image of that name. */
+export async function readBuiltImage({ api }: Context, name: string): Promise<BuiltImage> {
+  const { Id: id = '', Descriptor: { mediaType = '', digest = id } = {}, RepoDigests } = await api.images.inspect(name)
+  const isIndex = /\.(index|manifest\.list)\./.test(mediaType)
+  return { name, id: isIndex ? digest : id, repoDigests: RepoDigests ?? [] }
 }
 
-/** Makes the spec name the image that was just built, whatever a registry has under its tag. */
-export function useBuiltImage(
-  spec: ServiceSpec,
-  present: SwarmService | undefined,
-  images: readonly ImageSummary[],
-  planned: readonly PlannedBuild[],
-): void {
+/** Makes the spec name this content, whatever a registry or a manager has under its tag. */
+export function useBuiltImage(spec: ServiceSpec, present: SwarmService | undefined, built: BuiltImage): void {
   const container = spec.TaskTemplate?.ContainerSpec
   if (!container?.Image) return
   container.Image = withLatestTag(container.Image)
   if (container.Skep?.PullPolicy === 'always') delete container.Skep.PullPolicy
   const before = present?.Spec?.TaskTemplate?.ContainerSpec
   const { name } = splitReference(container.Image)
-  const tag = builtNameOf(container.Image, planned)
-  const pushed = images.find(({ RepoTags: tags }) => tags?.some((one) => isSameImageName(one, tag)))?.RepoDigests
-  const digests = (pushed ?? []).map(splitReference).filter((one) => isSameImageName(one.name, name))
+  const digests = built.repoDigests.map(splitReference).filter((one) => isSameImageName(one.name, name))
   const [first] = digests
-  // The daemon pins only an image that was never pushed, or the image of a service that has a pinned one.
-  if (!first || (before?.Skep?.FixedImage && isSameImageName(before.Image ?? '', container.Image))) askForOwnImage(spec)
+  // Nodes pull an image that was pushed, but a service that has a pinned one would restart for that.
+  if (!first || (before?.Skep?.FixedImage && isSameImageName(before.Image ?? '', container.Image)))
+    container.Skep = { ...container.Skep, FixedImage: { WantedID: built.id } }
   else if (digests.some(({ digest }) => before?.Image === `${container.Image}@${digest}`))
     keepImage(spec, present?.Spec)
   else container.Image = `${container.Image}@${first.digest}`
+}
+
+/** Gives the `pre_start` hooks their builds. With `isResolved`, one that has an earlier build gets the newest. */
+export function useBuildsInHooks(
+  spec: ServiceSpec,
+  present: SwarmService | undefined,
+  findBuild: (name: string) => BuiltImage | undefined,
+  isResolved: boolean,
+): void {
+  for (const hook of spec.Skep?.PreStart ?? []) {
+    const { Image: image } = hook
+    if (image === undefined) continue
+    const built = findBuild(image)
+    const hasBuild = present?.Spec?.Skep?.PreStart?.some((one) => one.FixedImage && one.Image === image)
+    if (built) hook.FixedImage = { WantedID: built.id }
+    else if (hasBuild && isResolved) hook.FixedImage = {}
+  }
 }
 
 /**
@@ -84,20 +83,12 @@ export function useEarlierBuild(spec: ServiceSpec, present: SwarmService | undef
 }
 
 /** Throws `invalid` unless the daemon has the images of all these services. */
-export async function checkBuilt(
-  { api }: Context,
-  specs: readonly ServiceSpec[],
-  planned: readonly PlannedBuild[],
-): Promise<void> {
+export async function checkBuilt({ api }: Context, specs: readonly ServiceSpec[]): Promise<void> {
   if (specs.length === 0) return
   const tags = (await api.images.list()).flatMap(({ RepoTags: names }) => names ?? [])
   for (const { Name: name = '', TaskTemplate: task } of specs) {
-    const image = builtNameOf(task?.ContainerSpec?.Image ?? '', planned)
+    const image = task?.ContainerSpec?.Image ?? ''
     if (!tags.includes(image) && !tags.some((tag) => isSameImageName(tag, image)))
       throw invalid(`service ${name} has no image yet: build it with --build`)
   }
-}
-
-function builtNameOf(image: string, planned: readonly PlannedBuild[]): string {
-  return planned.some((build) => isSameImageName(build.image, image)) ? plannedNameOf(image) : image
 }

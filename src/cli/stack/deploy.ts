@@ -1,24 +1,26 @@
 import { invalid, kindOf } from '#base/errors.js'
 import type { Changes } from '#client/plans.js'
 import { hasPinnedImage } from '#client/service-images.js'
+import type { ChangePlanJson } from '#model/stacks/change-plan.js'
 import { checkServiceCount } from '#model/stacks/stack.js'
 import type { Context } from '../context.js'
 import type { WaitFlags } from '../progress/wait-flags.js'
 import { applyChanges, printChanges, type Deployed } from './apply.js'
-import { readGitCommit } from './git-commit.js'
+import { StackBuilds } from './builds.js'
+import { withImageNames } from './built-images.js'
+import { warnOfFile } from './file-warnings.js'
 import type { StackFile } from './load.js'
 import { ofStack, scopedName } from './names.js'
 import { deployOneByOne } from './one-by-one/deploy.js'
-import { approveBuilds, type PlannedBuild } from './planned-builds.js'
 import { prepareStack, type ImageOptions, type PreparedStack } from './prepare.js'
 import { reviewChanges, showsPlan, type ReviewOptions } from './review.js'
 import { findProject } from './takeover/project.js'
 import { Takeover } from './takeover/take-over.js'
 
-export interface DeployOptions extends Omit<ImageOptions, 'needsApproval' | 'ifPlan' | 'findProject'>, ReviewOptions {
+export interface DeployOptions
+  extends Omit<ImageOptions, 'needsApproval' | 'isUnattended' | 'findProject'>,
+    ReviewOptions {
   prune: boolean
-  /** For the history, if the file is not in a work tree of git. */
-  commit?: string
   /** As `--lifetime` takes it. */
   lifetime?: string | undefined
   /** Lets a new stack take the place of the project of its name, and says how to wait for that. */
@@ -36,29 +38,59 @@ export async function deployStack(
   file: StackFile,
   options: DeployOptions,
 ): Promise<Deployed | number> {
+  warnOfFile(context, file)
   // A pipe whose first command has failed gives an empty file.
   if (options.prune && file.locations.size === 0)
     throw invalid(`the Compose file is empty, so --prune would remove all of ${stack}: for that, use "skep stack rm"`)
   checkServiceCount(Object.keys(file.services).length)
-  // Git works while the images are looked up. A file from standard input may come from anywhere.
-  const gitCommit = options.plan || file.files[0] === '-' ? undefined : readGitCommit(file.folder, context.environment)
+  const { ifPlan } = options
+  await using builds = new StackBuilds(context, stack)
+  if (ifPlan !== undefined && !options.build) await builds.takeFromPlan(withImageNames(file, stack), ifPlan)
+  const deployed = await deployWith(context, stack, file, options, builds)
+  if (ifPlan !== undefined && !options.plan) builds.releasePlan(ifPlan)
+  return deployed
+}
+
+async function deployWith(
+  context: Context,
+  stack: string,
+  file: StackFile,
+  options: DeployOptions,
+  builds: StackBuilds,
+): Promise<Deployed | number> {
   const needsApproval = showsPlan(context, options) || options.ifPlan !== undefined
   // The end of a lifetime must not take a project's data along.
   const mayTakeOver = options.takeover && options.lifetime === undefined
   const search = mayTakeOver ? { findProject: () => findProject(context.api, stack, file) } : {}
-  const prepared = await prepareStack(context, stack, file, { ...options, needsApproval, ...search })
+  const isUnattended = options.decide !== undefined
+  const prepared = await prepareStack(
+    context,
+    stack,
+    file,
+    { ...options, needsApproval, isUnattended, ...search },
+    builds,
+  )
   const takeover = prepared.project && new Takeover(context, prepared.project, prepared, file)
   const changes = changesOf(prepared, options)
-  // Older managers plan the removal of a service only if it is named.
-  const planned = { ...(takeover?.toPlan(changes) ?? changes), RemovedServices: options.prune ? prepared.leftOut : [] }
-  const review = (builds: readonly PlannedBuild[] = []) =>
-    reviewChanges(context, withBuilds(planned, builds), options, scopedName(stack, ''), takeover?.amend)
-  const builds = options.build ? prepared.plannedBuilds : await keepApproved(context, planned, prepared, options)
-  const shown = showsPlan(context, options) || builds.length > 0 || takeover ? await review(builds) : undefined
+  const { sharedNames } = builds
+  const planned = {
+    ...(takeover?.toPlan(changes) ?? changes),
+    // Older managers plan the removal of a service only if it is named.
+    RemovedServices: options.prune ? prepared.leftOut : [],
+    ...(sharedNames.length > 0 && { PlannedImages: sharedNames }),
+  }
+  // A daemon of 0.4.0 has one tag for the builds of all plans, so these may be another plan's.
+  if (sharedNames.length > 0 && !options.build && (await context.api.plans.make(planned)).Id !== options.ifPlan)
+    return deployWith(context, stack, file, options, new StackBuilds(context, stack))
+  let made: ChangePlanJson | undefined
+  const amend = (plan: ChangePlanJson): ChangePlanJson => (made = takeover?.amend(plan) ?? plan)
+  const review = () => reviewChanges(context, planned, options, scopedName(stack, ''), amend)
+  const isReviewed = showsPlan(context, options) || (needsApproval && builds.awaitApproval) || takeover
+  const shown = isReviewed ? await review() : undefined
+  if (options.plan && made?.Changes.length && made.Errors.length === 0) await builds.keepForPlan(made.Id)
   if (typeof shown === 'number') return shown
-  await approveBuilds(context, builds)
-  const commit = options.commit ?? (await gitCommit)
-  const request = { ...changes, ...(commit !== undefined && { Commit: commit }) }
+  await builds.approve()
+  const request = { ...changes, ...(file.commit !== undefined && { Commit: file.commit }) }
   if (takeover) return takeover.run(request, { ...options, ...options.takeover }).then(() => 0)
   // Requests for single objects cannot carry a lifetime.
   const needsApply = options.decide !== undefined || options.lifetime !== undefined
@@ -71,20 +103,6 @@ export async function deployStack(
   const plan = shown ?? (await review())
   if (typeof plan === 'number') return plan
   return { stack, specs, rollouts: await deployOneByOne(context, prepared, options.prune, plan) }
-}
-
-function withBuilds(changes: Changes, builds: readonly PlannedBuild[]): Changes {
-  return builds.length === 0 ? changes : { ...changes, PlannedImages: builds.map(({ image }) => image) }
-}
-
-/** The builds of an earlier command count only if `--if-plan` names the plan that was made with them. */
-async function keepApproved(
-  { api }: Context,
-  changes: Changes,
-  { plannedBuilds: builds }: PreparedStack,
-  { ifPlan }: ReviewOptions,
-): Promise<PlannedBuild[]> {
-  return builds.length > 0 && (await api.plans.make(withBuilds(changes, builds))).Id === ifPlan ? builds : []
 }
 
 function changesOf({ stack, secrets, configs, networks, targets }: PreparedStack, options: DeployOptions): Changes {

@@ -1,40 +1,32 @@
 import { invalid, kindOf, StatusError } from '#base/errors.js'
-import { keepImage, lookUpImages, pinImage, sentAuth } from '#client/service-images.js'
-import type { Service } from '#compose/specification.js'
-import type { SwarmService } from '#model/engine-api/extensions.js'
-import type { ImageSummary } from '#model/engine-api/image.js'
 import type { Network } from '#model/engine-api/network.js'
 import type { ContainerSpec, ServiceSpec } from '#model/engine-api/swarm.js'
-import { isSameImageName } from '#model/images/pinned-image.js'
 import { shortName } from '#model/stacks/stack.js'
 import type { Context } from '../context.js'
-import { buildImages, checkBuilt, useBuiltImage, useEarlierBuild, withImageNames } from './built-images.js'
+import { StackBuilds, type BuildOptions } from './builds.js'
+import { withImageNames } from './built-images.js'
 import { keepEquivalents } from './equivalents.js'
 import { dropIgnoredByDocker } from './ignored-by-docker.js'
 import { ignoredOptions } from './ignored.js'
 import { impliedNames } from './implied-names.js'
 import type { StackFile } from './load.js'
 import { Mistakes } from './mistakes.js'
-import { imageLabel, ofStack, scopedName } from './names.js'
+import { ofStack, scopedName } from './names.js'
 import { dataOf, networksOf, type StackData, type StackNetworks } from './networks-and-data.js'
-import { findPlannedBuilds, type PlannedBuild } from './planned-builds.js'
 import { checkPresentObjects } from './present-objects.js'
 import { checkGrantsBeforeBuilds } from './refusals.js'
 import { findFormerRouteOwners } from './routes.js'
 import { inStartOrder } from './service-order.js'
 import { serviceSpec } from './service.js'
+import { settleImages, type ResolveOptions, type Target } from './settle-images.js'
 import { keepInherited } from './takeover/inherited.js'
 import type { ReplacedProject } from './takeover/project.js'
 
-export interface ImageOptions {
-  resolveImage: 'always' | 'changed' | 'never'
-  withRegistryAuth: boolean
+export interface ImageOptions extends ResolveOptions {
   /** Set to build the images first. */
-  build?: { quiet: boolean }
+  build?: BuildOptions
   /** The command may end at its plan. */
   needsApproval?: boolean
-  /** The id of the plan that the user has seen, perhaps with builds. */
-  ifPlan?: string | undefined
   /** Looks for a project that the stack replaces. It is called only for a file without mistakes. */
   findProject?: () => Promise<ReplacedProject | undefined>
 }
@@ -50,28 +42,18 @@ export interface PreparedStack {
   targets: Target[]
   /** The names of the stack's services that the file no longer has. */
   leftOut: string[]
-  /** The builds that get their names when the plan is approved. */
-  plannedBuilds: PlannedBuild[]
-}
-
-/** A service to create or update, with warnings about its image for when that is done. */
-export interface Target {
-  spec: ServiceSpec
-  present: SwarmService | undefined
-  unpinned: string[]
-  /** The credentials for its image, if they are to be sent. */
-  auth?: string
 }
 
 /**
- * Turns a Compose file into specs, and builds or looks up their images. Changes nothing in the cluster. Throws `invalid` for
- * mistakes in the file, and the daemon's errors.
+ * Turns a Compose file into specs, and builds or looks up their images. It adds its builds to `builds`, and changes nothing
+ * else in the cluster. Throws `invalid` for mistakes in the file, and the daemon's errors.
  */
 export async function prepareStack(
   context: Context,
   stack: string,
   written: StackFile,
   options: ImageOptions,
+  builds = new StackBuilds(context, stack),
 ): Promise<PreparedStack> {
   const file = withImageNames(written, stack)
   const services = Object.entries(file.services)
@@ -83,8 +65,7 @@ export async function prepareStack(
   for (const warning of await checkPresentObjects(context, stack, converted.networks.own, names))
     context.stderr.write(warning)
   const listPresent = () => context.api.services.list({ filters: ofStack(stack) })
-  let plannedBuilds: PlannedBuild[] = []
-  if (options.build) {
+  if (options.build && services.some(([, { build }]) => build)) {
     // A host that is no manager refuses now, and not after the builds.
     const before = await listPresent()
     await checkGrantsBeforeBuilds(context, file, () => {
@@ -94,12 +75,11 @@ export async function prepareStack(
       )
       return { Stack: stack, Secrets: secrets.own, Configs: configs.own, Networks: networks.own, Services: unordered }
     })
-    const { needsApproval = false } = options
-    plannedBuilds = await buildImages(context, file, stack, { ...options.build, needsApproval })
-  } else if (options.ifPlan !== undefined) plannedBuilds = await findPlannedBuilds(context, file)
+    await builds.build(file, options.build, options.needsApproval ?? false)
+  }
   const present = await listPresent()
   const deployed = new Map(present.map((service) => [shortName(stack, service.Spec?.Name ?? ''), service]))
-  const isBuilt = options.build !== undefined || plannedBuilds.length > 0
+  const isBuilt = options.build !== undefined || builds.awaitApproval
   context.stderr.write(ignoredOptions(written, impliedNames(written.services), isBuilt, deployed))
   const kept = dropIgnoredByDocker(file, stack, present)
   for (const warning of kept.warnings) context.stderr.write(warning)
@@ -113,10 +93,13 @@ export async function prepareStack(
     ),
   )
   const targets = specs.map((spec): Target => ({ spec, present: there.get(spec.Name ?? ''), unpinned: [] }))
-  const sources = new Map(Object.entries(written.services).map(([key, service]) => [scopedName(stack, key), service]))
-  await settleImages(context, targets, sources, plannedBuilds, { ...options, replaces: project !== undefined })
+  for (const target of targets) keepUnwritten(context, target)
+  const unnamed = new Set(
+    Object.entries(written.services).flatMap(([key, { image }]) => (image === undefined ? scopedName(stack, key) : [])),
+  )
+  await settleImages(context, targets, { builds, unnamed, replaces: project !== undefined }, options)
   const leftOut = [...there.keys()].filter((name) => !names.includes(name))
-  return { stack, ...objects, targets, leftOut, plannedBuilds, ...(project && { project }) }
+  return { stack, ...objects, targets, leftOut, ...(project && { project }) }
 }
 
 function convertFile(
@@ -178,44 +161,6 @@ async function refuseMissingNetworks(
   }
 }
 
-/**
- * Completes the specs with the digests of their images, and with what the services have and the file does not say.
- * `sources` are the file's services, by their full names.
- */
-async function settleImages(
-  context: Context,
-  targets: readonly Target[],
-  sources: ReadonlyMap<string, Service>,
-  planned: readonly PlannedBuild[],
-  { build, resolveImage, withRegistryAuth, replaces }: ImageOptions & { replaces: boolean },
-): Promise<void> {
-  const toPin: Target[] = []
-  const newBuilds: ServiceSpec[] = []
-  const images = build || replaces ? await context.api.images.list() : []
-  for (const target of targets) {
-    const { spec, present } = target
-    const source = sources.get(spec.Name ?? '') ?? {}
-    const isChanged = !present || present.Spec?.Labels?.[imageLabel] !== spec.Labels?.[imageLabel]
-    for (const warning of present?.Spec ? keepInherited(spec, present.Spec) : []) context.stderr.write(`${warning}\n`)
-    if (present) keepUnwritten(spec, present)
-    // A newer image of a database may be unable to open the project's data, or make it unfit for the way back.
-    const isHere = ({ RepoTags: tags }: ImageSummary): boolean | undefined =>
-      tags?.some((tag) => isSameImageName(tag, spec.TaskTemplate?.ContainerSpec?.Image ?? ''))
-    if ((source.build && build) || (replaces && images.some(isHere))) useBuiltImage(spec, present, images, planned)
-    else if (source.image === undefined) {
-      if (!useEarlierBuild(spec, present, resolveImage === 'always')) newBuilds.push(spec)
-    } else if (resolveImage === 'always' || (resolveImage === 'changed' && isChanged)) toPin.push(target)
-    else if (!isChanged) keepImage(spec, present.Spec)
-  }
-  await checkBuilt(context, newBuilds, planned)
-  const lookUp = await lookUpImages(
-    context,
-    toPin.map(({ spec }) => spec.TaskTemplate?.ContainerSpec?.Image ?? ''),
-  )
-  for (const target of toPin) target.unpinned = await pinImage(context, target.spec, target.present?.Spec, lookUp)
-  for (const target of targets) Object.assign(target, await sentAuth(context, target.spec, withRegistryAuth))
-}
-
 /** Earlier releases wrote the default path of a config as `/site`, docker writes `site`, and both are the same file. */
 function keepConfigPaths(container: ContainerSpec | undefined, before: ContainerSpec | undefined): void {
   const paths = new Set(before?.Configs?.map(({ File: file }) => file?.Name))
@@ -223,8 +168,10 @@ function keepConfigPaths(container: ContainerSpec | undefined, before: Container
     if (file?.Name !== undefined && !paths.has(file.Name) && paths.has(`/${file.Name}`)) file.Name = `/${file.Name}`
 }
 
-/** Keeps the counter of forced updates and the paths of configs, so that tasks are replaced only for real changes. */
-function keepUnwritten(spec: ServiceSpec, present: SwarmService): void {
+/** Keeps what the service has and the file does not say, so that tasks are replaced only for real changes. */
+function keepUnwritten({ stderr }: Context, { spec, present }: Target): void {
+  if (!present) return
+  for (const warning of keepInherited(spec, present.Spec ?? {})) stderr.write(`${warning}\n`)
   const task = (spec.TaskTemplate ??= {})
   task.ForceUpdate = present.Spec?.TaskTemplate?.ForceUpdate ?? 0
   keepConfigPaths(task.ContainerSpec, present.Spec?.TaskTemplate?.ContainerSpec)

@@ -36,7 +36,7 @@ export const imageFollowerOf = (stack: string): Actor => ({ kind: 'follower', na
 export const isImageFollower = (actor: Actor): boolean => actor.kind === 'follower' && actor.name === 'image'
 
 /** Whether new digests become revisions. It is cheap, because it does not read the schedule. */
-export function deploysNewImages({ labels }: ServiceSpec): boolean {
+export function deploysNewImages({ labels }: Pick<ServiceSpec, 'labels'>): boolean {
   return stackLabel in labels && /^\s*deploy\b/.test(labels[followLabel] ?? '')
 }
 

@@ -1,9 +1,9 @@
 import { canonicalName, parseReference, withDefaultTag } from './image-reference.js'
 import type { Platform } from '../node.js'
 import { namedArchitecture } from './platform.js'
-import { int64, listOf, text } from '../schema/kinds.js'
-import { field, message, type ModelOf } from '../schema/message.js'
-import type { TaskSpec } from '../service.js'
+import { flag, int64, listOf, text } from '../schema/kinds.js'
+import { field, message, optional, type ModelOf } from '../schema/message.js'
+import type { PreStartHook, ServiceSpec, TaskSpec } from '../service.js'
 
 const imageBuild = message('ImageBuild', {
   /** `linux/amd64` */
@@ -19,6 +19,10 @@ export const pinnedImage = message('FixedImage', {
   builds: field(1, 'Builds', listOf(imageBuild)),
   /** When the image got its name, by the clock of its host. An image that got the name earlier does not replace it. */
   taggedAtMs: field(2, 'TaggedAtMs', int64),
+  /** Only in requests: the id of the build that the service is to run, or the digest of its index. */
+  wantedId: optional(3, 'WantedID', text),
+  /** A deployment of the service's own stack has built it. Another stack's build of the same name does not replace it. */
+  isOwnBuild: optional(4, 'OwnBuild', flag),
 })
 export interface PinnedImage extends ModelOf<typeof pinnedImage.fields> {}
 
@@ -26,6 +30,8 @@ export interface PinnedImage extends ModelOf<typeof pinnedImage.fields> {}
 export interface NamedImage extends PinnedImage {
   /** It was pulled from the name's repository, or pushed to it. */
   isInRegistry: boolean
+  /** Set if the deployment of a stack has given it the name. See `builderIdOf`. */
+  builder?: string | undefined
 }
 
 /** The build that a node runs. Without one, the node uses its own image of that name. */
@@ -39,6 +45,18 @@ export function buildFor(pinned: PinnedImage | undefined, node: Platform | undef
 /** The ids of the images that a task's spec pins. */
 export function pinnedIdsOf({ container }: TaskSpec): string[] {
   return container?.fixedImage?.builds.map(({ id }) => id) ?? []
+}
+
+/** The ids of the builds that a service's tasks and `pre_start` hooks run, each with the name of its image. */
+export function listPinnedBuilds({ task, before }: ServiceSpec): { id: string; name: string }[] {
+  return [task.container, ...(before?.preStart ?? [])].flatMap(
+    (part) => part?.fixedImage?.builds.map(({ id }) => ({ id, name: part.image })) ?? [],
+  )
+}
+
+/** The hook with this pinned image, or with none. It has no time, so that specs with the same builds are equal. */
+export function withHookImage({ fixedImage: _, ...hook }: PreStartHook, pinned: PinnedImage | undefined): PreStartHook {
+  return { ...hook, ...(pinned && { fixedImage: { builds: pinned.builds, taggedAtMs: 0 } }) }
 }
 
 /** Whether two names mean the same, as `web` and `docker.io/library/web:latest` do. */
@@ -58,10 +76,10 @@ export function withPinnedImage(task: TaskSpec, pinned: PinnedImage | undefined)
   return { ...task, container: { ...container, ...(pinned && { fixedImage: pinned }) } }
 }
 
-/** The spec for comparisons: a build that changes nothing gives the same image a later time. */
+/** The spec for comparisons: a build that changes nothing gives the same image a later time, and perhaps another builder. */
 export function withoutTagTime(task: TaskSpec): TaskSpec {
   const pinned = task.container?.fixedImage
-  return withPinnedImage(task, pinned && { ...pinned, taggedAtMs: 0 })
+  return withPinnedImage(task, pinned && { builds: pinned.builds, taggedAtMs: 0 })
 }
 
 export interface KeepImageRequest {

@@ -1,16 +1,39 @@
+/**
+ * A deployment builds under a temporary tag, because later commands roll out whatever an image's name means. The tag is
+ * in the image's repository, so the same grant covers it. It keeps the build until the services have its id.
+ */
+import { createHash } from 'node:crypto'
 import { splitReference } from './image-reference.js'
 
 /** The first release whose daemons know planned builds, and restarts that keep the image. */
 export const approvedBuildsSince = '0.4.0'
+/** The first release whose daemons take the id of a build from a spec, and know `temporaryNameOf`. */
+export const buildIdsSince = '0.5.0'
 
-const suffix = '.skep-plan'
 const tagLengthMax = 128
+const temporaryPattern = /:[\w.-]+\.skep-([0-9a-f]{12})-[0-9a-z]+$/
 
-/**
- * The name of a build that is only planned: `web:2.skep-plan` for `web:2`. No service or container finds it by the
- * image's name until it is tagged with that. It is in the same repository, so the same grant covers it.
- */
+/** The temporary name that clients and daemons of 0.4.0 use: `web:2.skep-plan` for `web:2`. All deployments share it. */
 export function plannedNameOf(image: string): string {
+  return withTagSuffix(image, '.skep-plan')
+}
+
+/** The temporary name of one deployment's build. `key` is the id of its plan, or random. */
+export function temporaryNameOf(image: string, stack: string, key: string): string {
+  return withTagSuffix(image, `.skep-${builderIdOf(stack)}-${key}`)
+}
+
+/** Stands for a stack in tags, which the deployers of other stacks can read. */
+export function builderIdOf(stack: string): string {
+  return createHash('sha256').update(stack).digest('hex').slice(0, 12)
+}
+
+/** The `builderIdOf` the stack. Undefined unless the name is from `temporaryNameOf`. */
+export function builderOfName(name: string): string | undefined {
+  return temporaryPattern.exec(name)?.[1]
+}
+
+function withTagSuffix(image: string, suffix: string): string {
   const { name, tag } = splitReference(image)
   return `${name}:${(tag || 'latest').slice(0, tagLengthMax - suffix.length)}${suffix}`
 }

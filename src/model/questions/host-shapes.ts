@@ -129,18 +129,22 @@ export const hostPorts: Check<readonly HostPort[]> = (value, path) => {
   return ports
 }
 
-const origin = shape<{ isInRegistry?: boolean }>({ isInRegistry: flag })
+const origin = shape<{ isInRegistry?: boolean; builder?: string }>({ isInRegistry: flag, builder: text })
 
 function readNamedImage(value: unknown, path: string): NamedImage {
   const image = pinnedImage.fromJson(value, path)
   const isValid = ({ id, platform }: ImageBuild): boolean =>
     /^sha256:[0-9a-f]{64}$/.test(id) && /^[\w./-]{1,64}$/.test(platform)
   if (image.builds.length === 0 || !image.builds.every(isValid)) throw invalid('it names no valid image')
-  return { ...image, isInRegistry: origin(value, path).isInRegistry ?? false }
+  const { isInRegistry = false, builder } = origin(value, path)
+  return { ...image, isInRegistry, ...(builder !== undefined && { builder }) }
 }
 
 /** The fields of the pinned image have their names of the API. */
 export const namedImage: Form<NamedImage | undefined> = {
   ...json(orNull(readNamedImage, undefined)),
-  encode: (found) => encodeJson(found ? { ...pinnedImage.toJson(found), isInRegistry: found.isInRegistry } : null),
+  encode: (found) =>
+    encodeJson(
+      found ? { ...pinnedImage.toJson(found), isInRegistry: found.isInRegistry, builder: found.builder } : null,
+    ),
 }

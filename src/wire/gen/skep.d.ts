@@ -15840,6 +15840,12 @@ export namespace skep {
             /** FixedImage taggedAtMs. */
             taggedAtMs: number;
 
+            /** FixedImage wantedId. */
+            wantedId?: (string|null);
+
+            /** FixedImage isOwnBuild. */
+            isOwnBuild?: (boolean|null);
+
             /**
              * Creates a new FixedImage instance using the specified properties.
              * @param [properties] Properties to set
@@ -15877,6 +15883,12 @@ export namespace skep {
 
                 /** FixedImage taggedAtMs */
                 taggedAtMs?: (number|null);
+
+                /** FixedImage wantedId */
+                wantedId?: (string|null);
+
+                /** FixedImage isOwnBuild */
+                isOwnBuild?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -17619,6 +17631,9 @@ export namespace skep {
             /** PreStartHook perReplica. */
             perReplica: boolean;
 
+            /** PreStartHook fixedImage. */
+            fixedImage?: (skep.v1.FixedImage.$Properties|null);
+
             /**
              * Creates a new PreStartHook instance using the specified properties.
              * @param [properties] Properties to set
@@ -17671,6 +17686,9 @@ export namespace skep {
 
                 /** PreStartHook perReplica */
                 perReplica?: (boolean|null);
+
+                /** PreStartHook fixedImage */
+                fixedImage?: (skep.v1.FixedImage.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -24407,6 +24407,22 @@ export const skep = $root.skep = (() => {
 
             FixedImage.prototype.builds = $util.emptyArray;
             FixedImage.prototype.taggedAtMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+            FixedImage.prototype.wantedId = null;
+            FixedImage.prototype.isOwnBuild = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(FixedImage.prototype, "_wantedId", {
+                get: $util.oneOfGetter($oneOfFields = ["wantedId"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(FixedImage.prototype, "_isOwnBuild", {
+                get: $util.oneOfGetter($oneOfFields = ["isOwnBuild"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             FixedImage.create = function(properties) {
                 return new FixedImage(properties);
@@ -24424,6 +24440,10 @@ export const skep = $root.skep = (() => {
                         $root.skep.v1.ImageBuild.encode(message.builds[i], writer.uint32(10).fork(), _depth + 1).ldelim();
                 if (message.taggedAtMs != null && (typeof message.taggedAtMs === "object" ? message.taggedAtMs.low || message.taggedAtMs.high : message.taggedAtMs !== 0))
                     writer.uint32(16).int64(message.taggedAtMs);
+                if (message.wantedId != null)
+                    writer.uint32(26).string(message.wantedId);
+                if (message.isOwnBuild != null)
+                    writer.uint32(32).bool(message.isOwnBuild);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -24472,6 +24492,20 @@ export const skep = $root.skep = (() => {
                                 message.taggedAtMs = value;
                             else
                                 delete message.taggedAtMs;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.wantedId = reader.stringVerify();
+                            message._wantedId = "wantedId";
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            message.isOwnBuild = reader.bool();
+                            message._isOwnBuild = "isOwnBuild";
                             continue;
                         }
                     }
@@ -27386,6 +27420,7 @@ export const skep = $root.skep = (() => {
             PreStartHook.prototype.env = $util.emptyArray;
             PreStartHook.prototype.image = "";
             PreStartHook.prototype.perReplica = false;
+            PreStartHook.prototype.fixedImage = null;
 
             PreStartHook.create = function(properties) {
                 return new PreStartHook(properties);
@@ -27414,6 +27449,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(50).string(message.image);
                 if (message.perReplica != null && message.perReplica !== false)
                     writer.uint32(56).bool(message.perReplica);
+                if (message.fixedImage != null)
+                    $root.skep.v1.FixedImage.encode(message.fixedImage, writer.uint32(66).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -27506,6 +27543,12 @@ export const skep = $root.skep = (() => {
                                 message.perReplica = value;
                             else
                                 delete message.perReplica;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            message.fixedImage = $root.skep.v1.FixedImage.decode(reader, reader.size(), $undefined, _depth + 1, message.fixedImage);
                             continue;
                         }
                     }

@@ -5,13 +5,13 @@ import { isAtLeast } from '#model/release.js'
 import { lifetimesSince, parseLifetime } from '#model/stacks/stack-lifetime.js'
 import { checkStackName } from '#model/stacks/stack.js'
 import { readTextStream } from '#sys/read-text.js'
-import { ignoredSettingKeys, wrongSettingValues } from '#compose/setting-keys.js'
+import { wrongSettingValues } from '#compose/setting-keys.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { applyFlags, followStack, isDetached } from '../../stack/apply.js'
 import { deployStack } from '../../stack/deploy.js'
 import { configText } from '../../stack/config.js'
-import { ignoredAddresses } from '../../stack/ignored.js'
+import { warnOfFile } from '../../stack/file-warnings.js'
 import { withConfigHints } from '../../stack/refusals.js'
 import { readGitCommit } from '../../stack/git-commit.js'
 import { loadStackFile, type StackFile } from '../../stack/load.js'
@@ -61,7 +61,6 @@ export const deploy = verb({
         "'skep stack deploy' requires 1 argument: the name of the stack, unless the Compose file has a name",
       )
     checkStackName(stack)
-    warnOfIgnoredAddresses(context, project)
     const deployed = await deployStack(context, stack, project, {
       prune: flags.prune,
       lifetime: flags.lifetime,
@@ -92,7 +91,7 @@ export const config = verb({
     const interpolate = !flags['skip-interpolation']
     const project = await load(context, flags, interpolate)
     const text = await configText(project, interpolate)
-    if (interpolate) warnOfIgnoredAddresses(context, project)
+    warnOfFile(context, project, interpolate)
     if (interpolate) warn(context, wrongSettingValues(project))
     context.stdout.write(text)
   },
@@ -129,16 +128,9 @@ async function load(
   // An override is often meant for development, and the file of a directory above for another application.
   if (files.length === 0 && (file.files.length > 1 || file.folder !== process.cwd()))
     context.stderr.write(`Using ${file.files.map((path) => relative(process.cwd(), path)).join(' and ')}\n`)
-  if (file.inactive.length > 0)
-    context.stderr.write(`Leaving out services whose profiles are not active: ${file.inactive.join(', ')}\n`)
-  warn(context, ignoredSettingKeys(file))
   return file
 }
 
 function warn({ stderr }: Context, sentences: readonly string[]): void {
   for (const sentence of sentences) stderr.write(`WARNING: ${sentence}\n`)
-}
-
-function warnOfIgnoredAddresses({ stderr }: Context, file: StackFile): void {
-  for (const sentence of ignoredAddresses(file)) stderr.write(`${sentence}\n`)
 }

@@ -1,0 +1,209 @@
+/**
+ * The builds of one deployment. They have temporary tags until it is approved, because later commands roll out whatever an
+ * image's name means, and another deployment may build the same name meanwhile.
+ */
+import { randomBytes } from 'node:crypto'
+import { readFile } from 'node:fs/promises'
+import { resolve } from 'node:path'
+import { kindOf } from '#base/errors.js'
+import type { Build, Service } from '#compose/specification.js'
+import { splitReference } from '#model/images/image-reference.js'
+import { isSameImageName } from '#model/images/pinned-image.js'
+import { approvedBuildsSince, buildIdsSince, plannedNameOf, temporaryNameOf } from '#model/images/planned-build.js'
+import { isAtLeast } from '#model/release.js'
+import { allServices, buildOrder, type BuildProject } from '../compose/build-order.js'
+import { buildService } from '../compose/build-service.js'
+import { imageName } from '../compose/names.js'
+import type { Context } from '../context.js'
+import { readBuiltImage, type BuiltImage } from './built-images.js'
+import type { StackFile } from './load.js'
+
+export interface BuildOptions {
+  quiet: boolean
+  /** The builds that need not be repeated, by the keys of their services. Each has its id, unless no service runs it. */
+  reused?: ReadonlyMap<string, string | undefined>
+}
+
+interface NamedBuild extends BuiltImage {
+  /** Absent if the build has its name already. */
+  temporaryName?: string
+}
+
+/**
+ * `own`: a tag that no other deployment has. `shared`: `plannedNameOf`, for a daemon of 0.4.0. `none`: the image's name, for
+ * an older daemon, or if nothing has to be approved on 0.4.0.
+ */
+type Tagging = 'own' | 'shared' | 'none'
+
+/** Disposing of it removes the temporary tags. */
+export class StackBuilds implements AsyncDisposable {
+  private builds: NamedBuild[] = []
+  private tagging: Tagging = 'none'
+  private readonly namesToRemove = new Set<string>()
+
+  constructor(
+    private readonly context: Context,
+    private readonly stack: string,
+  ) {}
+
+  /** Whether there are builds that have yet to get their names. */
+  get awaitApproval(): boolean {
+    return this.builds.some(({ temporaryName }) => temporaryName !== undefined)
+  }
+
+  /** For `PlannedImages`, because a daemon of 0.4.0 ignores the ids in specs. */
+  get sharedNames(): string[] {
+    const isPlanned = ({ name, temporaryName }: NamedBuild): boolean => temporaryName === plannedNameOf(name)
+    return this.builds.filter(isPlanned).map(({ name }) => name)
+  }
+
+  /** The build of this name, in any spelling. If several services build the name, it is the last one's. */
+  find(name: string): BuiltImage | undefined {
+    return this.builds.find((build) => isSameImageName(build.name, name))
+  }
+
+  /** Builds the images of the services that have `build`, one after the other. */
+  async build(file: StackFile, { quiet, reused }: BuildOptions, needsApproval: boolean): Promise<void> {
+    const { context, stack } = this
+    const project = projectOf(file, stack)
+    const all = listBuilds(project)
+    if (all.length === 0) return
+    this.tagging = await this.chooseTagging(needsApproval)
+    if (needsApproval && this.tagging === 'none')
+      context.stderr.write(
+        'WARNING: this daemon tags the builds before the plan is approved, so "service update --force" would roll them out. Upgrade the managers\n',
+      )
+    const nonce = randomBytes(6).toString('hex')
+    for (const { key, service, build, image, names } of all) {
+      if (reused?.has(key)) {
+        const id = reused.get(key)
+        if (id !== undefined) for (const name of names) this.add({ name, id, repoDigests: [] })
+        continue
+      }
+      const nameOf = (name: string): string => this.temporaryNameFor(name, image, nonce)
+      const tags = [...new Set(names.map(nameOf))].filter((tag) => tag !== nameOf(image))
+      const changed = { ...build, tags, additional_contexts: await this.contextsOf(project, build) }
+      const services = { ...project.services, [key]: { ...service, build: changed } }
+      await buildService(context, { ...project, services }, key, {
+        quiet,
+        tag: nameOf(image),
+        more: ['--for-services'],
+      })
+      if (this.tagging === 'own') for (const name of names) this.namesToRemove.add(nameOf(name))
+      for (const name of names) await this.addTagged(name, nameOf(name))
+    }
+  }
+
+  /** Takes the builds that `--plan --build` has left for this plan. On a daemon of 0.4.0 they may be another plan's. */
+  async takeFromPlan(file: StackFile, planId: string): Promise<void> {
+    const all = listBuilds(projectOf(file, this.stack))
+    if (all.length === 0 || !isPlanId(planId)) return
+    this.tagging = await this.chooseTagging(true)
+    if (this.tagging === 'none') return
+    for (const { image, names } of all)
+      for (const name of names)
+        await this.addTagged(name, this.temporaryNameFor(name, image, planId)).catch((thrown: unknown) => {
+          if (kindOf(thrown) !== 'notFound') throw thrown
+        })
+  }
+
+  /** Leaves the builds for a later command with `--if-plan`. */
+  async keepForPlan(planId: string): Promise<void> {
+    if (this.tagging === 'own') await this.tagAll((name) => temporaryNameOf(name, this.stack, planId))
+  }
+
+  /** The plan has been carried out, so it needs its tags no longer. */
+  releasePlan(planId: string): void {
+    if (this.tagging !== 'own' || !isPlanId(planId)) return
+    for (const { name } of this.builds) this.namesToRemove.add(temporaryNameOf(name, this.stack, planId))
+  }
+
+  /** Gives the builds their names, for people and for later commands. */
+  approve(): Promise<void> {
+    return this.tagAll((name) => name)
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    // The automatic cleanup removes a tag that stays.
+    for (const name of this.namesToRemove) await this.context.api.images.remove(name).catch(() => undefined)
+  }
+
+  private async chooseTagging(needsApproval: boolean): Promise<Tagging> {
+    const { Version: version = '' } = await this.context.api.system.version()
+    if (isAtLeast(version, buildIdsSince)) return 'own'
+    return needsApproval && isAtLeast(version, approvedBuildsSince) ? 'shared' : 'none'
+  }
+
+  /** `name` is the service's `image`, or one of its `build.tags`. */
+  private temporaryNameFor(name: string, image: string, key: string): string {
+    if (this.tagging === 'own') return temporaryNameOf(name, this.stack, key)
+    return this.tagging === 'shared' ? plannedNameOf(image) : name
+  }
+
+  private add(build: NamedBuild): void {
+    this.builds = [...this.builds.filter(({ name }) => !isSameImageName(name, build.name)), build]
+  }
+
+  private async addTagged(name: string, tag: string): Promise<void> {
+    this.add({ ...(await readBuiltImage(this.context, tag)), name, ...(tag !== name && { temporaryName: tag }) })
+  }
+
+  private async tagAll(targetOf: (name: string) => string): Promise<void> {
+    for (const build of this.builds) {
+      const { name, tag } = splitReference(targetOf(build.name))
+      if (build.temporaryName !== undefined)
+        await this.context.api.images.tag(build.temporaryName, name, tag || 'latest')
+    }
+  }
+
+  /** The named contexts with which a build that names an earlier one's image gets that build. */
+  private async contextsOf(project: BuildProject, build: Build): Promise<Record<string, string>> {
+    const earlier = this.builds.flatMap(({ name, temporaryName }) =>
+      temporaryName === undefined ? [] : [[name, `docker-image://${temporaryName}`] as const],
+    )
+    // A named context would replace a stage of that name too.
+    const stages = earlier.length > 0 ? await listStages(build) : []
+    const bases = earlier.filter(([name]) => !stages.some((stage) => isSameImageName(stage, name)))
+    const replaced = Object.entries(build.additional_contexts ?? {}).map(([name, value]) => {
+      const [, kind, other = ''] = /^(docker-image:\/\/|service:)(.+)$/.exec(value) ?? []
+      const named = kind === 'service:' ? imageName(project, other, allServices(project)[other] ?? {}) : other
+      return [name, earlier.find(([one]) => isSameImageName(one, named))?.[1] ?? value] as const
+    })
+    return Object.fromEntries([...bases, ...replaced])
+  }
+}
+
+const isPlanId = (text: string): boolean => /^[0-9a-f]{1,32}$/.test(text)
+
+function projectOf({ services, disabled, environment, secrets = {} }: StackFile, stack: string): BuildProject {
+  return { name: stack.toLowerCase(), services, disabled, environment, secrets }
+}
+
+interface ServiceBuild {
+  key: string
+  service: Service
+  build: Build
+  image: string
+  /** `image` is last, because a daemon of 0.4.0 drops the temporary tag when the build gets that name. */
+  names: string[]
+}
+
+function listBuilds(project: BuildProject): ServiceBuild[] {
+  const services = allServices(project)
+  return buildOrder(project, Object.keys(project.services)).flatMap((key) => {
+    const service = services[key]
+    if (!service?.build) return []
+    const image = imageName(project, key, service)
+    return { key, service, build: service.build, image, names: [...(service.build.tags ?? []), image] }
+  })
+}
+
+/** The names of the Dockerfile's stages. Empty for a Dockerfile that is not on this machine. */
+async function listStages({
+  context = '.',
+  dockerfile = 'Dockerfile',
+  dockerfile_inline: inline,
+}: Build): Promise<string[]> {
+  const text = inline ?? (await readFile(resolve(context, dockerfile), 'utf8').catch(() => ''))
+  return [...text.matchAll(/^[ \t]*FROM .*\sAS[ \t]+(\S+)/gim)].map(([, name = '']) => name.toLowerCase())
+}

@@ -1,0 +1,12 @@
+import { ignoredSettingKeys } from '#compose/setting-keys.js'
+import type { Context } from '../context.js'
+import { ignoredAddresses } from './ignored.js'
+import type { StackFile } from './load.js'
+
+/** Says which parts of a file a deployment leaves out. Without `isInterpolated`, its addresses cannot be read. */
+export function warnOfFile({ stderr }: Context, file: StackFile, isInterpolated = true): void {
+  if (file.inactive.length > 0)
+    stderr.write(`Leaving out services whose profiles are not active: ${file.inactive.join(', ')}\n`)
+  for (const sentence of ignoredSettingKeys(file)) stderr.write(`WARNING: ${sentence}\n`)
+  for (const sentence of isInterpolated ? ignoredAddresses(file) : []) stderr.write(`${sentence}\n`)
+}
