@@ -1,6 +1,8 @@
 import type { Readable } from 'node:stream'
 import type {
+  AskedImage,
   DistributionInspect,
+  FoundImage,
   ErrorDetail,
   ImageDeleteResponseItem,
   ImageHistoryResponseItem,
@@ -150,10 +152,10 @@ export class ImagesClient {
   }
 
   /** Not in Docker's API: `distribution` for many images. The answer is null for each that the registry did not give. */
-  async distributions(images: readonly { Name: string; Auth?: string }[]): Promise<(DistributionInspect | null)[]> {
+  async distributions(images: readonly AskedImage[]): Promise<(FoundImage | null)[]> {
     const body = { Images: images }
     return (
-      await this.client.json<{ Images: (DistributionInspect | null)[] }>('POST', '/skep/v1/distribution', { body })
+      await this.client.json<{ Images: (FoundImage | null)[] }>('POST', '/skep/v1/distribution', { body })
     ).Images
   }
 

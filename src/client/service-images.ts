@@ -1,6 +1,6 @@
 import { StatusError } from '#base/errors.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
-import type { DistributionInspect } from '#model/engine-api/image.js'
+import type { AskedImage, FoundImage } from '#model/engine-api/image.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { withLatestTag, splitReference } from '#model/images/image-reference.js'
 import { isSameImageName } from '#model/images/pinned-image.js'
@@ -23,24 +23,28 @@ export interface ImageDeps {
 const digestPattern = /^sha256:[0-9a-f]{64}$/
 
 /** What the registry says about an image. Rejects if it says nothing. */
-export type LookUp = (image: string) => Promise<DistributionInspect>
+export type LookUp = (image: string) => Promise<FoundImage>
 
 /** An id, or a name with a digest, needs no look-up. */
 function needsLookUp(image: string): boolean {
   return splitReference(image).digest === '' && !digestPattern.test(image) && !/^[0-9a-f]{64}$/.test(image)
 }
 
-async function lookUpImage(deps: ImageDeps, image: string): Promise<DistributionInspect> {
+async function lookUpImage(deps: ImageDeps, image: string): Promise<FoundImage> {
   return deps.api.images.distribution(withLatestTag(image), await registryAuthOf(deps, splitReference(image).name))
 }
 
-/** Looks the images up with one request, for `pinImage`. A daemon that does not take it is asked for each image later. */
-export async function lookUpImages(deps: ImageDeps, images: readonly string[]): Promise<LookUp> {
-  const asked: { Name: string; Auth?: string }[] = []
+/**
+ * Looks the images up with one request, for `pinImage`. A daemon that does not take it is asked for each image later.
+ * `running` are the images that services have, with their digests.
+ */
+export async function lookUpImages(deps: ImageDeps, images: readonly string[], running: readonly string[]): Promise<LookUp> {
+  const asked: AskedImage[] = []
   for (const image of new Set(images.filter(needsLookUp).map(withLatestTag))) {
     try {
       const auth = await registryAuthOf(deps, splitReference(image).name)
-      asked.push({ Name: image, ...(auth !== undefined && { Auth: auth }) })
+      const known = new Set(running.filter((one) => isPinnedForm(one, image)).map((one) => splitReference(one).digest))
+      asked.push({ Name: image, ...(auth !== undefined && { Auth: auth }), ...(known.size > 0 && { Known: [...known] }) })
     } catch {
       // A broken helper for credentials fails the look-up of this image only.
     }
@@ -74,10 +78,15 @@ export async function pinImage(
   const image = container?.Image ?? ''
   if (!container || !needsLookUp(image)) return []
   try {
-    const { Descriptor: descriptor, Platforms: platforms } = await lookUp(image)
+    const { Descriptor: descriptor, Platforms: platforms, SameAs: same = [] } = await lookUp(image)
     if (!descriptor?.digest || !digestPattern.test(descriptor.digest)) return []
-    container.Image = `${withLatestTag(image)}@${descriptor.digest}`
     const { ContainerSpec: before, Placement: placement } = current?.TaskTemplate ?? {}
+    // An index also changes with the images of other platforms, and with attestations.
+    if (same.some((digest) => before?.Image === `${withLatestTag(image)}@${digest}`)) {
+      keepImage(spec, current)
+      return []
+    }
+    container.Image = `${withLatestTag(image)}@${descriptor.digest}`
     // Docker's client spells the platforms of the same image differently, and a change of them would run jobs again.
     if (before?.Image === container.Image && placement?.Platforms?.length) keepImage(spec, current)
     else if (platforms && platforms.length > 0) {

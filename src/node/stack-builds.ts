@@ -1,8 +1,7 @@
 /** Rules for the images that deployments of stacks build. Several stacks may build the same name. */
 import { membersOf } from '#manager/stacks/members.js'
 import type { ReadTx } from '#manager/store/store.js'
-import { splitReference } from '#model/images/image-reference.js'
-import { isSameImageName, pinnedIdsOf, type NamedImage, type PinnedImage } from '#model/images/pinned-image.js'
+import { isSameImageName, isSameRepository, pinnedIdsOf, type NamedImage, type PinnedImage } from '#model/images/pinned-image.js'
 import { builderIdOf } from '#model/images/planned-build.js'
 import { deepEqual } from '#model/schema/equality.js'
 import type { ServiceSpec } from '#model/service.js'
@@ -30,9 +29,9 @@ export function findShadowedBuild(tx: ReadTx, spec: ServiceSpec, named: NamedIma
 
 /** The build with this id that a service of the same stack runs. It has to be of the repository that grants are checked for. */
 export function findRunningBuild(tx: ReadTx, spec: ServiceSpec, id: string): PinnedImage | undefined {
-  const repositoryOf = ({ task }: ServiceSpec): string => splitReference(task.container?.image ?? '').name
+  const imageOf = ({ task }: ServiceSpec): string => task.container?.image ?? ''
   return listStackSpecs(tx, spec).find(
-    (other) => pinnedIdsOf(other.task)[0] === id && isSameImageName(repositoryOf(other), repositoryOf(spec)),
+    (other) => pinnedIdsOf(other.task)[0] === id && isSameRepository(imageOf(other), imageOf(spec)),
   )?.task.container?.fixedImage
 }
 

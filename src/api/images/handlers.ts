@@ -30,7 +30,7 @@ export function imageRoutes(deps: Deps): Route[] {
     { method: 'POST', path: '/images/prune', handle: handlers.prune },
     { method: 'GET', path: '/images/search', handle: handlers.search },
     { method: 'GET', path: '/distribution/:name/json', handle: handlers.distribution },
-    { method: 'POST', path: '/skep/v1/distribution', handle: lookUpHandler(images) },
+    { method: 'POST', path: '/skep/v1/distribution', handle: lookUpHandler(deps) },
     { method: 'POST', path: '/images/:name/push', handle: streams.push },
     { method: 'GET', path: '/images/:name/json', handle: handlers.inspect },
     { method: 'GET', path: '/images/:name/attestations', handle: handlers.attestations },

@@ -1,28 +1,27 @@
 import { setMaxListeners } from 'node:events'
 import { invalid } from '#base/errors.js'
 import { Semaphore } from '#base/semaphore.js'
+import type { AskedImage, FoundImage } from '#model/engine-api/image.js'
+import { architecturesOf } from '#model/images/platform.js'
 import { listOf, shape, text } from '#model/schema/json-check.js'
 import { deployedServicesMax } from '#model/stacks/stack.js'
+import type { ApiDeps } from '../backends.js'
 import { registryAccess } from '../registry-auth.js'
 import type { Handler } from '../route.js'
-import type { ImagesBackend } from './backend.js'
 
 /** Registries limit the rate of requests. */
 const lookUpsAtOnce = 4
+const comparedDigestsMax = 8
+const digestPattern = /^sha256:[0-9a-f]{64}$/
 
-interface AskedImage {
-  Name?: string
-  /** As in `X-Registry-Auth`. */
-  Auth?: string
-}
-
-const lookUpBody = shape<{ Images?: AskedImage[] }>({ Images: listOf(shape<AskedImage>({ Name: text, Auth: text })) })
+const askedImage = shape<AskedImage>({ Name: text, Auth: text, Known: listOf(text) })
+const lookUpBody = shape<{ Images?: AskedImage[] }>({ Images: listOf(askedImage) })
 
 /**
  * Not in Docker's API: `GET /distribution` for all images of a deployment. The answer has null for each image that its
  * registry did not give.
  */
-export function lookUpHandler(images: ImagesBackend): Handler {
+export function lookUpHandler({ images, swarm }: Pick<ApiDeps, 'images' | 'swarm'>): Handler {
   return async (exchange) => {
     const { Images: asked = [] } = await exchange.readJson(lookUpBody)
     if (asked.length > deployedServicesMax)
@@ -31,8 +30,18 @@ export function lookUpHandler(images: ImagesBackend): Handler {
     // Each image that waits for its turn listens.
     setMaxListeners(0, signal)
     const turns = new Semaphore(lookUpsAtOnce)
-    const lookUp = async ({ Name: name = '', Auth: auth }: AskedImage) =>
-      images.distribution(name, registryAccess({ ...headers, 'x-registry-auth': auth }), signal)
+    let architectures: Promise<string[]> | undefined
+    const lookUp = async ({ Name: name = '', Auth: auth, Known: known = [] }: AskedImage): Promise<FoundImage> => {
+      const access = registryAccess({ ...headers, 'x-registry-auth': auth })
+      const image = await images.distribution(name, access, signal)
+      const digest = image.Descriptor?.digest ?? ''
+      const same: string[] = []
+      for (const other of known.filter((one) => one !== digest && digestPattern.test(one)).slice(0, comparedDigestsMax)) {
+        architectures ??= swarm.control().listNodes().then(architecturesOf)
+        if (await images.hasSameImages(`${name}@${digest}`, other, await architectures, access, signal)) same.push(other)
+      }
+      return { ...image, ...(same.length > 0 && { SameAs: same }) }
+    }
     const found = await Promise.all(asked.map((image) => turns.run(() => lookUp(image).catch(() => null), signal)))
     exchange.json(200, { Images: found })
   }

@@ -4,8 +4,7 @@
  */
 import type { Service } from '#compose/specification.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
-import { splitReference } from '#model/images/image-reference.js'
-import { isSameImageName } from '#model/images/pinned-image.js'
+import { isSameImageName, isSameRepository } from '#model/images/pinned-image.js'
 import { buildInputsLabel } from '#model/stacks/stack-source.js'
 import type { StackFile } from '../stack/load.js'
 import type { BuildInputs } from './digests.js'
@@ -44,12 +43,12 @@ export function findReusedBuilds(
 function findRunningId(names: readonly string[], label: string, present: readonly ServiceSpec[]): string | undefined {
   const running = present.map(({ Labels: labels, TaskTemplate: task }) => ({
     label: labels?.[buildInputsLabel],
-    repository: splitReference(task?.ContainerSpec?.Image ?? '').name,
+    image: task?.ContainerSpec?.Image ?? '',
     id: task?.ContainerSpec?.Skep?.FixedImage?.Builds?.[0]?.ID,
   }))
-  const id = running.find((one) => one.label === label)?.id
+  const id = running.find((one) => one.label === label && names.some((name) => isSameImageName(name, one.image)))?.id
   // The managers take an id only in a repository that has it.
   const isRunning = (name: string): boolean =>
-    running.some((one) => one.id === id && isSameImageName(one.repository, splitReference(name).name))
+    running.some((one) => one.id === id && isSameRepository(one.image, name))
   return names.every(isRunning) ? id : undefined
 }

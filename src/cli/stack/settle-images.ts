@@ -66,6 +66,7 @@ export async function settleImages(
   const lookUp = await lookUpImages(
     context,
     toPin.map(({ spec }) => imageOf(spec)),
+    toPin.map(({ present }) => imageOf(present?.Spec)),
   )
   for (const target of toPin)
     if (isUnattended && runsNamedTag(target) && writesData(target.spec)) await keepImageOfData(context, target, lookUp)
@@ -89,9 +90,9 @@ function writesData({ TaskTemplate: task }: ServiceSpec): boolean {
 async function keepImageOfData({ stderr }: Context, { spec, present }: Target, lookUp: LookUp): Promise<void> {
   const [image, name] = [imageOf(spec), spec.Name ?? '']
   const { digest } = splitReference(imageOf(present?.Spec))
-  const newest = (await lookUp(image).catch(() => undefined))?.Descriptor?.digest
+  const { Descriptor: newest, SameAs: same = [] } = (await lookUp(image).catch(() => undefined)) ?? {}
   keepImage(spec, present?.Spec)
-  if (digest !== '' && newest !== undefined && newest !== digest)
+  if (digest !== '' && newest && ![newest.digest, ...same].includes(digest))
     stderr.write(
       `The registry has a newer image ${image}, but ${name} keeps its own because it has a volume. To take the newer one, run "skep service update --image ${image} ${name}".\n`,
     )

@@ -72,6 +72,8 @@ export function imagesBackend(
       return Object.keys(config?.Volumes ?? {})
     },
     distribution: async (name, auth, signal) => registries.inspect(parseReference(name), credentialsOf(auth), signal),
+    hasSameImages: async (name, otherDigest, architectures, auth, signal) =>
+      registries.hasSameImages(parseReference(name), otherDigest, architectures, credentialsOf(auth), signal),
     manifests: async (name, auth, signal) => signatures.manifests(parseReference(name), credentialsOf(auth), signal),
     addSignature: async (name, signature, auth, signal) =>
       signatures.add(parseReference(name), signature, credentialsOf(auth), signal),

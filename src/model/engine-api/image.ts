@@ -133,6 +133,20 @@ export interface DistributionInspect {
   Platforms?: OCIPlatform[]
 }
 
+/** An entry in the request of `POST /skep/v1/distribution`. */
+export interface AskedImage {
+  Name?: string
+  /** As in `X-Registry-Auth`. */
+  Auth?: string
+  /** The digests that services have for this name. */
+  Known?: string[]
+}
+
+export interface FoundImage extends DistributionInspect {
+  /** The other digests of `Known` that lead to the same images on all platforms of the swarm. */
+  SameAs?: string[]
+}
+
 export interface AuthConfig {
   username?: string
   password?: string

@@ -1,4 +1,4 @@
-import { canonicalName, parseReference, withDefaultTag } from './image-reference.js'
+import { canonicalName, parseReference, splitReference, withDefaultTag } from './image-reference.js'
 import type { Platform } from '../node.js'
 import { namedArchitecture } from './platform.js'
 import { flag, int64, listOf, text } from '../schema/kinds.js'
@@ -67,6 +67,11 @@ export function isSameImageName(a: string, b: string): boolean {
   } catch {
     return false
   }
+}
+
+/** Whether two names differ at most in their tags and digests. */
+export function isSameRepository(a: string, b: string): boolean {
+  return isSameImageName(splitReference(a).name, splitReference(b).name)
 }
 
 /** The spec with this pinned image, or with none. */

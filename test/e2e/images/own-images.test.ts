@@ -150,6 +150,45 @@ describe('images that no registry has', function () {
     await builder.skep('stack', 'rm', 'based')
   })
 
+  it('go to all services that name them, while another stack builds the same name and a prune runs', async () => {
+    const file = join(folder, 'shared.yml')
+    const idle = 'deploy: {replicas: 0}'
+    writeFileSync(
+      file,
+      `services:
+  web: {build: {context: ., tags: [shared-alias], labels: [shared=1]}, image: shared-app, ${idle}}
+  worker: {image: "docker.io/library/shared-app:latest", ${idle}}
+  alias: {image: shared-alias, ${idle}}
+  hooked: {image: busybox, pre_start: [{image: shared-app, command: "true"}], ${idle}}`,
+    )
+    const deploy = (stack: string, ...flags: string[]) =>
+      builder.trySkep('stack', 'deploy', '-q', ...flags, '-c', file, stack)
+    const plan = async (version: string): Promise<string> => {
+      writeFileSync(join(folder, 'version'), version)
+      return /--if-plan (\w+)/.exec((await deploy('live', '--build', '--plan')).stdout)?.[1] ?? ''
+    }
+    const versionsOfLive = async (): Promise<string[]> => {
+      const specs = await builder.skep('service', 'inspect', 'live_web', 'live_worker', 'live_alias', 'live_hooked')
+      const ids = [...specs.matchAll(/"ID": "(sha256:\w+)"/g)].map(([, id = '']) => id)
+      assert.ok(ids.length >= 4, specs)
+      return Promise.all([...new Set(ids)].map((id) => builder.docker('run', '--rm', id, 'cat', '/version')))
+    }
+    const planId = await plan('mine')
+    await plan('of a colleague')
+    writeFileSync(join(folder, 'version'), 'staging')
+    assert.equal((await deploy('staging', '--build')).code, 0)
+    await builder.skep('image', 'prune', '-af', '--filter', 'label=shared')
+    const approved = await deploy('live', '--if-plan', planId)
+    assert.equal(approved.code, 0, approved.stderr)
+    assert.deepEqual(await versionsOfLive(), ['mine'])
+
+    assert.equal((await deploy('staging', '--build')).code, 0)
+    assert.match((await deploy('live')).stderr, /live_worker runs its stack's build/)
+    await other.skep('service', 'update', '-d', '--force', 'live_web')
+    assert.deepEqual(await versionsOfLive(), ['mine'])
+    await builder.skep('stack', 'rm', 'live', 'staging')
+  })
+
   it('come back with their configs and secrets when a stack is rolled back, which runs no job and keeps the data', async () => {
     const file = join(folder, 'back.yml')
     const onBuilder = `placement: {constraints: [node.hostname==${builder.name}]}`

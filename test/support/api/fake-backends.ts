@@ -218,6 +218,7 @@ export class FakeImages implements ImagesBackend {
     progress({ status: `The push refers to repository [${name}]` })
   }
   declaredVolumes: ImagesBackend['declaredVolumes'] = async () => []
+  hasSameImages: ImagesBackend['hasSameImages'] = async () => false
   async distribution(name: string) {
     await this.inspect(name)
     const descriptor = {

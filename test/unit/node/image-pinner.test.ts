@@ -10,6 +10,9 @@ import type { ContainerSpec } from '#model/containers/container-spec.js'
 import { parseReference } from '#model/images/image-reference.js'
 import type { Node, NodeDescription } from '#model/node.js'
 import { pinnedIdsOf } from '#model/images/pinned-image.js'
+import { builderIdOf, temporaryNameOf } from '#model/images/planned-build.js'
+import { buildInputsLabel } from '#model/stacks/stack-source.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import { questions } from '#model/questions/questions.js'
 import type { ServiceSpec, TaskSpec } from '#model/service.js'
 import { ImagePinner } from '#node/image-pinner.js'
@@ -30,6 +33,8 @@ describe('pinning the image of a service', () => {
   let silent: Set<string>
   /** What the next writes have in their tasks, besides the container. */
   let task: Partial<TaskSpec>
+  /** What they have besides their tasks. */
+  let rest: Partial<ServiceSpec>
 
   // n1 and n2 are managers, n3 is a worker.
   beforeEach(async () => {
@@ -41,6 +46,7 @@ describe('pinning the image of a service', () => {
     stores = new Map(['n1', 'n2', 'n3'].map((id) => [id, open()]))
     silent = new Set()
     task = {}
+    rest = {}
   })
   afterEach(() => manager[Symbol.asyncDispose]())
 
@@ -75,6 +81,7 @@ describe('pinning the image of a service', () => {
     })
     const stored = manager.store.view().get('service', 'web')
     const sent: ServiceSpec = serviceSpec('web', {
+      ...rest,
       task: taskSpec({ ...task, container: containerSpec({ image: 'web:1', ...container }) }),
     })
     const pinning = pinner.pin(sent, stored, { wasLookedUp: false, isRollback: false, ...intent })
@@ -293,5 +300,96 @@ describe('pinning the image of a service', () => {
     const hook = { command: [], user: '', privileged: false, dir: '', env: [], perReplica: false }
     const idsOf = (image: string): string[] => pinnedIdsOf(jobSpec(manager.service('web'), { ...hook, image }, 0).task)
     assert.deepEqual(['', 'web:1', 'tool:1'].map(idsOf), [[a], [a], []])
+  })
+
+  describe('that a deployment has built', () => {
+    const wanting = (wantedId: string) => ({ fixedImage: { builds: [], taggedAtMs: 0, wantedId } })
+    const labels = { [stackLabel]: 'shop' }
+    beforeEach(() => (rest = { labels }))
+
+    /** A deployment of the stack builds the image, and gives it its name. */
+    async function build(nodeId: string, id: string, stack: string, name = 'web:1'): Promise<void> {
+      await put(nodeId, id, [temporaryNameOf(name, stack, id.slice(-4))])
+      await storeOf(nodeId).setName(parseReference(name), id, manager.clock.nowMs(), builderIdOf(stack))
+    }
+
+    it('takes the id, whatever the name means by then', async () => {
+      await build('n2', a, 'shop')
+      await build('n1', b, 'staging')
+      assert.deepEqual(await write('n1', wanting(a)), { ids: [a], image: 'web:1', said: '' })
+      const { spec } = manager.service('web')
+      await build('n2', a, 'shop')
+      await write('n1', wanting(a))
+      assert.deepEqual(manager.service('web').spec, spec)
+    })
+
+    it('refuses the id of an image that has no tag in the repository, or that only a worker has', async () => {
+      await put('n1', a, ['private:1'])
+      await put('n3', b)
+      await write('n1', { image: 'private:1' })
+      for (const id of [a, b]) await assert.rejects(write('n1', wanting(id)), /no manager has build \w+ of image web:1/)
+      await assert.rejects(write('n1', wanting('aaaa')), /must be "sha256:" and 64 hex digits/)
+    })
+
+    it('takes the id that the stack runs, although no manager has it', async () => {
+      await build('n1', a, 'shop')
+      await write('n1', wanting(a))
+      await storeOf('n1').removeName(parseReference(temporaryNameOf('web:1', 'shop', 'aaaa')))
+      await build('n1', b, 'shop')
+      assert.deepEqual((await write('n2', { ...wanting(a), env: ['A=1'] })).ids, [a])
+    })
+
+    it("gets no other stack's build through the name, until a person tags it", async () => {
+      await build('n1', a, 'shop')
+      await write('n1', wanting(a))
+      await build('n2', b, 'staging')
+      assert.deepEqual(await write('n2'), { ids: [a], image: 'web:1', said: '' })
+      task = { forceUpdate: 1 }
+      for (const container of [{}, anew]) {
+        const { ids, said } = await write('n1', container)
+        assert.deepEqual(ids, [a])
+        assert.match(said, /another stack has built the newest one.*"skep tag web:1 web:1" on n2/)
+      }
+      await put('n2', b)
+      assert.deepEqual((await write('n1', anew)).ids, [b])
+    })
+
+    it('gets the builds of another stack if its own stack builds none', async () => {
+      for (const id of [a, b]) {
+        await build('n1', id, 'staging')
+        assert.deepEqual((await write('n1', anew)).ids, [id])
+      }
+    })
+
+    it('keeps the label of its inputs as long as it has that build', async () => {
+      const inputs = (): string | undefined => manager.service('web').spec.labels[buildInputsLabel]
+      await build('n1', a, 'shop')
+      rest = { labels: { ...labels, [buildInputsLabel]: 'x' } }
+      await write('n1', wanting(a))
+      rest = { labels }
+      await write('n1', wanting(a))
+      assert.equal(inputs(), 'x')
+      await put('n1', b)
+      rest = { labels: manager.service('web').spec.labels }
+      await write('n1', anew)
+      assert.equal(inputs(), undefined)
+    })
+
+    it('pins the image of a pre_start hook too, and keeps it from prunes', async () => {
+      const hook = { command: [], user: '', privileged: false, dir: '', env: [], perReplica: false, image: 'tool:1' }
+      const writeHook = async (more: object): Promise<string[]> => {
+        rest = { labels, before: { dependsOn: [], preStart: [{ ...hook, ...more }] } }
+        await write('n1')
+        const service = manager.service('web')
+        return pinnedIdsOf(jobSpec(service, service.spec.before?.preStart[0] ?? hook, 0).task)
+      }
+      await build('n1', a, 'shop', 'tool:1')
+      await put('n1', b, ['tool:1'])
+      assert.deepEqual(await writeHook(wanting(a)), [a])
+      assert.deepEqual(await writeHook({ fixedImage: { builds: [{ platform: 'linux/amd64', id: c }] } }), [a])
+      const view = manager.store.view()
+      assert.ok(serviceNeeds(view, view.get('node', 'n2') as Node, []).images.includes(a))
+      assert.deepEqual(await writeHook(anew), [b])
+    })
   })
 })
