@@ -154,9 +154,7 @@ export class ImagesClient {
   /** Not in Docker's API: `distribution` for many images. The answer is null for each that the registry did not give. */
   async distributions(images: readonly AskedImage[]): Promise<(FoundImage | null)[]> {
     const body = { Images: images }
-    return (
-      await this.client.json<{ Images: (FoundImage | null)[] }>('POST', '/skep/v1/distribution', { body })
-    ).Images
+    return (await this.client.json<{ Images: (FoundImage | null)[] }>('POST', '/skep/v1/distribution', { body })).Images
   }
 
   /** The manifests that a registry has under a name, to be signed. */

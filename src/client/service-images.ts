@@ -38,13 +38,21 @@ async function lookUpImage(deps: ImageDeps, image: string): Promise<FoundImage> 
  * Looks the images up with one request, for `pinImage`. A daemon that does not take it is asked for each image later.
  * `running` are the images that services have, with their digests.
  */
-export async function lookUpImages(deps: ImageDeps, images: readonly string[], running: readonly string[]): Promise<LookUp> {
+export async function lookUpImages(
+  deps: ImageDeps,
+  images: readonly string[],
+  running: readonly string[],
+): Promise<LookUp> {
   const asked: AskedImage[] = []
   for (const image of new Set(images.filter(needsLookUp).map(withLatestTag))) {
     try {
       const auth = await registryAuthOf(deps, splitReference(image).name)
       const known = new Set(running.filter((one) => isPinnedForm(one, image)).map((one) => splitReference(one).digest))
-      asked.push({ Name: image, ...(auth !== undefined && { Auth: auth }), ...(known.size > 0 && { Known: [...known] }) })
+      asked.push({
+        Name: image,
+        ...(auth !== undefined && { Auth: auth }),
+        ...(known.size > 0 && { Known: [...known] }),
+      })
     } catch {
       // A broken helper for credentials fails the look-up of this image only.
     }

@@ -1,7 +1,13 @@
 /** Rules for the images that deployments of stacks build. Several stacks may build the same name. */
 import { membersOf } from '#manager/stacks/members.js'
 import type { ReadTx } from '#manager/store/store.js'
-import { isSameImageName, isSameRepository, pinnedIdsOf, type NamedImage, type PinnedImage } from '#model/images/pinned-image.js'
+import {
+  isSameImageName,
+  isSameRepository,
+  pinnedIdsOf,
+  type NamedImage,
+  type PinnedImage,
+} from '#model/images/pinned-image.js'
 import { builderIdOf } from '#model/images/planned-build.js'
 import { deepEqual } from '#model/schema/equality.js'
 import type { ServiceSpec } from '#model/service.js'

@@ -108,7 +108,13 @@ export interface ImagesBackend {
   /** The registry's data about an image, which need not exist on this host. */
   distribution(name: string, auth: RegistryAccess, signal: AbortSignal): Promise<DistributionInspect>
   /** Whether a name with a digest, and another digest of its repository, lead to the same images on these architectures. */
-  hasSameImages(name: string, otherDigest: string, architectures: readonly string[], auth: RegistryAccess, signal: AbortSignal): Promise<boolean>
+  hasSameImages(
+    name: string,
+    otherDigest: string,
+    architectures: readonly string[],
+    auth: RegistryAccess,
+    signal: AbortSignal,
+  ): Promise<boolean>
   /** The paths of the `VOLUME`s of an image in a registry. */
   declaredVolumes(name: string, auth: RegistryAccess, signal: AbortSignal): Promise<string[]>
   /** Lists the manifests that can be signed under a name in a registry. */

@@ -36,9 +36,12 @@ export function lookUpHandler({ images, swarm }: Pick<ApiDeps, 'images' | 'swarm
       const image = await images.distribution(name, access, signal)
       const digest = image.Descriptor?.digest ?? ''
       const same: string[] = []
-      for (const other of known.filter((one) => one !== digest && digestPattern.test(one)).slice(0, comparedDigestsMax)) {
+      for (const other of known
+        .filter((one) => one !== digest && digestPattern.test(one))
+        .slice(0, comparedDigestsMax)) {
         architectures ??= swarm.control().listNodes().then(architecturesOf)
-        if (await images.hasSameImages(`${name}@${digest}`, other, await architectures, access, signal)) same.push(other)
+        if (await images.hasSameImages(`${name}@${digest}`, other, await architectures, access, signal))
+          same.push(other)
       }
       return { ...image, ...(same.length > 0 && { SameAs: same }) }
     }

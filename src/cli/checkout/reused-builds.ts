@@ -48,7 +48,6 @@ function findRunningId(names: readonly string[], label: string, present: readonl
   }))
   const id = running.find((one) => one.label === label && names.some((name) => isSameImageName(name, one.image)))?.id
   // The managers take an id only in a repository that has it.
-  const isRunning = (name: string): boolean =>
-    running.some((one) => one.id === id && isSameRepository(one.image, name))
+  const isRunning = (name: string): boolean => running.some((one) => one.id === id && isSameRepository(one.image, name))
   return names.every(isRunning) ? id : undefined
 }

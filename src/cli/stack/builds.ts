@@ -97,25 +97,29 @@ export class StackBuilds implements AsyncDisposable {
   /** Takes the builds that `--plan --build` has left for this plan. On a daemon of 0.4.0 they may be another plan's. */
   async takeFromPlan(file: StackFile, planId: string): Promise<void> {
     const all = listBuilds(projectOf(file, this.stack))
-    if (all.length === 0 || !isPlanId(planId)) return
+    if (all.length === 0 || !/^[0-9a-f]{1,32}$/.test(planId)) return
     this.tagging = await this.chooseTagging(true)
     if (this.tagging === 'none') return
     for (const { image, names } of all)
       for (const name of names)
-        await this.addTagged(name, this.temporaryNameFor(name, image, planId)).catch((thrown: unknown) => {
+        await this.addTagged(name, this.temporaryNameFor(name, image, planKeyOf(planId))).catch((thrown: unknown) => {
           if (kindOf(thrown) !== 'notFound') throw thrown
         })
   }
 
   /** Leaves the builds for a later command with `--if-plan`. */
   async keepForPlan(planId: string): Promise<void> {
-    if (this.tagging === 'own') await this.tagAll((name) => temporaryNameOf(name, this.stack, planId))
+    if (this.tagging === 'own') await this.tagAll((name) => temporaryNameOf(name, this.stack, planKeyOf(planId)))
   }
 
-  /** The plan has been carried out, so it needs its tags no longer. */
-  releasePlan(planId: string): void {
-    if (this.tagging !== 'own' || !isPlanId(planId)) return
-    for (const { name } of this.builds) this.namesToRemove.add(temporaryNameOf(name, this.stack, planId))
+  /** Services run the builds now, so no plan needs to keep them. */
+  releasePlans(): void {
+    for (const { name, tags = [] } of this.builds)
+      for (const tag of tags) {
+        const planId = /-plan(\w+)$/.exec(tag)?.[1]
+        if (planId !== undefined && isSameImageName(tag, temporaryNameOf(name, this.stack, planKeyOf(planId))))
+          this.namesToRemove.add(tag)
+      }
   }
 
   /** Gives the builds their names, for people and for later commands. */
@@ -173,7 +177,7 @@ export class StackBuilds implements AsyncDisposable {
   }
 }
 
-const isPlanId = (text: string): boolean => /^[0-9a-f]{1,32}$/.test(text)
+const planKeyOf = (planId: string): string => `plan${planId}`
 
 function projectOf({ services, disabled, environment, secrets = {} }: StackFile, stack: string): BuildProject {
   return { name: stack.toLowerCase(), services, disabled, environment, secrets }

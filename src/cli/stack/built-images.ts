@@ -16,6 +16,8 @@ export interface BuiltImage {
   id: string
   /** Its names in registries, if it was pushed or pulled. */
   repoDigests: readonly string[]
+  /** All its tags, if it was read from the daemon. */
+  tags?: readonly string[]
 }
 
 /** The file with an image for each service that only has `build`: the name that `skep compose build` gives it. */
@@ -29,9 +31,10 @@ export function withImageNames(file: StackFile, stack: string): StackFile {
 
 /** Throws `notFound` if the daemon has no image of that name. */
 export async function readBuiltImage({ api }: Context, name: string): Promise<BuiltImage> {
-  const { Id: id = '', Descriptor: { mediaType = '', digest = id } = {}, RepoDigests } = await api.images.inspect(name)
+  const image = await api.images.inspect(name)
+  const { Id: id = '', Descriptor: { mediaType = '', digest = id } = {} } = image
   const isIndex = /\.(index|manifest\.list)\./.test(mediaType)
-  return { name, id: isIndex ? digest : id, repoDigests: RepoDigests ?? [] }
+  return { name, id: isIndex ? digest : id, repoDigests: image.RepoDigests ?? [], tags: image.RepoTags ?? [] }
 }
 
 /** Makes the spec name this content, whatever a registry or a manager has under its tag. */

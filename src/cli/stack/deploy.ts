@@ -47,7 +47,7 @@ export async function deployStack(
   await using builds = new StackBuilds(context, stack)
   if (ifPlan !== undefined && !options.build) await builds.takeFromPlan(withImageNames(file, stack), ifPlan)
   const deployed = await deployWith(context, stack, file, options, builds)
-  if (ifPlan !== undefined && !options.plan) builds.releasePlan(ifPlan)
+  if (typeof deployed !== 'number') builds.releasePlans()
   return deployed
 }
 

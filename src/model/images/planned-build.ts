@@ -18,7 +18,7 @@ export function plannedNameOf(image: string): string {
   return withTagSuffix(image, '.skep-plan')
 }
 
-/** The temporary name of one deployment's build. `key` is the id of its plan, or random. */
+/** The temporary name of one deployment's build. `key` is random, or names its plan. */
 export function temporaryNameOf(image: string, stack: string, key: string): string {
   return withTagSuffix(image, `.skep-${builderIdOf(stack)}-${key}`)
 }

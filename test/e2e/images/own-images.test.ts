@@ -168,9 +168,10 @@ describe('images that no registry has', function () {
       return /--if-plan (\w+)/.exec((await deploy('live', '--build', '--plan')).stdout)?.[1] ?? ''
     }
     const versionsOfLive = async (): Promise<string[]> => {
-      const specs = await builder.skep('service', 'inspect', 'live_web', 'live_worker', 'live_alias', 'live_hooked')
-      const ids = [...specs.matchAll(/"ID": "(sha256:\w+)"/g)].map(([, id = '']) => id)
-      assert.ok(ids.length >= 4, specs)
+      const idOf = (name: string, part = '.Spec.TaskTemplate.ContainerSpec.Skep'): Promise<string> =>
+        builder.skep('service', 'inspect', '-f', `{{(index (${part}).FixedImage.Builds 0).ID}}`, `live_${name}`)
+      const ofHook = idOf('hooked', 'index .Spec.Skep.PreStart 0')
+      const ids = await Promise.all([idOf('web'), idOf('worker'), idOf('alias'), ofHook])
       return Promise.all([...new Set(ids)].map((id) => builder.docker('run', '--rm', id, 'cat', '/version')))
     }
     const planId = await plan('mine')

@@ -45,7 +45,9 @@ describe('the images of a stack', () => {
 
     const services = { web: { image: 'web:1' }, db: { image: 'db:1', volumes: ['data:/data'] } }
     const images = (): unknown[] =>
-      ['web', 'db'].map((key) => daemon.manager.store.view().byName('service', `shop_${key}`)?.spec.task.container?.image)
+      ['web', 'db'].map(
+        (key) => daemon.manager.store.view().byName('service', `shop_${key}`)?.spec.task.container?.image,
+      )
 
     /** Returns what it has printed. */
     async function deploy(given: object, { isUnattended = false } = {}): Promise<string> {

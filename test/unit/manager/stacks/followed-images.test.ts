@@ -1,6 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { digestOfSpec } from '#model/images/followed-image.js'
-import { parseFollow } from '#model/images/followed-image.js'
+import { digestOfSpec, parseFollow } from '#model/images/followed-image.js'
 import { settingWarnings } from '#model/settings/warnings.js'
 import { gitFollower } from '#model/stacks/stack-source.js'
 import { follow } from '#test/support/cluster/followed-source.js'
@@ -112,9 +111,14 @@ describe('a followed image', function () {
       ['1,1', ['1 deploy completed', '2 deploy rolled_back', '3 deploy completed']],
     )
     assert.match(shop.faults(), /image-waiting .* It has failed before/)
+    await shop.store.update((tx) => tx.remove('stackSource', 'shop'))
     await follow(shop.store, 'shop', 'def')
     const reporting = following('web', 'a', 'report')
-    const { errors } = await control.apply(request({ services: [reporting], commit: 'def' }), undefined, gitFollower('shop'))
+    const { errors } = await control.apply(
+      request({ services: [reporting], commit: 'def' }),
+      undefined,
+      gitFollower('shop'),
+    )
     assert.deepEqual([errors, digestOfSpec(service('web').spec)], [[], digest('1')])
     await deploy({ services: [following('web')] })
     // Without a failure action, the rollback is a revision of its own.
