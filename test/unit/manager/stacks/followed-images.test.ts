@@ -123,7 +123,7 @@ describe('a followed image', function () {
     await deploy({ services: [following('web')] })
     // Without a failure action, the rollback is a revision of its own.
     for (const version of ['b', '2', 'b', '1']) await push(version)
-    assert.deepEqual([versions(), outcomes()?.length, shop.faults()], ['1', 8, ''])
+    assert.deepEqual([versions(), outcomes()?.length, shop.faults()], ['1', 9, ''])
     await control.apply(request({ services: [following('web', 'a')] }), undefined, admin)
     assert.deepEqual(service('web').failedDigests, { digests: [digest('b')] })
   })
