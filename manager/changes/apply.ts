@@ -27,13 +27,14 @@ class Refusal extends Error {
 
 /**
  * Makes all changes of a request in one transaction, or none if the result has errors. With `planId`, throws `conflict`
- * unless that is still the request's plan.
+ * unless that is still the request's plan. `alsoWrite` adds to the transaction.
  */
 export async function applyChanges(
   deps: ChangeDeps,
   request: ChangeRequest,
   planId?: string,
   actor: Actor = unknownActor,
+  alsoWrite?: (tx: WriteTx) => void,
 ): Promise<ApplyResult> {
   checkServiceCount(request.services.length)
   const deployment = await prepareDeployment(deps, request)
@@ -48,6 +49,7 @@ export async function applyChanges(
     // Others have had their turns while the plan was made.
     if (planned && !deepEqual(bases, planned.bases)) throw outdatedPlan(planned.plan.id)
     if (isGitFollower(actor)) recordFollowedCommit(tx, request, result.revision)
+    alsoWrite?.(tx)
     return { ...result, changes: yield* withEffects(tx, result.changes, bases, deps, request.rollbackTo !== undefined) }
   }
   try {

@@ -24,8 +24,10 @@ export async function prepareDeployment(deps: ChangeDeps, given: ChangeRequest):
   const view = deps.store.view()
   let request = given
   if (stack !== undefined && rollbackTo !== undefined)
-    ({ request } = await runSteps(planRollback(view, stack, rollbackTo, deps.images), deps.clock, () =>
-      deps.store.nextTurn(),
+    ({ request } = await runSteps(
+      planRollback(view, stack, rollbackTo, deps.images, given.keptServices),
+      deps.clock,
+      () => deps.store.nextTurn(),
     ))
   else if (stack !== undefined) {
     request = withStackLabels(given, stack)

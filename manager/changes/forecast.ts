@@ -3,11 +3,12 @@ import type { IdSource } from '#base/id.js'
 import { seededRng } from '#base/rng.js'
 import type { PlannedChange } from '#model/stacks/change-plan.js'
 import { volumeUserOf } from '#model/data/local-volumes.js'
-import { dataOf, isOnNode, keepsData } from '#model/data/task-data.js'
+import { dataOf, isOnNode, isSystemPath, keepsData } from '#model/data/task-data.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { mayStart, UpdateOrder, type Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { failureMessage } from '#model/monitoring/failure-message.js'
+import { isHelperJob } from '#model/jobs/helper-job.js'
 import { AddressForecast } from './address-forecast.js'
 import { forecastTasks, isIdle, isLive, type TaskChanges } from './task-forecast.js'
 import { ClusterWarnings } from '../orchestrator/cluster-warnings.js'
@@ -16,6 +17,7 @@ import { warnOfRivals } from '../data/rules/rival-writers.js'
 import { VolumeHomes } from '../data/rules/volume-homes.js'
 import { groupBySlot, isGlobal, type Slot } from '../orchestrator/slots.js'
 import { rolloutProgress, unmetDependencies, type DependencyView } from '../orchestrator/start-order/conditions.js'
+import { findEarlierMigration } from '../orchestrator/start-order/earlier-migrations.js'
 import { newTask, serviceForEmptySlot, type Place } from '../orchestrator/task-factory.js'
 import { rolloutConfigOf } from '../orchestrator/update/order.js'
 import { volumeHomeFilter } from '../scheduler/filters/volume-home.js'
@@ -54,16 +56,20 @@ export class Forecast {
     const changes: PlannedChange[] = []
     const byName = (a: Service, b: Service): number => (a.spec.name < b.spec.name ? -1 : 1)
     for (const service of this.before.list('service').sort(byName)) {
-      if (this.after.get('service', service.id)) continue
+      const next = this.after.get('service', service.id)
+      // A migration that runs is marked, and removed when it has ended.
+      if (next && (isHelperJob(service.spec) || !isHelperJob(next.spec))) continue
       const stopped = this.before.tasksByService(service.id).filter(isLive)
       for (const task of stopped) this.end(task)
       this.addresses.removeService(service)
       const differences = routeDifferences(service.spec, undefined)
-      changes.push(this.change(service, 'remove', { differences, stopped: groupBySlot(service, stopped).size }))
+      const change = this.change(service, 'remove', { differences, stopped: groupBySlot(service, stopped).size })
+      changes.push(this.hasData(service) ? { ...change, risksData: true } : change)
       yield
     }
     const foretold = [...(yield* forecastTasks(this.before, this.after, this.deps)).values()]
     for (const tasks of foretold.sort((a, b) => byName(a.service, b.service))) {
+      if (isHelperJob(tasks.service.spec)) continue
       const old = this.before.get('service', tasks.service.id)
       if (!isIdle(tasks) || !deepEqual(old?.spec, tasks.service.spec)) changes.push(yield* this.apply(old, tasks))
       yield
@@ -106,6 +112,12 @@ export class Forecast {
     if (!lacksRoom || problem !== '') return change
     const warning = `${service.spec.name} will be updated stop-first instead of start-first. No node has room for a second task, because of a host port, a reservation or the limit of replicas per node`
     return { ...change, startFirst: false, warnings: [...change.warnings, warning] }
+  }
+
+  /** Also true of a service that has no task at present. */
+  private hasData(service: Service): boolean {
+    const users = [volumeUserOf(service, 1), ...this.before.tasksByService(service.id)]
+    return users.flatMap(dataOf).some(({ kind, source }) => kind !== 'path' || !isSystemPath(source))
   }
 
   /** False if each task that ends has a successor with all its data at the same paths. */
@@ -174,6 +186,8 @@ export class Forecast {
 
   /** Conditions for the start of new tasks: `waits until db is healthy`. */
   private waitsFor(service: Service): string {
+    const earlier = findEarlierMigration(this.after, service)
+    if (earlier) return failureMessage({ kind: 'migration-running', name: earlier.spec.name })
     const unmet = unmetDependencies(service, this.dependencyView())
     if ((service.spec.before?.preStart ?? []).length === 0) return unmet ?? ''
     return `${unmet === undefined ? 'waits until' : `${unmet} and`} its pre_start has completed`

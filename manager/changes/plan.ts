@@ -5,6 +5,7 @@ import { withoutCredentials } from '#model/schema/equality.js'
 import { withoutTagTime } from '#model/images/pinned-image.js'
 import type { ChangeDeps } from '../control/deps.js'
 import { changeBytesMax } from '../stacks/record.js'
+import { sourceOf } from '../stacks/rules/source.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
 import { runSteps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
@@ -50,7 +51,9 @@ export async function planDeployment(
     ...(Boolean(deployment.remarks.get(change.name)?.warnings?.length) && { risksData: true }),
     warnings: [...(warningsOf.get(`service ${change.name}`) ?? []), ...change.warnings],
   }))
-  const others = applied.flatMap(plannedChangeOf)
+  const others = applied
+    .flatMap(plannedChangeOf)
+    .map((change) => (losesSecret(before, change, deployment.request.stack) ? { ...change, risksData: true } : change))
   const isPruned = ({ action }: PlannedChange): boolean => action === 'remove'
   const changes = [...others.filter((change) => !isPruned(change)), ...forecast, ...others.filter(isPruned)]
   return { plan: { id: planIdOf(before, deployment.request, changes, errors), changes, errors, ...remarks }, bases }
@@ -76,6 +79,14 @@ function plannedChangeOf({ kind, name, action }: AppliedChange): PlannedChange[]
       warnings: [],
     },
   ]
+}
+
+/** Whether the change removes a secret whose value may exist nowhere else. A stored variable is the only known place. */
+function losesSecret(before: ReadTx, { kind, action, name }: PlannedChange, stack = ''): boolean {
+  const secret = kind === 'secret' && action === 'remove' ? before.byName(kind, name) : undefined
+  if (!secret) return false
+  const variables = Object.values(sourceOf(before, stack)?.settings.variables ?? {})
+  return !variables.some((value) => Buffer.from(value).equals(secret.spec.data))
 }
 
 function planIdOf(before: ReadTx, request: ChangeRequest, changes: PlannedChange[], errors: string[]): string {

@@ -1,7 +1,6 @@
 import { messageOf } from '#base/errors.js'
 import type { AppliedChange, ChangeRequest } from '#model/stacks/change-plan.js'
 import { keptSecretError } from '#model/data/volume-backup.js'
-import { isEarlierVersion } from '#model/services/file-version.js'
 import { httpRoutesOf, secretsOf } from '#model/http/http-route.js'
 import type { ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
@@ -10,6 +9,7 @@ import { retireFile } from '../control/file-versions.js'
 import { checkRemovable } from '../control/files.js'
 import { removeNetwork } from '../control/networks.js'
 import { findBackupOpenedBy } from '../data/rules/recorded-backups.js'
+import { membersOf } from '../stacks/members.js'
 import { fileObjectKinds, isFromStackFile, recordOrigin } from '../stacks/rules/file-objects.js'
 import { checkKeyUnprotected } from '../stacks/rules/protection.js'
 import type { Steps } from '../store/steps.js'
@@ -50,9 +50,8 @@ export function* pruneUnused(tx: WriteTx, request: ChangeRequest, rights: Rights
     for (const object of leftOut(tx, kind, request)) {
       const { id, spec } = object
       const { name } = spec
-      const isGoing = 'pendingDelete' in object ? object.pendingDelete : isEarlierVersion(name)
       const isUsed = usedIds.has(id) || (kind === 'secret' && routeSecrets.has(name))
-      if (isGoing || isUsed || !isFromStackFile(tx, kind, object)) continue
+      if (isUsed || !isFromStackFile(tx, kind, object)) continue
       yield
       try {
         if (kind === 'network') removeNetwork(tx, id)
@@ -80,7 +79,7 @@ function leftOut<K extends Kind>(tx: ReadTx, kind: K, request: ChangeRequest): T
   if (!prune || stack === undefined) return []
   const given: readonly { name: string }[] = request[`${kind as Kind}s`]
   const wanted = new Set(given.map(({ name }) => name.toLowerCase()))
-  return tx.list(kind).filter(({ spec }) => spec.labels[stackLabel] === stack && !wanted.has(spec.name.toLowerCase()))
+  return membersOf(tx, stack, kind).filter(({ spec }) => !wanted.has(spec.name.toLowerCase()))
 }
 
 /** The ids of the networks, secrets and configs in a spec. */

@@ -8,8 +8,8 @@ import { splitReference } from '#model/images/image-reference.js'
 import { scheduleLabel } from '#model/jobs/job-runs.js'
 import type { NetworkSpec } from '#model/network.js'
 import { pinnedIdsOf } from '#model/images/pinned-image.js'
-import { isJobMode, StartCondition, type Service, type ServiceSpec } from '#model/service.js'
-import { preStartJobName, preStartOwnerOf } from '#model/settings/own-labels.js'
+import { awaitedNamesOf, isJobMode, type Service, type ServiceSpec } from '#model/service.js'
+import { mayEnd } from '#model/services/restart-policy.js'
 import { isAsleep } from '#model/services/sleep.js'
 import type { StackEntry, StoredRevision } from '#model/stacks/stack-record.js'
 import { TaskState } from '#model/task-state.js'
@@ -48,12 +48,13 @@ function findTarget(tx: ReadTx, stack: string, number: number): StoredRevision {
   )
 }
 
-/** Works out the changes that give a stack the state of one of its revisions. */
+/** Works out the changes that give a stack the state of one of its revisions, except for the `kept` services. */
 export function* planRollback(
   tx: ReadTx,
   stack: string,
   number: number,
   images: ControlDeps['images'],
+  kept: readonly string[] = [],
 ): Steps<Rollback> {
   let target: StoredRevision
   try {
@@ -63,7 +64,7 @@ export function* planRollback(
     return { request: emptyRollback(stack, number), untouched: [], notes: [], errors: [thrown.message] }
   }
   const commit = target.commit ?? commitOf(storedRevisions(tx, stack).filter((one) => one.number <= target.number))
-  return yield* new RollbackPlanner(tx, stack, { number: target.number, commit }, images).plan()
+  return yield* new RollbackPlanner(tx, stack, { number: target.number, commit }, images, kept).plan()
 }
 
 function emptyRollback(stack: string, rollbackTo: number): ChangeRequest {
@@ -82,9 +83,10 @@ class RollbackPlanner {
     private readonly stack: string,
     { number, commit }: { number: number; commit: string | undefined },
     private readonly images: ControlDeps['images'],
+    private readonly kept: readonly string[],
   ) {
     this.number = number
-    this.request = { ...emptyRollback(stack, number), ...(commit !== undefined && { commit }) }
+    this.request = { ...emptyRollback(stack, number), ...(commit !== undefined && { commit }), keptServices: [...kept] }
   }
 
   *plan(): Steps<Rollback> {
@@ -120,25 +122,29 @@ class RollbackPlanner {
       ...[...wanted.values()].map(({ service }) => service),
       ...[...present.values()].map(({ spec }) => spec),
     ]
-    const awaited = new Set(specs.flatMap(awaitedJobsOf))
-    for (const [name, service] of present) {
-      if (!wanted.has(name)) request.removedServices.push(name)
-      const hook = tx.byName('service', preStartJobName(service))
-      if (hook && preStartOwnerOf(hook) === service.id && !this.liveTasksOf(hook).some(hasStarted))
-        request.removedServices.push(hook.spec.name)
-    }
+    const awaited = new Set(specs.flatMap((spec) => (spec ? awaitedNamesOf(spec) : [])))
+    this.untouched.push(...this.kept)
+    for (const name of present.keys())
+      if (!wanted.has(name) && !this.kept.includes(name)) request.removedServices.push(name)
     for (const [name, entry] of wanted) {
       const [spec, service] = [entry.service, present.get(name)]
-      if (!spec) continue
+      if (!spec || this.kept.includes(name)) continue
       if (isJobMode(spec.mode) && service?.runs && !this.hasSchedule(spec)) {
         this.notes.add(
           `job ${name} gets the schedule "off", because it had no schedule in that revision and would run immediately`,
         )
         this.restoreService(entry, { ...spec, labels: { ...spec.labels, [scheduleLabel]: 'off' } }, service)
-      } else if (this.wouldRunOnce(spec, service, awaited)) this.leaveJob(spec, service)
+      } else if (service && awaited.has(name) && maySkipRun(spec, service)) this.restoreMigration(entry, spec, service)
+      else if (this.wouldRunOnce(spec, service, awaited)) this.leaveJob(spec, service)
       else this.restoreService(entry, spec, service)
       yield
     }
+  }
+
+  private restoreMigration(entry: StackEntry, spec: ServiceSpec, service: Service): void {
+    this.restoreService(entry, spec, service)
+    if (!this.untouched.includes(spec.name))
+      this.notes.add(`migration ${spec.name} does not run again, and its effects are not undone`)
   }
 
   /** Whether writing the spec would run a job, or a program that is used as one. */
@@ -279,10 +285,9 @@ function hasStarted({ status }: Task): boolean {
   return status.state >= TaskState.starting
 }
 
-/** The names of the services that have to complete before this one starts. */
-function awaitedJobsOf(spec: ServiceSpec | undefined): string[] {
-  const { dependsOn = [] } = spec?.before ?? {}
-  return dependsOn.flatMap(({ service, condition }) => (condition === StartCondition.completed ? service : []))
+/** Whether an awaited service can get the spec without a run, as `skipMigration` arranges it. */
+function maySkipRun(spec: ServiceSpec, service: Service): boolean {
+  return [spec, service.spec].every(({ mode }) => mode.kind === 'replicated') && mayEnd(spec.task)
 }
 
 /** The credentials of a revision may have expired. */

@@ -11,6 +11,7 @@ import { inFlight } from '../orchestrator/init-tasks.js'
 import { reconcileGlobalJob, reconcileReplicatedJob } from '../orchestrator/jobs/reconcile.js'
 import { reconcileReplicated } from '../orchestrator/replicated/reconcile.js'
 import { RestartSupervisor } from '../orchestrator/restart/supervisor.js'
+import { isMigrating } from '../orchestrator/rules/migrations.js'
 import { isJob, isOver, isWanted, type Slot } from '../orchestrator/slots.js'
 import { isTaskDirty, type Place } from '../orchestrator/task-factory.js'
 import { LoopScope } from '../store/loop-scope.js'
@@ -105,7 +106,7 @@ function followedBy({ spec }: Service): string[] {
 }
 
 function forecastService(tx: ReadTx, service: Service, { ids, clock }: { ids: IdSource; clock: Clock }): TaskChanges {
-  if (service.runs) return { service, started: [], stopped: [], replaced: [] }
+  if (service.runs || service.startOrder?.skipsRun) return { service, started: [], stopped: [], replaced: [] }
   const tasks = tx.tasksByService(service.id)
   // Slots that have used up their restarts are found as a new leader finds them.
   const supervisor = new RestartSupervisor(
@@ -123,6 +124,7 @@ function forecastService(tx: ReadTx, service: Service, { ids, clock }: { ids: Id
     restarts: (slot) => supervisor.history.get(service.id, slot),
     slotWithVolume: (name) => ownLocation(tx, service, name)?.slot,
     hasDirectory: (task) => isAtDirectoryHome(tx, task),
+    isMigrating: (task) => isMigrating(tx, service, task),
   })
   const isDirty = (task: Task): boolean => isTaskDirty(service, task, tx.get('node', task.nodeId))
   const outdatedAmong = (slots: typeof update): Slot[] =>

@@ -1,51 +1,44 @@
 import { conflict, kindOf, messageOf } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
-import { FailureAction, UpdateState } from '#model/service.js'
-import { emptyChangeRequest, encodeChangePlan, type ChangePlan, type ChangeRequest } from '#model/stacks/change-plan.js'
-import { listConcerns } from '#model/stacks/checkout.js'
+import { UpdateState } from '#model/service.js'
+import { emptyChangeRequest, type ChangePlan, type ChangeRequest } from '#model/stacks/change-plan.js'
 import type { Stack } from '#model/stacks/stack-record.js'
 import type { ChangeDeps } from '../control/deps.js'
 import { isSameRevision, membersOf } from '../stacks/members.js'
-import { hasCompleted } from '../stacks/retention.js'
 import { objectsAt } from '../stacks/rules/stack-entries.js'
+import { findFailedRevision, type FailedRevision } from '../stacks/rules/undo.js'
 import type { Jobs } from '../store/loop-jobs.js'
 import type { Loop } from '../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
-import type { ReadTx } from '../store/store.js'
+import type { ReadTx, WriteTx } from '../store/store.js'
 import { applyChanges } from './apply.js'
 import { planChanges } from './plan.js'
+import { describeObstacles, listFailedMigrations, listObstacles, refusalOf, type Obstacle } from './undo-obstacles.js'
 
 export interface UndoDeps extends LoopDeps, ChangeDeps {}
 
-/** The newest revision of a stack, which following has made, and which has not worked. */
-interface Failure {
-  stack: string
-  number: number
-  /** The revision to go back to. Following never undoes what a person has done, even if that has failed too. */
-  target: number | undefined
-}
-
 const pauseMaxMs = 15 * 60_000
 
-const keyOf = ({ stack, number }: Failure): string => `${stack} ${number}`
-const actorOf = ({ stack }: Failure): Actor => ({ kind: 'follower', name: 'rollback', stack })
+const keyOf = ({ stack, number }: FailedRevision): string => `${stack} ${number}`
+const actorOf = ({ stack }: FailedRevision): Actor => ({ kind: 'follower', name: 'rollback', stack })
 
 /**
  * Rolls back a commit or digest that has failed, because nobody watches its deployment. It does nothing that a plan would
  * ask a person about. If the stack's rollback has such a step, only the services whose own update has failed go back.
+ * After a failed migration, all services go back that have no such step.
  */
 class Undoer implements LoopHandler {
   readonly name = 'rollbacks of following'
   readonly ignoresTasks = true
   /** By stack, until they are dealt with. */
-  private readonly failures = new Map<string, Failure>()
-  private readonly jobs: Jobs<Failure>
+  private readonly failures = new Map<string, FailedRevision>()
+  private readonly jobs: Jobs<FailedRevision>
 
   constructor(
     private readonly deps: UndoDeps,
     loop: Loop,
   ) {
-    this.jobs = loop.jobs<Failure>({
+    this.jobs = loop.jobs<FailedRevision>({
       atOnce: 4,
       run: async (failure) => {
         await this.undo(failure)
@@ -73,65 +66,84 @@ class Undoer implements LoopHandler {
   }
 
   private note(stack: Stack): void {
-    const failure = findFailure(stack)
+    const failure = findFailedRevision(stack)
     if (failure) this.failures.set(stack.id, failure)
   }
 
-  private async undo(failure: Failure): Promise<void> {
+  private async undo(failure: FailedRevision): Promise<void> {
     const { stack, target } = failure
     const view = this.deps.store.view()
+    let why = 'No earlier revision has worked.'
     if (target !== undefined) {
-      if (hasSpecsOf(view, stack, target)) return
-      if (await this.tryApply(failure, { ...emptyChangeRequest(), stack, rollbackTo: target })) return
+      if (hasSpecsOf(view, stack, target)) return this.giveUp(failure, '')
+      const whole = { ...emptyChangeRequest(), stack, rollbackTo: target }
+      const obstacles = await this.tryApply(failure, whole)
+      if (obstacles.length === 0) return
+      why = describeObstacles(obstacles)
+      const keptServices = obstacles.flatMap(({ service }) => service ?? [])
+      // New code must not stay on a database that lacks its migration.
+      if (keptServices.length > 0 && listFailedMigrations(view, failure).length > 0)
+        if ((await this.tryApply(failure, { ...whole, keptServices }, why)).length === 0) return
     }
     const specs: ChangeRequest['services'] = []
-    for (const { spec, updateStatus } of membersOf(view, stack, 'service'))
-      if (updateStatus?.state === UpdateState.paused && (await this.plan(failure, rollbackOf([spec])))) specs.push(spec)
-    if (specs.length > 0) await this.tryApply(failure, rollbackOf(specs))
+    for (const { spec, updateStatus } of membersOf(view, stack, 'service')) {
+      if (updateStatus?.state !== UpdateState.paused) continue
+      if ((await this.plan(failure, rollbackOf([spec]))).obstacles.length === 0) specs.push(spec)
+    }
+    const whyOnlyThese = `${why} So only services whose own update has failed were rolled back.`
+    if (specs.length === 0 || (await this.tryApply(failure, rollbackOf(specs), whyOnlyThese)).length > 0)
+      await this.giveUp(failure, why)
   }
 
-  /** False if the request needs a person. */
-  private async tryApply(failure: Failure, request: ChangeRequest): Promise<boolean> {
-    const plan = await this.plan(failure, request)
-    if (!plan) return false
+  /** Returns why the request needs a person, if it does. `why` is given for a rollback that leaves services out. */
+  private async tryApply(failure: FailedRevision, request: ChangeRequest, why?: string): Promise<Obstacle[]> {
+    const { plan, obstacles } = await this.plan(failure, request)
+    if (!plan || obstacles.length > 0) return obstacles
     // The plan's id protects against changes from the plan on. This covers the time in which the plan was made.
     const stored = this.deps.store.view().get('stack', failure.stack)
-    if (plan.changes.length === 0 || !stored || findFailure(stored)?.number !== failure.number) return true
-    const { errors } = await applyChanges(this.deps, request, plan.id, actorOf(failure))
-    if (errors.length > 0) throw conflict(errors.join('\n'))
-    return true
+    if (!stored || findFailedRevision(stored)?.number !== failure.number) return []
+    if (plan.changes.length === 0) await this.giveUp(failure, why ?? '')
+    else {
+      const record = (tx: WriteTx): void => recordDecision(tx, failure, why)
+      const { errors } = await applyChanges(this.deps, request, plan.id, actorOf(failure), record)
+      if (errors.length > 0) throw conflict(errors.join('\n'))
+    }
+    return []
   }
 
-  /** Undefined if the request needs a person. */
-  private async plan(failure: Failure, request: ChangeRequest): Promise<ChangePlan | undefined> {
+  private async plan(
+    failure: FailedRevision,
+    request: ChangeRequest,
+  ): Promise<{ plan?: ChangePlan; obstacles: Obstacle[] }> {
     const { store, images, log } = this.deps
-    let reasons: string[]
+    let errors: string[]
     try {
       const plan = await planChanges(this.deps, request, actorOf(failure))
+      if (plan.errors.length === 0) return { plan, obstacles: listObstacles(store.view(), failure, plan) }
       // A new leader has yet to hear which nodes have the earlier build.
-      if (plan.errors.length > 0 && !images.isComplete) throw conflict(plan.errors.join('\n'))
-      reasons = [
-        ...plan.errors,
-        ...listConcerns(encodeChangePlan(plan)),
-        ...listWithVolumes(plan),
-        ...listContinuing(store.view(), plan),
-      ]
-      if (reasons.length === 0) return plan
+      if (!images.isComplete) throw conflict(plan.errors.join('\n'))
+      errors = plan.errors
     } catch (thrown) {
       if (kindOf(thrown) !== 'forbidden') throw thrown
-      reasons = [messageOf(thrown)]
+      errors = [messageOf(thrown)]
     }
-    log.info('left a rollback of a followed stack to a person', { stack: failure.stack, reasons: reasons.join('; ') })
-    return undefined
+    log.info('a rollback of a followed stack was refused', { stack: failure.stack, errors: errors.join('; ') })
+    return { obstacles: [refusalOf(failure)] }
+  }
+
+  private async giveUp(failure: FailedRevision, why: string): Promise<void> {
+    await this.deps.store.update((tx) => recordDecision(tx, failure, why))
   }
 }
 
-function findFailure({ id, revisions }: Stack): Failure | undefined {
-  const last = revisions.at(-1)
-  if (last?.actor.kind !== 'follower' || last.actor.name === 'rollback') return undefined
-  if (last.hasWorked || (last.outcome !== 'failed' && last.outcome !== 'rolled_back')) return undefined
-  const target = revisions.findLast((one) => hasCompleted(one) || one.actor.kind !== 'follower')
-  return { stack: id, number: last.number, target: target?.number }
+function recordDecision(tx: WriteTx, { stack: name, number }: FailedRevision, why: string | undefined): void {
+  const stack = tx.get('stack', name)
+  const at = stack?.revisions.findIndex((one) => one.number === number) ?? -1
+  const failed = stack?.revisions[at]
+  if (!stack || !failed || failed.whyNotRolledBack === why) return
+  const { whyNotRolledBack: _, ...revision } = failed
+  const decided = why === undefined ? revision : { ...revision, whyNotRolledBack: why }
+  tx.update('stack', { ...stack, revisions: stack.revisions.with(at, decided) })
 }
 
 /** True if the services have gone back by their own failure action. */
@@ -145,20 +157,6 @@ function hasSpecsOf(tx: ReadTx, stack: string, revision: number): boolean {
 
 function rollbackOf(services: ChangeRequest['services']): ChangeRequest {
   return { ...emptyChangeRequest(), services, rolledBackServices: services.map(({ name }) => name) }
-}
-
-/** The failed version may have changed the data, so that the earlier one would damage it. */
-function listWithVolumes({ changes }: ChangePlan): string[] {
-  return changes.flatMap(({ name, hasVolumes }) => (hasVolumes ? `${name} has volumes` : []))
-}
-
-/** The user wants these services to keep a version that fails. */
-function listContinuing(tx: ReadTx, { changes }: ChangePlan): string[] {
-  return changes.flatMap(({ kind, name }) =>
-    kind === 'service' && tx.byName('service', name)?.spec.update?.failureAction === FailureAction.continue
-      ? `${name} has the failure action continue`
-      : [],
-  )
 }
 
 /** The loop that rolls back what following has deployed, if it fails. Start it while leading. */

@@ -6,7 +6,7 @@ import { slotCountOf } from '#model/data/local-volumes.js'
 import { deepEqual } from '#model/schema/equality.js'
 import type { ServiceId } from '#model/ids.js'
 import type { NetworkSpec } from '#model/network.js'
-import { isOneOff } from '#model/jobs/one-off.js'
+import { isHelperJob } from '#model/jobs/helper-job.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { limited } from '#model/settings/warnings.js'
 import { describeForeignObject, stackLabel } from '#model/stacks/stack.js'
@@ -63,7 +63,9 @@ export function* writeChanges(
   const { stack, rollbackTo, commit, lifetime } = deployment.request
   checkMayDeploy(tx, origin.actor, stack)
   const rollback =
-    stack !== undefined && rollbackTo !== undefined ? yield* planRollback(tx, stack, rollbackTo, images) : undefined
+    stack !== undefined && rollbackTo !== undefined
+      ? yield* planRollback(tx, stack, rollbackTo, images, deployment.request.keptServices)
+      : undefined
   const remarks = rollback && { ...(rollbackTo && { rollbackTo }), notes: rollback.notes }
   if (rollback?.errors.length) return { changes: [], errors: rollback.errors, bases: {}, ...remarks }
   const request = rollback?.request ?? deployment.request
@@ -190,7 +192,7 @@ class ChangeWriter {
     if (stack === undefined) return []
     const sentences = this.tx
       .servicesUsing(table, id)
-      .filter(({ spec }) => spec.labels[stackLabel] !== stack && !isOneOff(spec))
+      .filter(({ spec }) => spec.labels[stackLabel] !== stack && !isHelperJob(spec))
       .map(
         ({ spec }) =>
           `${mention.service(spec.name)} is outside the stack ${stack}, but also gets the new content of ${table} ${name}`,

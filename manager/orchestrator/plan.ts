@@ -40,6 +40,8 @@ export interface ServiceView {
   hasDirectory?(task: Task): boolean
   /** Whether the task stays on a drained node until its volume has been copied. */
   staysForMove?(task: Task): boolean
+  /** Whether the task is a migration that has to run to its end. */
+  isMigrating?(task: Task): boolean
 }
 
 export interface ActContext {

@@ -5,6 +5,7 @@ import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { isUnreachable } from '#model/hosts/unreachable-host.js'
 import { inFlight } from './init-tasks.js'
+import { isMigrating } from './rules/migrations.js'
 import { fitsSameTasks } from './rules/placement.js'
 import { act, describeStep, raiseDesired, type ActContext, type Plan, type ServiceView, type Step } from './plan.js'
 import { isGivenUpEarly, SpareRoom } from './restart/early-replacement.js'
@@ -370,7 +371,7 @@ export class ServiceLoop implements LoopHandler {
     if (stopsForMove(tx, task)) return 'restart'
     const isRejected = task.rejection !== undefined && task.status.state <= TaskState.running
     const seen = isRejected ? { ...task, status: { ...task.status, state: TaskState.rejected } } : task
-    return this.kind.verdict(service, seen, nodeOf(tx, task))
+    return this.kind.verdict(service, seen, nodeOf(tx, service, task))
   }
 
   private viewOf(tx: ReadTx, service: Service): ServiceView {
@@ -384,14 +385,16 @@ export class ServiceLoop implements LoopHandler {
       slotWithVolume: (name) => ownLocation(tx, service, name)?.slot,
       hasDirectory: (task) => isAtDirectoryHome(tx, task),
       staysForMove: (task) => staysForMove(tx, task),
+      isMigrating: (task) => isMigrating(tx, service, task),
     }
   }
 }
 
-/** The task's node. A drain does not count for a task that will leave together with its volume. */
-function nodeOf(tx: ReadTx, task: Task): Node | undefined {
+/** The task's node. A drain does not count for a task that will leave together with its volume, or for a migration. */
+function nodeOf(tx: ReadTx, service: Service, task: Task): Node | undefined {
   const node = task.nodeId === '' ? undefined : tx.get('node', task.nodeId)
-  if (node?.spec.availability !== Availability.drain || !staysForMove(tx, task)) return node
+  if (node?.spec.availability !== Availability.drain) return node
+  if (!staysForMove(tx, task) && !isMigrating(tx, service, task)) return node
   return { ...node, spec: { ...node.spec, availability: Availability.pause } }
 }
 

@@ -70,6 +70,14 @@ export function byCreation(a: Task, b: Task): number {
   return a.meta.createdAtMs - b.meta.createdAtMs || a.meta.version - b.meta.version || compareIds(a, b)
 }
 
+/** The task that a slot has got last, unless that is being removed. */
+export function newestOf(slot: readonly Task[]): Task | undefined {
+  return slot
+    .filter(({ desiredState }) => desiredState !== TaskState.remove)
+    .sort(byCreation)
+    .at(-1)
+}
+
 function compareIds(a: Task, b: Task): number {
   return a.id < b.id ? -1 : a.id > b.id ? 1 : 0
 }

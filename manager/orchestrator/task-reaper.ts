@@ -3,6 +3,7 @@ import { TaskState } from '#model/task-state.js'
 import { isPlaced, isWithdrawn, type Task } from '#model/task.js'
 import type { Service } from '#model/service.js'
 import { awaitsTurn } from '#model/monitoring/failure-of.js'
+import { mayEnd } from '#model/services/restart-policy.js'
 import { batch } from '../store/batch.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
@@ -10,7 +11,7 @@ import type { Loop } from '../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import { raiseDesired } from './plan.js'
 import { hasTakenPlaceOf } from './restart/surviving-tasks.js'
-import { byStatusTime, isGlobal, isOver, isWanted } from './slots.js'
+import { byStatusTime, isGlobal, isJob, isOver, isWanted } from './slots.js'
 
 /** New slots are checked together after this time, or when this many wait. */
 const batchPeriodMs = 250
@@ -33,7 +34,9 @@ function historyLimit(service: Service, retentionLimit: number): number | undefi
   if (service.runs) return undefined
   const attempts = service.spec.task.restart?.maxAttempts ?? 0
   if (retentionLimit < 0) return attempts > 0 ? attempts + 1 : undefined
-  return attempts > 0 ? Math.min(attempts + 1, Math.max(1, retentionLimit)) : retentionLimit
+  if (attempts > 0) return Math.min(attempts + 1, Math.max(1, retentionLimit))
+  // Without its last task, a program that has ended would run again.
+  return !isJob(service) && mayEnd(service.spec.task) ? Math.max(1, retentionLimit) : retentionLimit
 }
 
 /**

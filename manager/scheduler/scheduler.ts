@@ -145,7 +145,8 @@ export class Scheduler implements LoopHandler {
       if (hasMounts && (change.action === 'remove' || specVersion !== change.old?.specVersion)) this.retry(hasData)
       else if (change.object.replaces?.names.length !== change.old?.replaces?.names.length) this.retry(hasData)
       // It may have become its turn.
-      if (spec.before) this.retry(({ serviceId }) => serviceId === id)
+      if (spec.before || change.old?.startOrder !== change.object.startOrder)
+        this.retry(({ serviceId }) => serviceId === id)
       if (isAboutToWake(change.old ?? change.object) && (change.action === 'remove' || !isAboutToWake(change.object)))
         this.retry((task) => this.dependsOn(task, spec.name))
     }

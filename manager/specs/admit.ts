@@ -5,6 +5,7 @@ import { settingFaults } from '#model/settings/faults.js'
 import { lostSettings } from '#model/settings/lost.js'
 import { settingWarnings } from '#model/settings/warnings.js'
 import type { Rights } from '#model/access/user.js'
+import { withoutForgedMarks } from '#model/jobs/helper-job.js'
 import { withoutSchedules } from './access/backups.js'
 import { isSameRevision } from '../stacks/rules/same-revision.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
@@ -105,7 +106,11 @@ export function admit(tx: WriteTx, { spec: given, owner, actor, isFromFile, ...r
   const checked = owner ? { ...owner.spec, task: withoutSchedules(owner.spec.task) } : asked
   checkServiceAccess(tx, actor, checked, owner ?? rest.present)
   const rights = rightsOf(tx, actor)
-  const { spec, withheld, doubled } = settleContainerNames(asked, context, rights)
+  const { spec, withheld, doubled } = settleContainerNames(
+    owner ? asked : withoutForgedMarks(asked, old),
+    context,
+    rights,
+  )
   const stored = old ?? owner?.spec
   // The form of a restored or derived spec was accepted once, but its ports or secrets may be gone by now.
   const isFormAccepted = rest.isRollback || owner !== undefined
@@ -133,6 +138,8 @@ export function admit(tx: WriteTx, { spec: given, owner, actor, isFromFile, ...r
   // A deployment sends all services of its file. Those that it leaves as they are have no news.
   const isUnchanged = old !== undefined && isSameRevision(old, spec)
   if (isUnchanged) kept.clear()
+  // A mark of a helper job gets its warning, although it is dropped.
+  const asChecked = { ...spec, labels: { ...asked.labels, ...spec.labels } }
   const said = old ? lastingWarnings(tx.base, old, rights) : []
   const ofSecrets = old && rest.isRollback ? olderSecretWarnings(tx, old, spec) : []
   const losses = [...(old ? lostSettings(old, spec) : []), ...gained, ...ofSecrets]
@@ -143,7 +150,7 @@ export function admit(tx: WriteTx, { spec: given, owner, actor, isFromFile, ...r
       ...losses,
       ...(isUnchanged ? [] : withheld),
       ...(isFromFile ? doubled : []),
-      ...lastingWarnings(tx, spec, rights, rest.alongside).filter((warning) => !said.includes(warning)),
+      ...lastingWarnings(tx, asChecked, rights, rest.alongside).filter((warning) => !said.includes(warning)),
       ...kept,
     ],
   }

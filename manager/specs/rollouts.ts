@@ -1,7 +1,6 @@
-import { isOneOff } from '#model/jobs/one-off.js'
+import { isHelperJob } from '#model/jobs/helper-job.js'
 import { isJobMode, type Service } from '#model/service.js'
 import { openRolloutOf, withRolloutVerdict, type Rollouts } from '#model/services/rollout-record.js'
-import { preStartOwnerOf } from '#model/settings/own-labels.js'
 import type { Failure } from '#model/monitoring/failure.js'
 import { messageFields } from '#model/monitoring/failure-message.js'
 import { isSameRevision } from '../stacks/rules/same-revision.js'
@@ -10,9 +9,9 @@ import type { ReadTx } from '../store/store.js'
 /** A client reads its verdict within moments, so few are needed. */
 const rolloutsKept = 5
 
-/** The records of a new service. Nobody waits for the verdict on a job of `pre_start` or `service run`. */
+/** The records of a new service. Nobody waits for the verdict on a helper job. */
 export function firstRollout(service: Pick<Service, 'spec'>): Pick<Service, 'rollouts'> {
-  if (isOneOff(service.spec) || preStartOwnerOf(service) !== undefined) return {}
+  if (isHelperJob(service.spec)) return {}
   return { rollouts: { recent: [{ id: 0, outcome: 'running', message: '' }] } }
 }
 

@@ -5,10 +5,12 @@ import type { Service, ServiceSpec } from '#model/service.js'
 import { volumeProtectionsOf } from '#model/settings/lost.js'
 import { limited } from '#model/settings/warnings.js'
 import type { ChangeRequest } from '#model/stacks/change-plan.js'
+import { isHelperJob } from '#model/jobs/helper-job.js'
+import { isRunningMigration } from '../orchestrator/rules/migrations.js'
 import { checkRemovalUnprotected } from '../stacks/rules/protection.js'
 import type { WriteTx } from '../store/store.js'
 import { checkOwns } from './access/refusal.js'
-import { writeSpec, type Origin, type Written } from './write-spec.js'
+import { markRemoved, writeSpec, type Origin, type Written } from './write-spec.js'
 
 /*
  * Creates, updates, rolls back and removes services in a transaction. `service` is as the transaction has it. A refusal throws a
@@ -54,8 +56,12 @@ export function rollBackService(tx: WriteTx, service: Service, origin: Origin): 
 export function removeService(tx: WriteTx, service: Service, request?: ChangeRequest): Written {
   checkRemovalUnprotected(tx, service, request)
   const written = request?.services ?? []
-  tx.remove('service', service.id)
   const { name, labels } = service.spec
+  // Only a user who names the service ends a migration that runs.
+  const isLeftOut = request?.stack !== undefined && !written.some((spec) => spec.name === name)
+  const runsOn = isLeftOut && !isHelperJob(service.spec) && isRunningMigration(tx.base, service)
+  if (runsOn) markRemoved(tx, service)
+  else tx.remove('service', service.id)
   const served = new Set(written.flatMap((spec) => httpRoutesOf(spec.labels).map(routeAddress)))
   const routes = httpRoutesOf(labels)
     .map(routeAddress)
@@ -65,5 +71,6 @@ export function removeService(tx: WriteTx, service: Service, request?: ChangeReq
     .filter((protection) => !written.some((spec) => volumeProtectionsOf(spec).includes(protection)))
     .map((protection) => `ends ${protection}`)
   const sentences = [...routes, ...ended].map((effect) => `removing service ${name} ${effect}`)
+  if (runsOn) sentences.push(`service ${name} is removed only when its running migration has ended`)
   return { service, warnings: limited(sentences, 'routes or protections go') }
 }

@@ -8,6 +8,7 @@ import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { fallbackOf, workedOf, type ServiceVersion } from '#model/services/worked.js'
 import { isBack, passesTrafficCheck } from '#model/services/traffic.js'
+import { isMigration } from '../orchestrator/rules/migrations.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { missingReferences } from './service-conflicts.js'
 
@@ -49,9 +50,13 @@ export function historyAfterUpdate(
   }
 }
 
-/** As `fallbackOf`, unless a user has removed a network, secret or config of that version. */
+/**
+ * As `fallbackOf`, unless a user has removed a network, secret or config of that version. An earlier migration is no
+ * substitute for a later one.
+ */
 export function findFallback(tx: ReadTx, service: Service): ServiceVersion | undefined {
   const fallback = fallbackOf(service)
+  if (fallback && isMigration(tx, service)) return undefined
   return fallback && (service.canary || missingReferences(tx, fallback.spec.task).length === 0) ? fallback : undefined
 }
 

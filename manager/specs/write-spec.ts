@@ -5,6 +5,7 @@ import { withScaledReplicas } from '#model/services/autoscale.js'
 import { deepEqual } from '#model/schema/equality.js'
 import type { ServiceId } from '#model/ids.js'
 import { isJobMode, UpdateState, type Service, type ServiceSpec } from '#model/service.js'
+import { removedMigrationLabel } from '#model/settings/own-labels.js'
 import { workedOf } from '#model/services/worked.js'
 import type { Failure } from '#model/monitoring/failure.js'
 import { failureMessage, messageFields } from '#model/monitoring/failure-message.js'
@@ -15,6 +16,7 @@ import type { CheckContext } from './check.js'
 import { useServiceFeatures } from './features.js'
 import { failedDigestsAfter } from './followed-images.js'
 import { findReplacedServices, releaseSuccessors, type StackFile } from './replaced-services.js'
+import { holdForMigration, skipMigration, withRetry } from './migration-order.js'
 import { firstRollout, isWithoutRollout, nextRollout } from './rollouts.js'
 import { withScheduleIfValid } from './schedule.js'
 import { historyAfterUpdate, makesSameTasks, withWorked } from './worked.js'
@@ -33,6 +35,8 @@ export type SpecChange =
   | { cause: 'new-file'; service: Service; spec: ServiceSpec; owner?: Service }
   /** The job of a command has ended, and gives up what only its task needed. It does not run again. */
   | { cause: 'job-ended'; service: Service; spec: ServiceSpec; owner: Service }
+  /** The job of a `pre_start` goes on for a later version of `owner`, which needs the same run. */
+  | { cause: 'job-kept'; service: Service; spec: ServiceSpec; owner: Service }
   /** A dependency was updated. There is nothing to roll back to, so the previous spec stays. */
   | { cause: 'restart'; service: Service; spec: ServiceSpec }
   /** Autoscaling, sleep or a wake. No update starts, and versions and the status of the last update stay. */
@@ -66,7 +70,8 @@ export interface Written {
 export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Written {
   const { actor, nowMs, alongside, takenOverNodes, file } = origin
   const [id, present] = 'service' in change ? [change.service.id, change.service] : [change.id, undefined]
-  const asked = 'spec' in change ? change.spec : previousSpecOf(change.service)
+  const given = 'spec' in change ? change.spec : previousSpecOf(change.service)
+  const asked = change.cause === 'update' ? withRetry(tx, change.service, given) : given
   const isRollback = !('spec' in change) || change.cause === 'restore'
   const owner = 'owner' in change ? change.owner : undefined
   const admitted = admit(tx, {
@@ -96,7 +101,11 @@ export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Writ
   const confinement = owner ? owner.confinement : confinementOf(tx, actor, admitted.spec, present)
   const records = { ...(names.length > 0 && { replaces: { names } }), ...(confinement && { confinement }) }
   if ('service' in change) {
-    const { replaces: _, confinement: _old, failedDigests: _known, ...service } = changed(tx, change, admitted, nowMs)
+    let next = changed(tx, change, admitted, nowMs)
+    if (isRollback) next = skipMigration(tx, change.service, next, alongside)
+    else if (next.specVersion !== change.service.specVersion)
+      next = holdForMigration(tx, change.service, next, alongside)
+    const { replaces: _, confinement: _old, failedDigests: _known, ...service } = next
     const digests = failedDigestsAfter(change.service, admitted.spec, actor, isRollback)
     const failed = digests.length > 0 && { failedDigests: { digests } }
     const failure = change.cause === 'failed-update' ? change.failure : undefined
@@ -107,7 +116,8 @@ export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Writ
     )
   } else {
     const service = { ...created(id, admitted.spec, nowMs), ...records }
-    const next = change.cause === 'restore' ? readyToStart(tx, service) : service
+    const next =
+      change.cause === 'restore' ? readyToStart(tx, service) : holdForMigration(tx, undefined, service, alongside)
     tx.create('service', withScheduleIfValid(tx, next, undefined, nowMs))
   }
   useServiceFeatures(tx, admitted.spec)
@@ -127,6 +137,12 @@ export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Writ
 /** Changes where a rollback leads, and starts no update. */
 export function replacePreviousTask(tx: WriteTx, service: Service, task: ServiceSpec['task']): void {
   tx.update('service', { ...service, previousSpec: { ...previousSpecOf(service), task } })
+}
+
+/** Takes a migration that runs out of its stack, and starts no update. It is removed when it has ended. */
+export function markRemoved(tx: WriteTx, { rollouts: _, ...service }: Service): void {
+  const labels = { ...service.spec.labels, [removedMigrationLabel]: 'true' }
+  tx.update('service', { ...service, spec: { ...service.spec, labels } })
 }
 
 function previousSpecOf({ previousSpec }: Service): ServiceSpec {
@@ -163,6 +179,7 @@ function changed(
       return withNewVersion(tx, service, spec)
     case 'scale':
     case 'job-ended':
+    case 'job-kept':
       return { ...service, spec }
     case 'rollback': {
       const isUnproven = service.canary !== undefined || service.updateStatus?.state === UpdateState.paused

@@ -1,6 +1,5 @@
 import { isEarlierVersion } from '#model/services/file-version.js'
-import { isOneOff } from '#model/jobs/one-off.js'
-import { preStartOwnerOf } from '#model/settings/own-labels.js'
+import { isHelperJob } from '#model/jobs/helper-job.js'
 import type { StackEntry } from '#model/stacks/stack-record.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import type { ReadTx, Tables } from '../store/store.js'
@@ -13,11 +12,11 @@ export type Member = Tables[MemberKind]
 /** In the order of a plan. */
 export const memberKinds = ['secret', 'config', 'network', 'service'] as const
 
-/** The stack that owns an object. Jobs of `pre_start` and `service run` have its label too, but are the managers' own. */
+/** The stack that owns an object. Helper jobs have its label too, but are the managers' own. */
 export function stackOf(object: Member | undefined): string | undefined {
   const stack = object?.spec.labels[stackLabel]
   if (!object || stack === undefined) return undefined
-  if ('specVersion' in object) return isOneOff(object.spec) || preStartOwnerOf(object) !== undefined ? undefined : stack
+  if ('specVersion' in object) return isHelperJob(object.spec) ? undefined : stack
   const isGoing = 'pendingDelete' in object ? object.pendingDelete : isEarlierVersion(object.spec.name)
   return isGoing ? undefined : stack
 }

@@ -4,13 +4,15 @@ import { openRolloutOf, verdictLengthMax } from '#model/services/rollout-record.
 import { shortName } from '#model/stacks/stack.js'
 import type { StoredRevision } from '#model/stacks/stack-record.js'
 import { withoutOutput, type Failure } from '#model/monitoring/failure.js'
-import { messageFields, revisionMessage } from '#model/monitoring/failure-message.js'
+import { failureMessage, messageFields, revisionMessage } from '#model/monitoring/failure-message.js'
 import { failureOfUpdate } from '#model/monitoring/failure-of.js'
 import { isSameRevision, membersOf } from './members.js'
 import { entriesOf } from './rules/stack-entries.js'
 import { judgeService } from './service-verdict.js'
 import { completed, judgeTasks, type Verdict } from './task-verdict.js'
 import { glance } from './watch.js'
+import { listRunningMigrations, waitForMigration } from '../orchestrator/rules/migrations.js'
+import { isOutdatedMigration } from '../orchestrator/start-order/earlier-migrations.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
 
@@ -55,7 +57,14 @@ export function* judge(
       remark ||= `${name}, which it has not changed: ${message}`
     yield
   }
+  const migration = worst.outcome === 'completed' ? findAwaitedMigration(tx, stack, revision) : undefined
+  if (migration) worst = { outcome: 'running', message: failureMessage(waitForMigration(migration)) }
   return { ...worst, message: (worst.message || remark).slice(0, verdictLengthMax), isUp }
+}
+
+/** The migration of an earlier revision that still runs. The stack is not as a revision says until it has ended. */
+function findAwaitedMigration(tx: ReadTx, stack: string, { cause }: StoredRevision): Service | undefined {
+  return listRunningMigrations(tx, stack).find((one) => cause === 'rollback' || isOutdatedMigration(tx, one))
 }
 
 /** As `judge`, for those that have not watched the tasks. A change whose verdict is due does not count as completed. */

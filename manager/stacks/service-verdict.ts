@@ -88,7 +88,7 @@ function judgeHeld(tx: ReadTx, service: Service, watch: Watch, waiters: readonly
     const isPaused = other.updateStatus?.state === UpdateState.paused
     if (cause) return failedWith({ kind: isPaused ? 'dependency-paused' : 'dependency-failed', name, cause })
   }
-  if (unmet.length > 0) return waiting
+  if (unmet.length > 0 || wait.kind === 'migration-running') return waiting
   const job = wait.kind === 'pre-start-running' ? tx.byName('service', preStartJobName(service)) : undefined
   if (!job || preStartOwnerOf(job) !== service.id)
     return isStuck(waiting.message) ? failedWith({ kind: 'held', cause: wait }) : waiting

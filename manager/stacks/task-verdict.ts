@@ -12,7 +12,7 @@ import type { Failure } from '#model/monitoring/failure.js'
 import { failureMessage, messageFields } from '#model/monitoring/failure-message.js'
 import { awaitsTurn, failureOfTask, publicErrorOf } from '#model/monitoring/failure-of.js'
 import { listPrimaryPeers } from '../orchestrator/rules/primary-peers.js'
-import { byCreation, byStatusTime, groupBySlot, isGlobal, isJob, isWanted } from '../orchestrator/slots.js'
+import { byCreation, byStatusTime, groupBySlot, isGlobal, isJob, isWanted, newestOf } from '../orchestrator/slots.js'
 import { isTaskDirty } from '../orchestrator/task-factory.js'
 import type { ReadTx } from '../store/store.js'
 import type { Watch } from './watch.js'
@@ -55,7 +55,7 @@ export function judgeTasks(tx: ReadTx, service: Service, watch: Watch): Verdict 
   let failure: Verdict | undefined
   let obstacle: string | undefined
   for (const [key, { current, hasOld }] of slots) {
-    const isDone = isEndGood && current.some(({ status }) => status.state === TaskState.complete)
+    const isDone = job ? current.some(isComplete) : isEndGood && isComplete(newestOf(current))
     const up = job ? undefined : current.find((task) => isWanted(task) && isBack(task))
     const failed = current.filter(hasFailed).sort(byStatusTime)
     if (!hasOld && (isDone || up)) counts.up++
@@ -86,6 +86,8 @@ export function judgeTasks(tx: ReadTx, service: Service, watch: Watch): Verdict 
   watch.lookAgainIn(leftMs)
   return { outcome: 'running', message: 'it has just changed', isUp: true }
 }
+
+const isComplete = (task: Task | undefined): boolean => task?.status.state === TaskState.complete
 
 function describeObstacle(tasks: readonly Task[]): string | undefined {
   const waiting = tasks.find((task) => isWanted(task) && task.status.err !== '')

@@ -54,6 +54,8 @@ export interface ReadTx {
   servicesWithRoute(by: 'any' | 'address' | 'secret' | 'certificate', key: string, limit?: number): Service[]
   /** The services whose `clusterOf` has this key. */
   servicesInCluster(key: string): Service[]
+  /** The services that wait until the service with this name has completed. */
+  servicesAwaiting(name: string): Service[]
   /** The services that have this name in `replaces`. */
   servicesReplacing(name: string): Service[]
   /** Tasks with a slot whose spec names this local volume. Templates are not filled in. */

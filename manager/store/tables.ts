@@ -21,7 +21,7 @@ import type { Node } from '#model/node.js'
 import type { Meta } from '#model/object.js'
 import type { Problem, ServiceRestarts } from '#model/monitoring/problem.js'
 import type { Config, Secret } from '#model/secret.js'
-import type { Service, TaskSpec } from '#model/service.js'
+import { awaitedNamesOf, type Service, type TaskSpec } from '#model/service.js'
 import type { Stack, StackEntry } from '#model/stacks/stack-record.js'
 import type { StackSource } from '#model/stacks/stack-source.js'
 import { clusterOf } from '#model/services/service-cluster.js'
@@ -129,6 +129,10 @@ const tables = {
       },
       cluster: {
         keysOf: ({ spec }) => [clusterOf(spec)?.key ?? []].flat(),
+        isUnchanged: (old, next) => old.spec === next.spec,
+      },
+      awaits: {
+        keysOf: ({ spec }) => [...new Set(awaitedNamesOf(spec))],
         isUnchanged: (old, next) => old.spec === next.spec,
       },
       replaces: {

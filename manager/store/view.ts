@@ -84,6 +84,10 @@ export class View implements ReadTx {
     return idsIn(this.state, 'service', 'cluster', key).flatMap((id) => this.get('service', id) ?? [])
   }
 
+  servicesAwaiting(name: string): Service[] {
+    return idsIn(this.state, 'service', 'awaits', name).flatMap((id) => this.get('service', id) ?? [])
+  }
+
   servicesReplacing(name: string): Service[] {
     return idsIn(this.state, 'service', 'replaces', name).flatMap((id) => this.get('service', id) ?? [])
   }

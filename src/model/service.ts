@@ -405,12 +405,24 @@ export interface StartOrder {
   failure?: Failure
   /** The versions of dependencies, by service id, after whose update the tasks were last replaced. */
   followed: Record<string, number>
+  /** A rollback has brought back this version of a migration. It is going to count as completed, without a run. */
+  skipsRun?: boolean
+  /** Its `pre_start` has run for an earlier version with the same tasks. Without replicas, no task shows that. */
+  skipsHooks?: boolean
+}
+
+/** The names of the services that have to complete before this one starts. */
+export function awaitedNamesOf({ before }: ServiceSpec): string[] {
+  return (before?.dependsOn ?? []).flatMap(({ service, condition }) =>
+    condition === StartCondition.completed ? service : [],
+  )
 }
 
 /** Whether the service's tasks of this version of its spec may start: nothing has to happen before, or it has. */
 export function mayStart({ spec, startOrder }: Pick<Service, 'spec' | 'startOrder'>, specVersion: number): boolean {
   const { dependsOn = [], preStart = [] } = spec.before ?? {}
-  if (dependsOn.length === 0 && preStart.length === 0) return true
+  const isHeld = startOrder?.skipsRun === true || startOrder?.failure?.kind === 'migration-running'
+  if (dependsOn.length === 0 && preStart.length === 0 && !isHeld) return true
   return startOrder?.readyVersion !== undefined && specVersion <= startOrder.readyVersion
 }
 

@@ -6,14 +6,19 @@ import { isOneOff } from '#model/jobs/one-off.js'
 import { serviceSubject, type Fault } from '#model/monitoring/problem.js'
 import type { Service } from '#model/service.js'
 import { settingFaults } from '#model/settings/faults.js'
-import { preStartJobName, preStartOwnerOf } from '#model/settings/own-labels.js'
+import { preStartJobName } from '#model/settings/own-labels.js'
 import { limited, settingWarnings } from '#model/settings/warnings.js'
 import { describeCommit } from '#model/stacks/source-text.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import type { Stack } from '#model/stacks/stack-record.js'
 import { isGitFollower } from '#model/stacks/stack-source.js'
 import { isWanted, type Task } from '#model/task.js'
-import { describeFailure, describeRevisionFailure, describeUpdateFailure } from '#model/monitoring/failure-text.js'
+import {
+  describeFailure,
+  describeRemedy,
+  describeRevisionFailure,
+  describeUpdateFailure,
+} from '#model/monitoring/failure-text.js'
 import { chainOf, hasKind, type Failure } from '#model/monitoring/failure.js'
 import {
   awaitsTurn,
@@ -22,6 +27,7 @@ import {
   failureOfStartOrder,
   failureOfUpdate,
 } from '#model/monitoring/failure-of.js'
+import { isHelperJob } from '#model/jobs/helper-job.js'
 import { sourceOf } from '../../stacks/rules/source.js'
 import { explainRevision } from '../../stacks/source-summary.js'
 import type { ReadTx } from '../../store/store.js'
@@ -91,7 +97,8 @@ function holdFaults(facts: ServiceFacts): ServiceFault[] {
   const isPassing = nowMs - (updateStatus?.startedAtMs ?? meta.updatedAtMs) < turnWaitMaxMs(facts)
   const failure = failureOfStartOrder(startOrder) ?? { kind: 'waiting', detail: 'waits for its turn' }
   const message = describeFailure(failure, `The new version of ${spec.name}`)
-  const remedy = `Fix what it waits for, or cancel the update with "skep service rollback ${spec.name}".`
+  const usual = `Fix what it waits for, or cancel the update with "skep service rollback ${spec.name}".`
+  const remedy = (failure.kind === 'migration-running' && describeRemedy(failure)) || usual
   return [{ code: 'update-waiting', level: isPassing ? 'warning' : 'problem', isPassing, message, remedy }]
 }
 
@@ -106,8 +113,8 @@ function stopWaitFaults({ service: { spec, stopWait }, nowMs }: ServiceFacts): S
 
 /** The answer to a change has named these once, or an older release has stored them without a word. */
 function labelFaults({ spec }: Service): ServiceFault[] {
-  // The labels of a `pre_start` job are skep's own.
-  if (preStartOwnerOf({ spec }) !== undefined) return []
+  // The labels of a helper job are skep's own.
+  if (isHelperJob(spec)) return []
   const remedy = `Correct the label in its Compose file, or with "skep service update ${spec.name}".`
   const fault = (level: Fault['level'], message: string): ServiceFault => ({
     code: 'setting-invalid',

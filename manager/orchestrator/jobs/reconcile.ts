@@ -13,7 +13,7 @@ function splitByIteration(view: ServiceView, plan: Plan): Task[] {
   const current: Task[] = []
   for (const task of view.tasks) {
     if (task.jobIteration !== iteration) {
-      if (task.desiredState < TaskState.remove)
+      if (task.desiredState < TaskState.remove && !view.isMigrating?.(task))
         plan.steps.push({ kind: 'remove', task, cause: 'belongs to an earlier run of the job' })
     } else if (!isAbandoned(view.service, task.specVersion) || task.status.state === TaskState.complete)
       current.push(task)

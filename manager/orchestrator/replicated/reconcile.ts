@@ -82,7 +82,10 @@ function remove(tasks: Slot, cause: string, steps: Step[]): void {
 function handOver(view: ServiceView, slot: number, tasks: Slot, steps: Step[]): Slot {
   const leaving = tasks.filter(
     (task) =>
-      task.status.state === TaskState.running && isDraining(view.node(task.nodeId)) && !view.staysForMove?.(task),
+      task.status.state === TaskState.running &&
+      isDraining(view.node(task.nodeId)) &&
+      !view.staysForMove?.(task) &&
+      !view.isMigrating?.(task),
   )
   if (leaving.length === 0) return tasks
   const others = tasks.filter((task) => !leaving.includes(task))

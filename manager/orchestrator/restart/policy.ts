@@ -2,7 +2,7 @@ import { conditionAllows } from '#model/services/restart-policy.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
-import { byStatusTime, isJob, isWanted, type Slot } from '../slots.js'
+import { byStatusTime, isJob, isWanted, newestOf, type Slot } from '../slots.js'
 import type { RestartRecord } from './history.js'
 
 const nanosPerMilli = 1_000_000
@@ -50,6 +50,9 @@ export function updatableTasks(slot: Slot, service: Service, record: RestartReco
   if (wanted.length > 0) return wanted
   // Remains of an update must not keep a rollback from filling the slot.
   if (service.updateStatus?.state === 'rollback_started') return undefined
+  const made = newestOf(slot)
+  // The task that it has replaced may be reported at the same time, or later.
+  if (made?.status.state === TaskState.complete && !conditionAllows(made, isJob(service))) return [made]
   const candidates = slot.filter((task) => task.desiredState !== TaskState.remove)
   const newest = [...candidates].sort(byStatusTime).at(-1)
   if (!newest) return undefined

@@ -18,6 +18,7 @@ import type { Loop } from '../../store/loop-scope.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { StoreChange } from '../../store/store-loop.js'
 import type { PastEnd, PastRestart } from '../init-tasks.js'
+import { isMigration } from '../rules/migrations.js'
 import { countRestart } from '../rules/restart-count.js'
 import { risksDoubleAddress } from '../rules/slot-addresses.js'
 import { wantedBeside } from '../rules/slot-tasks.js'
@@ -129,6 +130,8 @@ export class RestartSupervisor {
     const waits = isAwaitable(tx, task) || others.length > 0
     // The task's successor has yet to show that it can start, so the slot keeps the version that worked.
     const hasSuccessor = others.some(({ desiredState }) => desiredState === TaskState.ready)
+    // Another attempt at an outdated migration would only delay the new one.
+    if (hasSuccessor && isMigration(tx, service)) return
     const replacement = newTask(
       this.factory,
       cluster,

@@ -5,8 +5,9 @@ import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { isOneMember } from '#model/services/service-cluster.js'
 import { isBack, lacksPrimary } from '#model/services/traffic.js'
+import { mayEnd } from '#model/services/restart-policy.js'
 import type { ReadTx } from '../../store/store.js'
-import { byCreation, groupBySlot, isJob, isWanted } from '../slots.js'
+import { byCreation, groupBySlot, isJob, isWanted, newestOf } from '../slots.js'
 import { isTaskDirty } from '../task-factory.js'
 
 /** The state that decides whether a service is ready for those that depend on it. */
@@ -79,7 +80,10 @@ function isMet({ service: name, condition, optional }: ServiceDependency, view: 
   if (setbackOf(service)) return false
   if (condition !== StartCondition.completed && !isRolledOut(service, tasks, view)) return false
   const { jobIteration } = service.jobStatus ?? {}
-  const current = tasks.filter((task) => task.jobIteration === jobIteration && !isOutdated(service, task, view))
+  // A run of the same spec before the last one does not count, because the database may have changed since.
+  const runsOnce = condition === StartCondition.completed && !isJob(service) && mayEnd(service.spec.task)
+  const counted = runsOnce ? [...groupBySlot(service, tasks).values()].flatMap((slot) => newestOf(slot) ?? []) : tasks
+  const current = counted.filter((task) => task.jobIteration === jobIteration && !isOutdated(service, task, view))
   const ready = current.filter((task) => isReady(task, condition))
   if (condition === StartCondition.healthy && lacksPrimary(ready) && !isOneMember(service.spec)) return false
   const slots = groupBySlot(service, ready).size

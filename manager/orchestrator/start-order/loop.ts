@@ -1,7 +1,7 @@
 import { deepEqual } from '#model/schema/equality.js'
 import type { ServiceId } from '#model/ids.js'
 import { isRolledBackJob, isUpdateOver, mayStart, UpdateState, type Service, type StartOrder } from '#model/service.js'
-import { preStartJobName, preStartOwnerOf } from '#model/settings/own-labels.js'
+import { preStartJobName, preStartOwnerOf, removedMigrationLabel } from '#model/settings/own-labels.js'
 import { isPlaced } from '#model/task.js'
 import { fallbackOf } from '#model/services/worked.js'
 import type { Failure } from '#model/monitoring/failure.js'
@@ -12,9 +12,12 @@ import { tryWriteSpec, writeSpec, type Origin } from '../../specs/write-spec.js'
 import { batch } from '../../store/batch.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
-import { isWanted } from '../slots.js'
+import { isRunningMigration, waitForMigration } from '../rules/migrations.js'
+import { isOver, isWanted } from '../slots.js'
 import { rolloutProgress, unmetDependencies, viewOf } from './conditions.js'
-import { hookOf, jobSpec, outcomeOf } from './pre-start.js'
+import { findEarlierMigration } from './earlier-migrations.js'
+import { hookOf, jobSpec, outcomeOf, takeOverJob } from './pre-start.js'
+import { skipRun } from './skip-run.js'
 
 /**
  * Decides when the tasks of services that depend on others may start, and writes it into the service. The scheduler
@@ -27,6 +30,8 @@ class StartOrderLoop implements LoopHandler {
   private readonly followers = new Map<ServiceId, Service>()
   /** The ids of the services that have a `pre_start` job, by the job's id. */
   private readonly owners = new Map<string, ServiceId>()
+  /** The services that wait for the end of a migration: for their new version, their restart or their removal. */
+  private readonly awaitingEnd = new Set<ServiceId>()
   private readonly dirty = new Set<ServiceId>()
 
   constructor(private readonly deps: LoopDeps) {}
@@ -34,11 +39,13 @@ class StartOrderLoop implements LoopHandler {
   reset(tx: ReadTx): void {
     this.followers.clear()
     this.owners.clear()
+    this.awaitingEnd.clear()
     this.dirty.clear()
     for (const service of tx.list('service')) this.noteService(service, false)
   }
 
   observe(change: StoreChange): void {
+    if (mayEndMigration(change)) for (const id of this.awaitingEnd) this.dirty.add(id)
     if (change.table === 'service') {
       this.noteService(change.object, change.action === 'remove')
       this.touch(change.object.spec.name)
@@ -66,7 +73,8 @@ class StartOrderLoop implements LoopHandler {
     const { dependsOn = [], preStart = [] } = service.spec.before ?? {}
     if (!removed && dependsOn.length + preStart.length > 0) this.followers.set(service.id, service)
     else this.followers.delete(service.id)
-    if (removed || this.followers.has(service.id)) this.dirty.add(service.id)
+    const isOpen = !mayStart(service, service.specVersion) || removedMigrationLabel in service.spec.labels
+    if (removed || isOpen || this.followers.has(service.id)) this.dirty.add(service.id)
   }
 
   /** Looks again at the services that depend on this one. */
@@ -81,11 +89,18 @@ class StartOrderLoop implements LoopHandler {
   }
 
   private advance(tx: WriteTx, id: ServiceId): void {
+    this.awaitingEnd.delete(id)
     const service = tx.get('service', id)
     if (!service) return this.removeJobOf(tx, id)
+    if (removedMigrationLabel in service.spec.labels) return this.removeWhenEnded(tx, service, id)
     if (mayStart(service, service.specVersion)) {
-      removeAbandonedJob(tx, service)
+      const job = tx.byName('service', preStartJobName(service))
+      if (job && preStartOwnerOf(job) === id) this.removeWhenEnded(tx, job, id)
       return this.followers.has(id) ? this.followUpdates(tx, service) : undefined
+    }
+    if (service.startOrder?.skipsRun) {
+      if (isRunningMigration(tx, service)) return void this.awaitingEnd.add(id)
+      return skipRun(tx, service, { ids: this.deps.ids, nowMs: () => this.deps.clock.nowMs() })
     }
     const order = this.orderOf(tx, service)
     const ready = (followed: StartOrder['followed']): void => {
@@ -96,6 +111,12 @@ class StartOrderLoop implements LoopHandler {
     // Nothing is rolled out: the spec differs in its labels or its number of tasks only. So the tasks have yet to
     // follow an update that a dependency got in the same deployment.
     if (begun === 'whole') return ready({ ...this.versions(tx, service), ...order.followed })
+    this.keepJob(tx, service)
+    const earlier = findEarlierMigration(tx, service)
+    if (earlier) {
+      this.awaitingEnd.add(id)
+      return this.write(tx, service, waitingFor(order, waitForMigration(earlier)))
+    }
     const waitsFor = unmetDependencies(service, viewOf(tx))
     if (waitsFor !== undefined)
       return this.write(tx, service, waitingFor(order, { kind: 'dependencies', detail: waitsFor }))
@@ -116,7 +137,7 @@ class StartOrderLoop implements LoopHandler {
   /** Runs `pre_start`, one command after the other, each as a job. Returns whether all have succeeded. */
   private runHooks(tx: WriteTx, service: Service, order: StartOrder): boolean {
     const hooks = service.spec.before?.preStart ?? []
-    if (hooks.length === 0) return true
+    if (hooks.length === 0 || order.skipsHooks) return true
     const job = tx.byName('service', preStartJobName(service))
     const at = job && hookOf(job, service)
     let next = at ?? 0
@@ -163,8 +184,21 @@ class StartOrderLoop implements LoopHandler {
     return false
   }
 
+  /** Lets the job of an earlier version count for this one, if it runs the same. */
+  private keepJob(tx: WriteTx, owner: Service): void {
+    const job = tx.byName('service', preStartJobName(owner))
+    const spec = job && takeOverJob(job, owner, tx.tasksByService(job.id))
+    if (job && spec) tryWriteSpec(tx, { cause: 'job-kept', service: job, spec, owner }, this.origin())
+  }
+
   private removeJobOf(tx: WriteTx, id: ServiceId): void {
-    for (const job of tx.list('service')) if (preStartOwnerOf(job) === id) tx.remove('service', job.id)
+    for (const job of tx.list('service')) if (preStartOwnerOf(job) === id) this.removeWhenEnded(tx, job, id)
+  }
+
+  /** A migration that has begun runs to its end. Then the service with `waiterId` is looked at again. */
+  private removeWhenEnded(tx: WriteTx, job: Service, waiterId: ServiceId): void {
+    if (isRunningMigration(tx, job)) this.awaitingEnd.add(waiterId)
+    else tx.remove('service', job.id)
   }
 
   /** The versions of the services whose updates replace the tasks of this one. */
@@ -192,6 +226,7 @@ class StartOrderLoop implements LoopHandler {
       return state !== undefined && isUpdateOver(state) && order.followed[id] !== version
     })
     if (changed.length === 0) return
+    if (isRunningMigration(tx, service)) return void this.awaitingEnd.add(service.id)
     const followed = { ...order.followed, ...Object.fromEntries(changed) }
     writeSpec(
       tx,
@@ -218,11 +253,9 @@ function waitingFor(order: StartOrder, failure: Failure): StartOrder {
   return { ...order, waitsFor: failureMessage(failure), failure }
 }
 
-/** Removes the job of a version that a rollback or an update has replaced. A migration that has begun runs to its end. */
-function removeAbandonedJob(tx: WriteTx, service: Service): void {
-  const job = tx.byName('service', preStartJobName(service))
-  if (!job || preStartOwnerOf(job) !== service.id) return
-  if (!tx.tasksByService(job.id).some((task) => isWanted(task) && isPlaced(task))) tx.remove('service', job.id)
+function mayEndMigration(change: StoreChange): boolean {
+  if (change.table === 'task') return change.action === 'remove' || !isWanted(change.object) || isOver(change.object)
+  return change.table === 'service' || change.table === 'node'
 }
 
 /** The loop for the order in which services start. Start it while leading. */

@@ -1,5 +1,6 @@
 import type { ContainerSpec } from '#model/containers/container-spec.js'
 import { isScheduleLabel } from '#model/jobs/job-schedule.js'
+import { taskSpecsEqual } from '#model/schema/equality.js'
 import { isSameImageName } from '#model/images/pinned-image.js'
 import type { PreStartHook, Service, ServiceSpec, TaskSpec } from '#model/service.js'
 import { PreStartLabel, preStartJobName, preStartOwnerOf } from '#model/settings/own-labels.js'
@@ -15,6 +16,19 @@ const { owner: ownerLabel, version: versionLabel, hook: hookLabel } = PreStartLa
 export function hookOf(job: Service, service: Service): number | undefined {
   const { [versionLabel]: version, [hookLabel]: hook } = job.spec.labels
   return preStartOwnerOf(job) === service.id && version === String(service.specVersion) ? Number(hook) : undefined
+}
+
+/**
+ * The job with the label of the service's version, if it is from an earlier one that has asked for the same run, as before
+ * a scaling. A job that has failed is not taken over, so that another deployment tries again.
+ */
+export function takeOverJob(job: Service, service: Service, tasks: readonly Task[]): ServiceSpec | undefined {
+  const hook = service.spec.before?.preStart[Number(job.spec.labels[hookLabel])]
+  if (!hook || preStartOwnerOf(job) !== service.id || hookOf(job, service) !== undefined) return undefined
+  const wanted = commandTask(service.spec.task, hook)
+  if (tasks.length === 0 || outcomeOf(job, tasks).failed) return undefined
+  if (!tasks.every(({ spec }) => taskSpecsEqual(spec, wanted))) return undefined
+  return { ...job.spec, labels: { ...job.spec.labels, [versionLabel]: String(service.specVersion) } }
 }
 
 /** The service's pinned image does not hold for a hook with another image. */

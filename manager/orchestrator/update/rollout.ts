@@ -9,7 +9,7 @@ import { isFailure, TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import type { Failure } from '#model/monitoring/failure.js'
 import { awaitsTurn, failureOfTask } from '#model/monitoring/failure-of.js'
-import { isWanted, type Slot, type SlotKey } from '../slots.js'
+import { isWanted, newestOf, type Slot, type SlotKey } from '../slots.js'
 import type { NewTask } from '../task-factory.js'
 import { chooseNextSlot, hasOwnOrder, type ClusterView } from './next-slot.js'
 import { hadTraffic, isOnItsWay, reasonToStopOld, rolloutConfigOf } from './order.js'
@@ -238,7 +238,10 @@ export class Rollout {
     const [key] = this.waiting
     const wanted = key === undefined ? [] : view.slot(key).filter(isWanted)
     const [like] = wanted
-    if (key === undefined || !like || wanted.some((task) => !view.isDirty(task))) return actions
+    if (key === undefined || !like) return actions
+    // The old task may end meanwhile, as a migration does. The new one still has to be started and watched.
+    this.retried.add(key)
+    if (wanted.some((task) => !view.isDirty(task))) return actions
     for (const task of wanted)
       if (awaitsTurn(task)) actions.push({ kind: 'shutdown', task, cause: 'waits for its turn, and is out of date' })
     const [task, cause] = [view.make(key, like), `task ${like.id} is out of date`]
@@ -459,6 +462,9 @@ export class Rollout {
     const like = wanted[0] ?? slot.at(-1)
     // The slot was removed, or somebody else has replaced its task.
     if (!like || (wanted.length === 1 && !view.isDirty(like) && !this.retried.has(key))) return
+    const newest = wanted.length === 0 ? newestOf(slot) : undefined
+    // A program that runs once has done so in this version, or a rollback has skipped its run.
+    if (newest?.status.state === TaskState.complete && mayEnd(newest.spec) && !view.isDirty(newest)) return
     // The task has failed while nobody watched it, and is not restarted.
     if (wanted.length === 0 && this.retried.has(key) && !view.isDirty(like) && isFailure(like.status.state)) {
       this.unfinished = true

@@ -1,11 +1,10 @@
 import { protectedError } from '#model/access/protection.js'
 import { mountsWithBackups } from '#model/data/backup-labels.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
-import { isOneOff } from '#model/jobs/one-off.js'
+import { isHelperJob } from '#model/jobs/helper-job.js'
 import type { Annotations } from '#model/object.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { lostProtectionsOf } from '#model/settings/lost.js'
-import { preStartOwnerOf } from '#model/settings/own-labels.js'
 import { volumeSettings } from '#model/settings/volume-settings.js'
 import type { ChangeRequest } from '#model/stacks/change-plan.js'
 import { stackLabel } from '#model/stacks/stack.js'
@@ -25,11 +24,6 @@ export function protectedStackOf(tx: ReadTx, { labels }: Annotations): string | 
   return stack !== undefined && tx.get('stackGrants', stack)?.isProtected ? stack : undefined
 }
 
-/** The jobs of `service run` and `pre_start` have the stack's label too, and come and go. */
-function isPassing(spec: ServiceSpec): boolean {
-  return isOneOff(spec) || preStartOwnerOf({ spec }) !== undefined
-}
-
 /**
  * A deployment may drop a service without data. A request for one service may not, because that is how clients remove a
  * whole stack.
@@ -37,7 +31,7 @@ function isPassing(spec: ServiceSpec): boolean {
 export function checkRemovalUnprotected(tx: ReadTx, service: Service, request: ChangeRequest | undefined): void {
   const { spec } = service
   const stack = protectedStackOf(tx, spec)
-  if (stack === undefined || isPassing(spec)) return
+  if (stack === undefined || isHelperJob(spec)) return
   const others = listOtherSpecs(tx, spec, request?.services ?? [], true)
   if (request?.stack !== stack || others.length === 0)
     throw protectedError(stack, `its service ${spec.name} cannot be removed`)
@@ -59,8 +53,8 @@ export function checkUpdateUnprotected(
   alongside: ReadonlyMap<string, ServiceSpec> | undefined,
 ): void {
   const stack = protectedStackOf(tx, spec)
-  if (stack === undefined || isPassing(spec)) return
-  if (next.labels[stackLabel] !== stack || isPassing(next))
+  if (stack === undefined || isHelperJob(spec)) return
+  if (next.labels[stackLabel] !== stack || isHelperJob(next))
     throw protectedError(stack, `its service ${spec.name} cannot leave it`)
   checkTakenOver(stack, spec, next, listOtherSpecs(tx, spec, [...(alongside?.values() ?? [])], false))
 }
@@ -122,7 +116,7 @@ function listOtherSpecs(
   specs.delete(name)
   // A rollback removes a service to create it again in another mode.
   for (const spec of written) if (isRemoved || spec.name !== name) specs.set(spec.name, spec)
-  return [...specs.values()].filter((spec) => spec.labels[stackLabel] === labels[stackLabel] && !isPassing(spec))
+  return [...specs.values()].filter((spec) => spec.labels[stackLabel] === labels[stackLabel] && !isHelperJob(spec))
 }
 
 function volumesOf({ task }: ServiceSpec): string[] {

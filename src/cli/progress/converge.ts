@@ -9,6 +9,7 @@ import { Follower, type FollowedChange, type FollowOptions } from './follower.js
 import { ProgressLines } from './lines.js'
 import { Rounds } from './rounds.js'
 import type { WaitFlags } from './wait-flags.js'
+import { waitedMinMs } from './waiting-reasons.js'
 
 /** As with `timeout` of GNU coreutils. */
 const timeoutCode = 124
@@ -79,6 +80,7 @@ class Wait {
   private readonly failures: string[] = []
   private readonly isSummary: boolean
   private isEnded = false
+  private revisionWait: { message: string; showAtMs: number } | undefined
 
   constructor(
     private readonly context: Context,
@@ -145,13 +147,25 @@ class Wait {
     // A daemon of 0.3.0 lets a revision fail at the second crash, and complete later.
     const isVerdict = this.followers.some(({ hasVerdicts }) => hasVerdicts)
     if (outcome === 'completed' || (!isVerdict && (outcome === 'running' || outcome === 'failed'))) return true
-    if (outcome === 'running') return false
+    if (outcome === 'running') {
+      this.showRevisionWait(read.Message)
+      return false
+    }
     const what = { superseded: 'was superseded by a later change', rolled_back: 'was rolled back', failed: 'failed' }[
       outcome
     ]
     const cause = outcome === 'superseded' ? '' : ` ${describeRevisionMessage(read)}`
     this.failures.push(`Revision ${number} of ${stack} ${what}.${cause}`, `See \`skep stack history ${stack}\`.`)
     return true
+  }
+
+  /** All services are done, so only the revision can say what is left, such as the migration of an earlier one. */
+  private showRevisionWait(message: string): void {
+    const nowMs = this.context.clock.monotonicMs()
+    if (this.revisionWait?.message !== message) this.revisionWait = { message, showAtMs: nowMs + waitedMinMs }
+    if (message === '' || nowMs < this.revisionWait.showAtMs) return
+    this.revisionWait.showAtMs = Infinity
+    this.lines.show({ text: `The revision is not complete: ${message}` })
   }
 
   /** Prints how the services have ended, in their order, and returns the texts of all failures. */

@@ -3,7 +3,7 @@ import type { ProgressLines } from './lines.js'
 import { barsMax, errorLengthMax, isWaiting } from './task-states.js'
 
 /** Shorter waits are part of an ordinary update. */
-const waitedMinMs = 3_000
+export const waitedMinMs = 3_000
 
 /** The members of a cluster wait for each other in every update, each for its start and its monitoring period. */
 const stopWaitedMinMs = 20_000

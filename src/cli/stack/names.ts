@@ -1,4 +1,7 @@
+import type { SwarmService } from '#model/engine-api/extensions.js'
+import { isHelperJob } from '#model/jobs/helper-job.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import type { Context } from '../context.js'
 
 /** The label with the image's name in the file, before its digest was added. */
 export const imageLabel = 'com.docker.stack.image'
@@ -9,6 +12,12 @@ export const nodeNetworks: readonly string[] = ['host', 'none', 'bridge']
 /** Filters for the objects of a stack. */
 export function ofStack(stack: string): { label: string[] } {
   return { label: [`${stackLabel}=${stack}`] }
+}
+
+/** The services of a stack. Its label also finds skep's helper jobs, which no user deploys or awaits. */
+export async function listStackServices(api: Context['api'], stack: string, status = false): Promise<SwarmService[]> {
+  const services = await api.services.list({ filters: ofStack(stack), ...(status && { status }) })
+  return services.filter(({ Spec }) => !isHelperJob({ labels: Spec?.Labels ?? {} }))
 }
 
 /** The name of a stack's object in the cluster. */

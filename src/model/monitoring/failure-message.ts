@@ -51,6 +51,8 @@ export function failureMessage(failure: Failure): string {
       return dataNodeMessage(failure, inner)
     case 'pre-start-running':
       return 'waits until its pre_start has completed'
+    case 'migration-running':
+      return joinSentences(`waits until the running migration ${name} has ended`, failure.remedy)
     case 'pre-start-failed':
       return `pre_start failed: ${inner}`
     case 'no-address':

@@ -43,6 +43,8 @@ export function describeFailure(failure: Failure, who: string, task?: string): s
       return endSentence(`${subject} ${detail}`)
     case 'pre-start-running':
       return `${subject} ${failureMessage(failure)}.`
+    case 'migration-running':
+      return `${subject} waits until the running migration ${name} has ended.`
     case 'pre-start-failed':
       return describeFailure(cause ?? { kind: 'error' }, `${who} did not start because its pre_start`)
     case 'no-traffic':

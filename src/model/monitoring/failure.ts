@@ -38,6 +38,8 @@ export const failureKinds = [
   /** `detail` names the conditions of `depends_on` that are not met. */
   'dependencies',
   'pre-start-running',
+  /** `name` is the service or job that runs the migration of an earlier deployment. */
+  'migration-running',
   /** `cause` */
   'pre-start-failed',
   /** `detail` says for what, beginning with "waits". */

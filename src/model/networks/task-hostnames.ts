@@ -4,9 +4,8 @@ import type { ServiceSpec } from '../service.js'
 import { clusterOf } from '../services/service-cluster.js'
 import type { TaskTemplateValues } from '../services/task-template.js'
 import { fillIn, taskTemplateValues, type TemplateNode } from '../services/task-template-values.js'
-import { isOneOff } from '../jobs/one-off.js'
+import { isHelperJob } from '../jobs/helper-job.js'
 import type { Annotations } from '../object.js'
-import { PreStartLabel } from '../settings/own-labels.js'
 import { TaskState } from '../task-state.js'
 import type { Task } from '../task.js'
 
@@ -83,7 +82,7 @@ function fillInSlots(template: string, spec: ServiceSpec): string[] {
 
 /** A `pre_start` or a one-off command has the settings of its service, but must not answer to its names. */
 function borrowsSpec(annotations: Pick<Annotations, 'labels'>): boolean {
-  return isOneOff(annotations) || annotations.labels[PreStartLabel.owner] !== undefined
+  return isHelperJob(annotations)
 }
 
 /** Empty if the template does not fit the task. Its node then rejects the task, and says why. */

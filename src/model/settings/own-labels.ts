@@ -25,6 +25,9 @@ export const PreStartLabel = {
   hook: 'skep.pre-start.hook',
 } as const
 
+/** On a migration that a deployment or rollback has removed from its stack. The service goes when its run has ended. */
+export const removedMigrationLabel = 'skep.removed-migration'
+
 /** The id of the service whose `pre_start` a job runs. Undefined for other services. */
 export function preStartOwnerOf({ spec }: Pick<Service, 'spec'>): string | undefined {
   return spec.labels[PreStartLabel.owner]
@@ -42,6 +45,12 @@ export const ownLabels: readonly DeclaredLabel[] = [
   own(PreStartLabel.owner, 'service', '0.1.0', 'the ID of the service whose `pre_start` this job runs'),
   own(PreStartLabel.version, 'service', '0.1.0', 'the version of the service whose `pre_start` this job runs'),
   own(PreStartLabel.hook, 'service', '0.1.0', 'the entry of `pre_start` that this job runs'),
+  own(
+    removedMigrationLabel,
+    'service',
+    '0.5.0',
+    'this [migration](services.md#migrations) is removed when it has ended',
+  ),
   own(
     oneOffServiceLabel,
     'service',

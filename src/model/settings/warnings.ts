@@ -1,11 +1,11 @@
 import { closest } from '#base/suggest.js'
 import { guessSetting, howToSet, shownLabel } from './advice.js'
 import { explainWrongValue } from './faults.js'
-import { ownLabels, PreStartLabel } from './own-labels.js'
+import { ownLabels } from './own-labels.js'
 import { valueOf, type Carrier, type Setting } from './setting.js'
 import { findSetting, labelSetsOf, usesIn, type LabelSet, type SettingUse } from './settings.js'
 import type { Labels } from '../data/backup-labels.js'
-import { oneOffServiceLabel } from '../jobs/one-off.js'
+import { helperJobLabels } from '../jobs/helper-job.js'
 import type { ServiceSpec } from '../service.js'
 
 const warningsMax = 20
@@ -19,9 +19,9 @@ export function settingWarnings(spec: ServiceSpec): string[] {
   const found = [
     ...sets.flatMap((set) => explainIgnored(set, ownerOf(set), uses)),
     ...uses.flatMap((use) => explainUse(use, spec)),
-    ...[oneOffServiceLabel, PreStartLabel.owner]
+    ...helperJobLabels
       .filter((label) => label in spec.labels)
-      .map((label) => `the label ${label} marks a job of skep's own, so skep will remove this service: leave it out`),
+      .map((label) => `the label ${label} marks a job of skep's own, so it is ignored: leave it out`),
   ]
   return limited(found, 'warnings about labels').map((sentence) => `service ${spec.name}: ${sentence}`)
 }

@@ -33,6 +33,8 @@ export interface ChangeRequest {
    * worked.
    */
   rollbackTo?: number
+  /** Names of the services that the rollback leaves as they are. Only the leader sets it, for its own rollbacks. */
+  keptServices?: string[]
   /** Without it, the stack keeps the lifetime that it has, or gets that of its grants. */
   lifetime?: Lifetime
   firstTasks?: FirstTask[]
@@ -110,7 +112,7 @@ export interface PlannedChange {
   hasVolumes: boolean
   /** Set if a volume of its new tasks starts empty. The warnings name the volume. */
   startsEmpty?: boolean
-  /** Set if the service may go on without some of its data, or with a second writer on it. */
+  /** Set if the service may go on without some of its data, or with a second writer on it. For a removal: if it has data. */
   risksData?: boolean
   /** Why there is no node for some of the new tasks, in the scheduler's words. Empty if there is. */
   problem: string

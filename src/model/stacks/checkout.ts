@@ -43,13 +43,12 @@ export type CheckoutReply = { digest: string; result?: DeployResult } | { error:
 /**
  * The steps of a plan that a person has to agree to. An approval is for these and the change's digest. The plan's id
  * would not do, because it differs after scaling, and after a build on another leader. A restart that keeps all data is
- * what a push asks for.
+ * what a push asks for, and so is the removal of something that has none.
  */
 export function listConcerns(plan: ChangePlanJson, isFirst = false): string[] {
-  return plan.Changes.flatMap((change) => [
-    ...(change.Action === 'remove' ? [`removes the ${change.Kind} ${change.Name}`] : []),
-    ...(change.RisksData ? [`puts data of ${change.Name} at risk`] : []),
-    ...(change.StartsEmpty && !isFirst ? [`starts ${change.Name} with an empty volume`] : []),
+  return plan.Changes.flatMap(({ Action: action, Kind: kind, Name: name, ...change }) => [
+    ...(change.RisksData ? [action === 'remove' ? `removes the ${kind} ${name}` : `puts data of ${name} at risk`] : []),
+    ...(change.StartsEmpty && !isFirst ? [`starts ${name} with an empty volume`] : []),
   ])
 }
 

@@ -46,6 +46,11 @@ export interface Revision {
   endedAtMs?: number
   /** Its services have run although it has not completed: after its failure, or just before the next revision. */
   hasWorked?: boolean
+  /**
+   * For a followed change that has failed: sentences that name the services which the leader does not roll back, and why.
+   * Empty if nothing was left to roll back. Absent until the leader has decided, and after a rollback of the whole stack.
+   */
+  whyNotRolledBack?: string
   /** The changes in one short line. */
   summary: string
 }
@@ -100,6 +105,8 @@ export interface RevisionJson {
   EndedAt?: string
   /** Its services have run although it has not completed, so a rollback may lead to it. */
   HasWorked?: boolean
+  /** Why the leader has rolled back only a part of a followed change that has failed, or none of it. */
+  WhyNotRolledBack?: string
   Summary: string
 }
 
@@ -173,6 +180,7 @@ function encodeRevision(revision: Revision): RevisionJson {
     ...failureField(failureOfRevision(revision)),
     ...(endedAtMs !== undefined && { EndedAt: new Date(endedAtMs).toISOString() }),
     ...(revision.hasWorked && { HasWorked: true }),
+    ...(revision.whyNotRolledBack && { WhyNotRolledBack: revision.whyNotRolledBack }),
     Summary: revision.summary,
   }
 }

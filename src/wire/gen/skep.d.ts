@@ -2250,6 +2250,12 @@ export namespace skep {
             /** StartOrder failure. */
             failure?: (skep.v1.Failure.$Properties|null);
 
+            /** StartOrder skipsRun. */
+            skipsRun?: (boolean|null);
+
+            /** StartOrder skipsHooks. */
+            skipsHooks?: (boolean|null);
+
             /**
              * Creates a new StartOrder instance using the specified properties.
              * @param [properties] Properties to set
@@ -2293,6 +2299,12 @@ export namespace skep {
 
                 /** StartOrder failure */
                 failure?: (skep.v1.Failure.$Properties|null);
+
+                /** StartOrder skipsRun */
+                skipsRun?: (boolean|null);
+
+                /** StartOrder skipsHooks */
+                skipsHooks?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -8678,6 +8690,9 @@ export namespace skep {
             /** Revision subject. */
             subject?: (string|null);
 
+            /** Revision whyNotRolledBack. */
+            whyNotRolledBack?: (string|null);
+
             /**
              * Creates a new Revision instance using the specified properties.
              * @param [properties] Properties to set
@@ -8751,6 +8766,9 @@ export namespace skep {
 
                 /** Revision subject */
                 subject?: (string|null);
+
+                /** Revision whyNotRolledBack */
+                whyNotRolledBack?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -3290,12 +3290,26 @@ export const skep = $root.skep = (() => {
             StartOrder.prototype.waitsFor = "";
             StartOrder.prototype.followed = $util.emptyObject;
             StartOrder.prototype.failure = null;
+            StartOrder.prototype.skipsRun = null;
+            StartOrder.prototype.skipsHooks = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(StartOrder.prototype, "_readyVersion", {
                 get: $util.oneOfGetter($oneOfFields = ["readyVersion"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(StartOrder.prototype, "_skipsRun", {
+                get: $util.oneOfGetter($oneOfFields = ["skipsRun"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(StartOrder.prototype, "_skipsHooks", {
+                get: $util.oneOfGetter($oneOfFields = ["skipsHooks"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -3319,6 +3333,10 @@ export const skep = $root.skep = (() => {
                         writer.uint32(26).fork().uint32(10).string(keys[i]).uint32(16).uint64(message.followed[keys[i]]).ldelim();
                 if (message.failure != null)
                     $root.skep.v1.Failure.encode(message.failure, writer.uint32(34).fork(), _depth + 1).ldelim();
+                if (message.skipsRun != null)
+                    writer.uint32(40).bool(message.skipsRun);
+                if (message.skipsHooks != null)
+                    writer.uint32(48).bool(message.skipsHooks);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3408,6 +3426,20 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.failure = $root.skep.v1.Failure.decode(reader, reader.size(), $undefined, _depth + 1, message.failure);
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            message.skipsRun = reader.bool();
+                            message._skipsRun = "skipsRun";
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            message.skipsHooks = reader.bool();
+                            message._skipsHooks = "skipsHooks";
                             continue;
                         }
                     }
@@ -13228,6 +13260,7 @@ export const skep = $root.skep = (() => {
             Revision.prototype.hasWorked = null;
             Revision.prototype.failure = null;
             Revision.prototype.subject = null;
+            Revision.prototype.whyNotRolledBack = null;
 
             let $oneOfFields;
 
@@ -13273,6 +13306,12 @@ export const skep = $root.skep = (() => {
                 set: $util.oneOfSetter($oneOfFields)
             });
 
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Revision.prototype, "_whyNotRolledBack", {
+                get: $util.oneOfGetter($oneOfFields = ["whyNotRolledBack"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
             Revision.create = function(properties) {
                 return new Revision(properties);
             };
@@ -13312,6 +13351,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Failure.encode(message.failure, writer.uint32(170).fork(), _depth + 1).ldelim();
                 if (message.subject != null)
                     writer.uint32(242).string(message.subject);
+                if (message.whyNotRolledBack != null)
+                    writer.uint32(322).string(message.whyNotRolledBack);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -13449,6 +13490,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.subject = reader.stringVerify();
                             message._subject = "subject";
+                            continue;
+                        }
+                    case 40: {
+                            if (wireType !== 2)
+                                break;
+                            message.whyNotRolledBack = reader.stringVerify();
+                            message._whyNotRolledBack = "whyNotRolledBack";
                             continue;
                         }
                     }

@@ -121,7 +121,7 @@ describe('the warnings about settings', () => {
 
   it('name a label that would make skep take the service for its own job', () => {
     for (const label of ['skep.one-off.service', 'skep.pre-start.service'])
-      assert.match(warningOf({ service: { [label]: 'abc' } }), /skep will remove this service/)
+      assert.match(warningOf({ service: { [label]: 'abc' } }), /marks a job of skep's own, so it is ignored/)
   })
 
   it('name a time zone that misleads', () => {

@@ -235,7 +235,16 @@ export const anyService = record<Service>(
     ),
     jobStatus: record<NonNullable<Service['jobStatus']>>({ jobIteration: count, lastExecutionMs: timeMs }),
     startOrder: record<NonNullable<Service['startOrder']>>(
-      { readyVersion: count, waitsFor: text, failure, followed: map(count) },
+      {
+        readyVersion: count,
+        waitsFor: text,
+        failure,
+        followed: map(count),
+        skipsRun: fc.boolean(),
+        skipsHooks: fc.boolean(),
+      },
+      'skipsRun',
+      'skipsHooks',
       'failure',
       'readyVersion',
     ),

@@ -3,11 +3,10 @@ import { flag } from '#base/flags.js'
 import { parseRevision } from '#client/stacks.js'
 import { checkStackName } from '#model/stacks/stack.js'
 import { verb } from '../../command.js'
-import { isJob } from '../../progress/task-states.js'
-import { applyChanges, applyFlags, followStack, isDetached, printChanges } from '../../stack/apply.js'
-import { ofStack, scopedName } from '../../stack/names.js'
+import { applyChanges, applyFlags, isDetached, printChanges } from '../../stack/apply.js'
+import { followRollback } from '../../stack/follow-rollback.js'
+import { scopedName } from '../../stack/names.js'
 import { reviewChanges, showsPlan } from '../../stack/review.js'
-import { inStartOrder } from '../../stack/service-order.js'
 
 export const rollback = verb({
   name: 'rollback',
@@ -39,17 +38,6 @@ export const rollback = verb({
     const applied = await applyChanges(context, changes, shown, options)
     stdout.write(`Rolling back stack ${stack} to revision ${applied.RollbackTo}\n`)
     printChanges(context, applied)
-    const services = await api.services.list({ filters: ofStack(stack) })
-    // A rollback runs no job, so it does not depend on how the last run has ended.
-    const specs = services.flatMap((service) => (isJob(service) ? [] : (service.Spec ?? [])))
-    // A service that has failed once may have recovered, which only its tasks show.
-    const rollouts = new Map(
-      services.map(({ Spec, Skep }) => {
-        const last = Skep?.Rollouts?.at(-1)
-        return [Spec?.Name ?? '', last?.Outcome === 'failed' ? undefined : last?.ID] as const
-      }),
-    )
-    const deployed = { stack, specs: inStartOrder(specs, new Map()), applied, rollouts }
-    return followStack(context, deployed, { ...flags, detach: isDetached(flags, given) })
+    return followRollback(context, stack, applied, { ...flags, detach: isDetached(flags, given) })
   },
 })

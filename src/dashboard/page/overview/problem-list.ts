@@ -64,6 +64,7 @@ const kindsWithoutLogs = new Set<FailureKind>([
   'no-address',
   'dependencies',
   'pre-start-running',
+  'migration-running',
   'waiting',
   'obstacle',
 ])

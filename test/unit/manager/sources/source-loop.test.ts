@@ -15,6 +15,7 @@ import { gitFollower } from '#model/stacks/stack-source.js'
 import type { ContainerStatus } from '#model/task.js'
 import { FakeGitHost, type Step } from '#test/support/sources/fake-git-host.js'
 import { refused } from '../control/fixture.js'
+import { specOf, volume } from '../specs/access/team.js'
 import { member, startShop } from '../stacks/fixture.js'
 
 const url = 'https://git.example.com/shop.git'
@@ -225,16 +226,20 @@ describe('the loop that follows git repositories', () => {
     assert.deepEqual([shop.running('web'), shop.faults()], [['web:2'], []])
   })
 
-  it('removes a service only after approval of that very change', async () => {
+  it('removes a service with a volume only after approval of that very change', async () => {
     await using shop = await startFollowing()
-    shop.push('c2', 'web:1', 'worker:1')
+    const { mounts = [] } = specOf(volume('shop_data', {}, 'shop'), 'shop').task.container ?? {}
+    shop.git.push(url, 'c2', () => [member('web', 'web:1'), member('worker', 'worker:1', {}, { mounts })])
     await shop.sync()
     shop.push('c3', 'web:1')
     await shop.sync()
     const { planId, message } = await shop.source()
     assert.deepEqual(
       [shop.faults(), message],
-      [['commit-waits shop'], 'worker: removed (stops 1 task)\nIt waits because it removes the service shop_worker.'],
+      [
+        ['commit-waits shop'],
+        'worker: removed (stops 1 task; named volumes are kept)\nIt waits because it removes the service shop_worker.',
+      ],
     )
     const approval = { stack: 'shop', force: false, approvedPlan: planId }
     await refused('forbidden', 'only users', shop.control.syncSource(approval, gitFollower('shop')))

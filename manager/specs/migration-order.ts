@@ -1,0 +1,87 @@
+/* What a new spec means for migrations. The loop of the start order does the rest. */
+import { failureMessage } from '#model/monitoring/failure-message.js'
+import { awaitedNamesOf, mayStart, type Service, type ServiceSpec, type StartOrder } from '#model/service.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import { TaskState } from '#model/task-state.js'
+import { isWanted } from '#model/task.js'
+import { deepEqual } from '#model/schema/equality.js'
+import {
+  followsMigration,
+  isMigration,
+  isRunningMigration,
+  listRunningMigrations,
+  runsToEnd,
+  waitForMigration,
+} from '../orchestrator/rules/migrations.js'
+import { groupBySlot, newestOf, type Slot } from '../orchestrator/slots.js'
+import { isSameRevision } from '../stacks/rules/same-revision.js'
+import type { ReadTx, WriteTx } from '../store/store.js'
+import type { CheckContext } from './check.js'
+import { makesSameTasks } from './worked.js'
+
+type Written = Omit<Service, 'meta'>
+
+/** The services of a deployment are written one after the other, so the one that awaits this one may be in any state. */
+function isAwaited(tx: WriteTx, spec: ServiceSpec, alongside: CheckContext['alongside']): boolean {
+  if (!runsToEnd(spec)) return false
+  if ([tx.base, tx].some((state) => state.servicesAwaiting(spec.name).length > 0)) return true
+  return [...(alongside?.values() ?? [])].some((other) => awaitedNamesOf(other).includes(spec.name))
+}
+
+/** Holds the new version back if a migration runs, in the transaction of the change, so that no rollout comes first. */
+export function holdForMigration<T extends Written>(
+  tx: WriteTx,
+  old: Service | undefined,
+  next: T,
+  alongside: CheckContext['alongside'],
+): T {
+  // As after the forced update that ends a migration for which a rollback waits.
+  if (old?.startOrder?.skipsRun && isSameRevision(old.spec, next.spec)) return next
+  const { skipsRun: _, skipsHooks: _old, ...kept } = next.startOrder ?? { waitsFor: '', followed: {} }
+  const order = old && haveHooksRun(old, next.spec) ? { ...kept, skipsHooks: true } : kept
+  const service = next.startOrder ? { ...next, startOrder: order } : next
+  const stack = next.spec.labels[stackLabel]
+  let running = old && isRunningMigration(tx.base, old) ? old : undefined
+  if (!running && stack !== undefined && !next.spec.before)
+    if ((old && followsMigration(old.spec)) || isAwaited(tx, next.spec, alongside))
+      [running] = listRunningMigrations(tx, stack)
+  return running ? { ...service, startOrder: waitingFor(order, running) } : service
+}
+
+function haveHooksRun(old: Service, spec: ServiceSpec): boolean {
+  const hooks = spec.before?.preStart ?? []
+  if (hooks.length === 0 || !(mayStart(old, old.specVersion) || old.startOrder?.skipsHooks)) return false
+  return makesSameTasks(old.spec, spec) && deepEqual(old.spec.before?.preStart, hooks)
+}
+
+/**
+ * A rollback gives a migration its earlier spec, but does not run it. Alembic, Flyway and Prisma refuse a database that is
+ * ahead of their files, which must not keep the earlier code from coming back.
+ */
+export function skipMigration<T extends Written>(
+  tx: WriteTx,
+  old: Service,
+  next: T,
+  alongside: CheckContext['alongside'],
+): T {
+  if (next.spec.mode.kind !== 'replicated' || !isAwaited(tx, next.spec, alongside)) return next
+  const order = { waitsFor: '', followed: next.startOrder?.followed ?? {}, skipsRun: true }
+  return { ...next, startOrder: isRunningMigration(tx.base, old) ? waitingFor(order, old) : order }
+}
+
+/** Another attempt at a deployment runs a migration again that has not succeeded, as `compose up` does. */
+export function withRetry(tx: ReadTx, old: Service, spec: ServiceSpec): ServiceSpec {
+  if (old.jobStatus || !isMigration(tx, old) || !makesSameTasks(old.spec, spec)) return spec
+  const slots = [...groupBySlot(old, tx.tasksByService(old.id)).values()]
+  const hasGivenUp = (slot: Slot): boolean => {
+    const newest = newestOf(slot)
+    return newest !== undefined && !isWanted(newest) && newest.status.state !== TaskState.complete
+  }
+  if (!slots.some(hasGivenUp)) return spec
+  return { ...spec, task: { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 } }
+}
+
+function waitingFor(order: StartOrder, migration: Service): StartOrder {
+  const failure = waitForMigration(migration)
+  return { ...order, waitsFor: failureMessage(failure), failure }
+}
