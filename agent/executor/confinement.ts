@@ -60,7 +60,7 @@ export async function checkImageLogins(
       signal.throwIfAborted()
       const command = grantCommand(stack, [{ kind: 'image', value: imageRepositoryOf(name) ?? name }])
       throw new TaskError(
-        `No such image: ${name}: ${messageOf(thrown)}. Deploy with a login and --with-registry-auth, or use a node's copy after an admin has run: ${command}`,
+        `No such image: ${name}: ${messageOf(thrown)}. Deploy with a login (--with-registry-auth, or the variable DOCKER_AUTH_CONFIG of a followed stack), or use a node's copy after an admin has run: ${command}`,
       )
     }
   }

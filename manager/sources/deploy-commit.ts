@@ -42,10 +42,13 @@ export interface Deployment extends Pick<Answer, 'source' | 'commit'> {
 
 export function checkOutNewest(
   { store, git }: DeployDeps,
-  { id: stack, settings }: StackSource,
+  { source: { id: stack, settings }, commit: polledCommit }: Deployment,
   signal: AbortSignal,
 ): Promise<Checkout> {
-  return git.checkOut({ stack, settings, mayDownload: (host) => mayDownload(store.view(), stack, host) }, signal)
+  return git.checkOut(
+    { stack, settings, polledCommit, mayDownload: (host) => mayDownload(store.view(), stack, host) },
+    signal,
+  )
 }
 
 /** Fetches and renders the newest commit, deploys it if it changes the stack, and records the result. Throws what may pass. */
@@ -78,12 +81,12 @@ export async function deployCommit(deps: DeployDeps, job: Deployment, signal: Ab
     log = buildLogs?.open(id)
   }
   try {
-    await using checkout = await checkOutNewest(deps, job.source, signal)
+    await using checkout = await checkOutNewest(deps, job, signal)
     // The branch may have moved since it was polled.
     job.commit = job.polled.commit = checkout.commit
     head = { ...head, commit: checkout.commit, subject: checkout.subject }
     step = 'render'
-    head = { ...head, digest: await checkout.render() }
+    head = { ...head, ...(await checkout.render()) }
     job.digest = head.digest
     step = 'plan'
     const order = await update((tx, source): DeployOrder | undefined => {

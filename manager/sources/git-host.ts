@@ -1,5 +1,5 @@
 import { StatusError } from '#base/errors.js'
-import type { DeployOrder, DeployResult } from '#model/stacks/checkout.js'
+import type { DeployOrder, DeployResult, RenderedStack } from '#model/stacks/checkout.js'
 import type { Repository, SourceSettings } from '#model/stacks/stack-source.js'
 
 /**
@@ -20,6 +20,8 @@ export interface GitHost {
 export interface CheckoutRequest {
   stack: string
   settings: SourceSettings
+  /** The branch's commit at the last poll. Its length tells which kind of ids the repository has. */
+  polledCommit: string
   /** Whether a submodule may come from another host than the repository. */
   mayDownload: (host: string) => boolean
 }
@@ -27,8 +29,7 @@ export interface CheckoutRequest {
 export interface Checkout extends AsyncDisposable {
   commit: string
   subject: string
-  /** The digest of the rendered stack and of the inputs of its builds. */
-  render(): Promise<string>
+  render(): Promise<RenderedStack>
   /**
    * Builds and plans as the stack's git follower, and applies the plan with this commit unless it needs approval.
    * `onOutput` gets whole lines of plain text without stored values.

@@ -52,11 +52,11 @@ export class NewerCommits {
   private async compare({ job, answer }: Check, signal: AbortSignal): Promise<void> {
     let digest: string | undefined
     try {
-      await using checkout = await checkOutNewest(this.deps, job.source, signal)
+      await using checkout = await checkOutNewest(this.deps, job, signal)
       // The branch may have moved since it was polled.
       answer.commit = checkout.commit
       if (checkout.commit === job.commit) return
-      digest = await checkout.render()
+      digest = (await checkout.render()).digest
     } catch (thrown) {
       if (kindOf(thrown) !== 'invalid' || signal.aborted) throw thrown
     }

@@ -1,6 +1,7 @@
 /** Users' requests about a stack's source. They only change the store, and the source loop fetches and deploys. */
 import { conflict, notFound, StatusError } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
+import { protectedError } from '#model/access/protection.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { parseRepositoryAddress } from '#model/stacks/repository-address.js'
 import type { SourceChange, SourceDetails, SyncRequest } from '#model/stacks/source-requests.js'
@@ -8,15 +9,17 @@ import { checkStackName } from '#model/stacks/stack.js'
 import { withoutOutput } from '#model/monitoring/failure.js'
 import { failureOfRevision } from '#model/monitoring/failure-of.js'
 import { describeRevisionFailure } from '#model/monitoring/failure-text.js'
-import { type StackSource } from '#model/stacks/stack-source.js'
+import { namedSubmodulesSince, type StackSource } from '#model/stacks/stack-source.js'
 import { cancelBuild } from './builds.js'
 import { changeSettings } from './settings.js'
 import { isGranted } from '../specs/access/owners.js'
 import { checkMayDeploy, deployerRights, lackOf, Refusal } from '../specs/access/refusal.js'
 import { explainStackLimit } from '../stacks/lifetime.js'
-import { holdOf } from '../stacks/rules/hold.js'
+import { explainHold, holdOf } from '../stacks/rules/hold.js'
+import { isProtected } from '../stacks/rules/protection.js'
 import { listFailedDigests, sourceOf } from '../stacks/rules/source.js'
 import { summarizeSource } from '../stacks/source-summary.js'
+import { useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 
 /** Each costs the leader a few processes a minute. */
@@ -30,7 +33,11 @@ export function changeSource(tx: WriteTx, change: SourceChange, actor: Actor): S
   const { stack } = change
   checkMayChoose(tx, stack, actor)
   const old = sourceOf(tx, stack)
-  const settings = changeSettings(old?.settings, change)
+  const settings = changeSettings(old?.settings, change, deployerRights(tx, actor) === undefined)
+  if (!deepEqual(old?.settings, settings)) checkNotHeld(tx, stack, actor)
+  if (change.removedVariables.length > 0 && isProtected(tx, stack))
+    throw protectedError(stack, 'its stored variables cannot be deleted')
+  if (settings.repository.submodules?.length) useRelease(tx, namedSubmodulesSince, '--submodule')
   const { host } = parseRepositoryAddress(settings.repository.url)
   // As for a build, or a deployer could make a manager connect to any address.
   if (settings.repository.url !== old?.settings.repository.url && deployerRights(tx, actor))
@@ -51,6 +58,7 @@ export function changeSource(tx: WriteTx, change: SourceChange, actor: Actor): S
 
 export function syncSource(tx: WriteTx, { stack, force, approvedPlan }: SyncRequest, actor: Actor): SourceDetails {
   const old = findSource(tx, stack, actor)
+  if (force || approvedPlan !== undefined) checkNotHeld(tx, stack, actor)
   const { head, applied } = old
   const next = { ...(force ? cancelBuild(old, 'a user started it again') : old), request: old.request + 1 }
   if (approvedPlan !== undefined) {
@@ -71,7 +79,16 @@ export function syncSource(tx: WriteTx, { stack, force, approvedPlan }: SyncRequ
 }
 
 export function removeSource(tx: WriteTx, stack: string, actor: Actor): void {
-  tx.remove('stackSource', findSource(tx, stack, actor).id)
+  findSource(tx, stack, actor)
+  if (isProtected(tx, stack)) throw protectedError(stack, 'its source and stored variables cannot be deleted')
+  checkNotHeld(tx, stack, actor)
+  tx.remove('stackSource', stack)
+}
+
+/** What a deployer stores during a hold would be deployed, unseen, by whoever ends the hold. */
+function checkNotHeld(tx: ReadTx, stack: string, actor: Actor): void {
+  const reason = explainHold(tx, stack, actor)
+  if (reason !== undefined) throw new StatusError('forbidden', reason)
 }
 
 export function mayDownload(tx: ReadTx, stack: string, host: string): boolean {
@@ -104,7 +121,8 @@ function describeSource(tx: ReadTx, source: StackSource): SourceDetails {
   const verdict = failure ? describeRevisionFailure(withoutOutput(failure)) : judged?.message
   return {
     summary,
-    files: settings.files,
+    files: head?.files?.length ? head.files : settings.files,
+    submodules: settings.repository.submodules ?? [],
     variables: Object.keys(settings.variables).sort(),
     deployKey: settings.repository.publicKey,
     request,

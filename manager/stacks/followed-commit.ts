@@ -7,6 +7,8 @@ import { membersOf } from './members.js'
 import { isWatched } from './outcome.js'
 import { hasCompleted } from './retention.js'
 import { isFromStackFile } from './rules/file-objects.js'
+import { explainHold } from './rules/hold.js'
+import { isProtected } from './rules/protection.js'
 import { listFailedDigests, sourceOf, withDigest } from './rules/source.js'
 import { entriesOf } from './rules/stack-entries.js'
 import { findBase, findRunning, listKnownRevisions } from './running.js'
@@ -88,5 +90,7 @@ export function unfollowIfRemoved(tx: WriteTx, stack: string, actor: Actor): voi
   const exists = (state: ReadTx): boolean =>
     membersOf(state, stack, 'service').length > 0 ||
     membersOf(state, stack, 'network').some((network) => isFromStackFile(state, 'network', network))
-  if (sourceOf(tx, stack) && !isGitFollower(actor) && exists(tx.base) && !exists(tx)) tx.remove('stackSource', stack)
+  if (!sourceOf(tx, stack) || isGitFollower(actor) || !exists(tx.base) || exists(tx)) return
+  // Neither guard refuses a rollback, or the removal of a last network.
+  if (!isProtected(tx, stack) && explainHold(tx.base, stack, actor) === undefined) tx.remove('stackSource', stack)
 }

@@ -1,6 +1,7 @@
 import { createInterface } from 'node:readline'
 import { Writable } from 'node:stream'
 import { invalid, StatusError } from '#base/errors.js'
+import { decodeText } from '#base/text-file.js'
 import type { Context } from './context.js'
 
 const secretBytesMax = 64 * 1024
@@ -35,7 +36,16 @@ export async function prompt(
 }
 
 /** Reads all of standard input, without the newline at its end. `what` names it in the error if it is too long. */
-export async function secretFrom({ stdin }: Context, what: string): Promise<string> {
+export async function secretFrom(context: Context, what: string): Promise<string> {
+  return (await readSecretBytes(context, what)).toString('utf8').replace(/\r?\n$/, '')
+}
+
+/** As `secretFrom`, for a word without spaces. Windows' shells and editors add spaces, a byte order mark or UTF-16. */
+export async function tokenFrom(context: Context, what: string): Promise<string> {
+  return decodeText(await readSecretBytes(context, what), `the ${what} on standard input`).trim()
+}
+
+async function readSecretBytes({ stdin }: Context, what: string): Promise<Buffer> {
   const chunks: Buffer[] = []
   let size = 0
   for await (const chunk of stdin as AsyncIterable<Buffer | string>) {
@@ -45,6 +55,4 @@ export async function secretFrom({ stdin }: Context, what: string): Promise<stri
     chunks.push(data)
   }
   return Buffer.concat(chunks)
-    .toString('utf8')
-    .replace(/\r?\n$/, '')
 }

@@ -15,13 +15,17 @@ import type { ReadTx } from '../../store/store.js'
 /* The checks throw `forbidden` if a protected stack would lose something. */
 
 export function listProtectedStacks(tx: ReadTx): string[] {
-  return tx.list('stackGrants').flatMap(({ id, isProtected }) => (isProtected ? id : []))
+  return tx.list('stackGrants').flatMap((row) => (row.isProtected ? row.id : []))
+}
+
+export function isProtected(tx: ReadTx, stack: string): boolean {
+  return tx.get('stackGrants', stack)?.isProtected === true
 }
 
 /** The object's stack, if that is protected. */
 export function protectedStackOf(tx: ReadTx, { labels }: Annotations): string | undefined {
   const stack = labels[stackLabel]
-  return stack !== undefined && tx.get('stackGrants', stack)?.isProtected ? stack : undefined
+  return stack !== undefined && isProtected(tx, stack) ? stack : undefined
 }
 
 /**

@@ -16,6 +16,7 @@ const changeBody = complete<SourceChangeJson>({
   Password: maybe(text),
   CACertificate: maybe(text),
   HostKeys: texts,
+  Submodules: texts,
   Variables: maybe(mapOf(text)),
   RemoveVariables: texts,
 })
@@ -37,6 +38,7 @@ export function sourceRoutes({ swarm, clock }: Pick<ApiDeps, 'swarm' | 'clock'>)
       ...(body.Password !== undefined && { password: body.Password }),
       ...(body.CACertificate !== undefined && { caCertificate: body.CACertificate }),
       hostKeys: body.HostKeys ?? [],
+      submodules: body.Submodules ?? [],
       variables: body.Variables ?? {},
       removedVariables: body.RemoveVariables ?? [],
     }

@@ -15,7 +15,7 @@ import { deployStack } from '../stack/deploy.js'
 import type { StackFile } from '../stack/load.js'
 import { ofStack } from '../stack/names.js'
 import { digestBuilds, digestStack, type BuildInputs } from './digests.js'
-import { loadCheckout, loginVariable } from './load-checkout.js'
+import { listReadFiles, loadCheckout, loginVariable } from './load-checkout.js'
 import { CheckoutOutput } from './output.js'
 import { findReusedBuilds, withBuildLabels } from './reused-builds.js'
 
@@ -26,9 +26,10 @@ export async function deployCheckout(context: Context, order: CheckoutOrder): Pr
     const file = withImageNames(await loadCheckout(order), order.stack)
     const builds = await digestBuilds(file, order.stack)
     const digest = await digestStack(file, builds, order.variables[loginVariable])
-    if (!order.deploy) return { digest }
+    const files = listReadFiles(order, file)
+    if (!order.deploy) return { digest, files }
     const result = await deploy(context, order, order.deploy, file, builds)
-    return { digest, result }
+    return { digest, files, result }
   } catch (thrown) {
     const text = messageOf(thrown)
     const isAboutFile =

@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, relative } from 'node:path'
 import { invalid } from '#base/errors.js'
 import { listSome } from '#base/list-some.js'
 import type { MissingEnvFile } from '#compose/service-files.js'
@@ -8,6 +8,8 @@ import { loadStackFile, type StackFile } from '../stack/load.js'
 
 /** The stored variable with the logins for registries. */
 export const loginVariable = 'DOCKER_AUTH_CONFIG'
+
+const storedFilesMax = 20
 
 export async function loadCheckout(order: CheckoutOrder): Promise<StackFile> {
   const { stack, commit, root, directory, files, variables } = order
@@ -39,11 +41,18 @@ export async function loadCheckout(order: CheckoutOrder): Promise<StackFile> {
   return file
 }
 
+/** They are stored, and a repository can name any number of them in `COMPOSE_FILE`. */
+export function listReadFiles({ root, directory }: CheckoutOrder, { files }: StackFile): string[] {
+  return files.slice(0, storedFilesMax).map((path) => relative(join(root, directory), path))
+}
+
 /** People keep `.env` out of git, and store its variables with the stack. */
 function standInForEnvFile({ stack, variables }: CheckoutOrder, dotEnv: string): MissingEnvFile {
   const { [loginVariable]: _, ...stored } = variables
   const store = `skep stack follow ${stack} --env-file`
   return (path, isRequired) => {
+    // This throws for a file in a submodule that was left out.
+    statSync(path, { throwIfNoEntry: false })
     // Stacks that run without an optional file must not get all stored variables unasked.
     if (!isRequired) return {}
     if (path !== dotEnv)

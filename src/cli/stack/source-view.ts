@@ -20,6 +20,7 @@ export function formatSource(stack: string, source: SourceJson, nowMs: number): 
   ]
   const rows = Object.entries({
     Repository: source.URL,
+    Submodules: source.Submodules?.join(', ') ?? '',
     Branch: source.Branch,
     Directory: source.Directory,
     Files: source.Files.join(', '),

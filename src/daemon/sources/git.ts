@@ -1,5 +1,10 @@
 import { unavailable } from '#base/errors.js'
-import { parseRepositoryAddress } from '#model/stacks/repository-address.js'
+import {
+  isAzureDevOps,
+  isSameRepository,
+  parseRepositoryAddress,
+  type RepositoryAddress,
+} from '#model/stacks/repository-address.js'
 import type { Repository } from '#model/stacks/stack-source.js'
 import { Proxies, type ProxySettings } from '#registry/proxies.js'
 import { runInSandbox, sandboxUid, type Sandbox, type SandboxEnd } from './sandbox.js'
@@ -31,7 +36,13 @@ const networkFiles = [
 ]
 const messageLengthMax = 400
 
-/** Runs git in a sandbox, with the credentials of one repository and no settings of the host. */
+/** Whether the credentials were given for this URL. */
+export function isNamed({ url: own, submodules = [] }: Repository, url: string): boolean {
+  const address = parseRepositoryAddress(url)
+  return [own, ...submodules].some((named) => isSameRepository(parseRepositoryAddress(named), address))
+}
+
+/** Runs git in a sandbox, without the host's settings. It has the credentials only for a URL that they were given for. */
 export function runGit(
   { mountPoint, builds, proxies }: GitDeps,
   repository: Repository,
@@ -44,7 +55,9 @@ export function runGit(
       builds,
       command: ['git', ...args],
       mounts: { ...Object.fromEntries(networkFiles.map((path) => [path, path])), ...(folder && { '/work': folder }) },
-      files: filesOf(repository),
+      files: filesOf(
+        url !== '' && isNamed(repository, url) ? repository : { ...repository, password: '', privateKey: '' },
+      ),
       env: {
         GIT_ALLOW_PROTOCOL: 'https:ssh',
         GIT_CONFIG_NOSYSTEM: '1',
@@ -88,31 +101,52 @@ function filesOf(repository: Repository): Record<string, string> {
   }
 }
 
-/** GitHub and GitLab take any name with an access token. */
-function basicCredentials({ username, password }: Repository): string {
-  return Buffer.from(`${username || 'git'}:${password}`).toString('base64')
+const bitbucket = 'bitbucket.org'
+
+/**
+ * GitHub, GitLab, Gitea and Azure DevOps take any name with an access token. Bitbucket's names are in
+ * support.atlassian.com/bitbucket-cloud/docs/using-access-tokens and using-api-tokens.
+ */
+function basicCredentials({ url, username, password }: Repository): string {
+  const usual = parseRepositoryAddress(url).host === bitbucket ? 'x-token-auth' : 'git'
+  return Buffer.from(`${username || usual}:${password}`).toString('base64')
 }
 
-const knownFailures: readonly (readonly [RegExp, string])[] = [
+/** Servers hide a private repository in several ways: they ask for a login, deny that it exists, or show a login page. */
+export function isAccessRefused({ code, stderr }: SandboxEnd): boolean {
+  return code !== 0 && /could not read Username|returned error: (30\d|40[134])|repository '.*' not found/.test(stderr)
+}
+
+/** What git prints, and what that means for a server. */
+const knownFailures: readonly (readonly [RegExp, (server: RepositoryAddress) => string])[] = [
   [
     /Host key verification failed/,
-    "the server's host key is not the pinned one. If it was replaced, give the new one with --host-key",
+    () => "the server's host key is not the pinned one. If it was replaced, give the new one with --host-key",
   ],
   [
     /Permission denied \(.*publickey/,
-    'the server refuses the deploy key. Add the key that "skep stack source" shows to the repository',
+    () => 'the server refuses the deploy key. Add the key that "skep stack source" shows to the repository',
   ],
   [
     /could not read Username|returned error: 40[13]/,
-    'the server refuses access. Give a valid token with --password-stdin',
+    ({ host }) =>
+      host === bitbucket
+        ? 'the server refuses access. Give a valid token with --password-stdin, and --username x-token-auth for an access token or --username x-bitbucket-api-token-auth for an API token'
+        : 'the server refuses access. Give a valid token with --password-stdin, and --username if the server needs a name with it',
   ],
-  [/returned error: 30\d/, 'the server redirects to another address. Give the final URL, which usually ends with .git'],
+  [
+    /returned error: 30\d/,
+    (server) =>
+      isAzureDevOps(server)
+        ? 'the server redirects, as it does to its sign-in page. Give a valid personal access token with --password-stdin'
+        : 'the server redirects to another address. Give the final URL, which usually ends with .git',
+  ],
 ]
 
 /** The error for a failed call, in one line. The server has written parts of it, and may repeat the credentials. */
 export function gitFailure(repository: Repository, { code, stderr }: SandboxEnd): Error {
   if (code === null) return unavailable("the server's answer is too long")
-  const known = knownFailures.find(([pattern]) => pattern.test(stderr))?.[1]
+  const known = knownFailures.find(([pattern]) => pattern.test(stderr))?.[1](parseRepositoryAddress(repository.url))
   const secrets = repository.password === '' ? [] : [basicCredentials(repository), repository.password]
   const text = secrets
     .reduce((rest, secret) => rest.replaceAll(secret, '[hidden]'), stderr)

@@ -4,7 +4,7 @@ import type { ApiServer } from '#api/server.js'
 import { unlessAborted } from '#base/abort.js'
 import { must } from '#base/assert.js'
 import { TimeLimit, type Clock } from '#base/clock.js'
-import { invalid, unavailable } from '#base/errors.js'
+import { invalid, kindOf, messageOf, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import { BuildFailure, type Checkout, type CheckoutRequest, type GitHost } from '#manager/sources/git-host.js'
 import type { Repository } from '#model/stacks/stack-source.js'
@@ -66,7 +66,7 @@ export class SandboxedGitHost implements GitHost {
     try {
       await mkdir(tree, { recursive: true })
       for (const path of [folder, tree]) await chown(path, sandboxUid, sandboxUid)
-      const { commit, subject } = await within(
+      const { commit, subject, gaps } = await within(
         fetchMinutesMax,
         unavailable(`fetching the commit took more than ${fetchMinutesMax} minutes`),
         (limit) => new TreeFetcher(this.deps, request, folder, limit).fetch(),
@@ -79,7 +79,10 @@ export class SandboxedGitHost implements GitHost {
           within(
             renderMinutesMax,
             invalid(`reading the Compose file and the inputs of builds took more than ${renderMinutesMax} minutes`),
-            async (limit) => (await runOnCheckout(request, place, undefined, limit)).digest,
+            (limit) =>
+              runOnCheckout(request, place, undefined, limit).catch((thrown: unknown) => {
+                throw gaps === '' || kindOf(thrown) !== 'invalid' ? thrown : invalid(`${messageOf(thrown)}\n${gaps}`)
+              }),
           ),
         deploy: (order, onOutput) =>
           within(

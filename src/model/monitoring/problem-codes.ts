@@ -178,7 +178,8 @@ export const problemCodes = {
     section: 'services',
     check: 'images',
     meaning: 'The registry does not give the digest of a tag that a service follows.',
-    remedy: 'If the login has expired, deploy with --with-registry-auth and a login that lasts.',
+    remedy:
+      'If the login has expired, deploy with one that lasts: --with-registry-auth, or DOCKER_AUTH_CONFIG for a followed stack.',
   },
   'image-available': {
     section: 'services',

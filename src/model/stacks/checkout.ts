@@ -38,7 +38,13 @@ export interface DeployResult {
 
 export type CheckoutEvent = { kind: 'output'; lines: string } | { kind: 'buildFailed' }
 
-export type CheckoutReply = { digest: string; result?: DeployResult } | { error: string; kind: ErrorKind }
+/** As the fields of `SourceHead`. */
+export interface RenderedStack {
+  digest: string
+  files: string[]
+}
+
+export type CheckoutReply = (RenderedStack & { result?: DeployResult }) | { error: string; kind: ErrorKind }
 
 /**
  * The steps of a plan that a person has to agree to. An approval is for these and the change's digest. The plan's id

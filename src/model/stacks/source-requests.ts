@@ -12,6 +12,8 @@ export interface SourceChange {
   password?: string
   caCertificate?: string
   hostKeys: string[]
+  /** A new token drops those that were named for the old one. */
+  submodules?: string[]
   /** They are added to those that the stack has. */
   variables: Record<string, string>
   removedVariables: string[]
@@ -29,7 +31,9 @@ export interface SyncRequest {
 /** A source for the stack's deployers. It has no credential and no variable's value. */
 export interface SourceDetails {
   summary: SourceSummary
+  /** The Compose files that were read, or until then those that were asked for. */
   files: string[]
+  submodules?: string[]
   variables: string[]
   /** The public key. Empty for HTTPS. */
   deployKey: string
@@ -60,6 +64,7 @@ export interface SourceChangeJson {
   Password?: string
   CACertificate?: string
   HostKeys?: string[]
+  Submodules?: string[]
   Variables?: Record<string, string>
   RemoveVariables?: string[]
 }
@@ -67,6 +72,7 @@ export interface SourceChangeJson {
 /** A `SourceDetails` in the API's JSON. */
 export interface SourceJson extends SourceSummaryJson {
   Files: string[]
+  Submodules?: string[]
   Variables: string[]
   DeployKey: string
   /** The state answers a request once `Answered` has reached the `Request` of that request's response. */
@@ -87,6 +93,7 @@ export function encodeSource(source: SourceDetails): SourceJson {
   return {
     ...encodeSourceSummary(source.summary),
     Files: source.files,
+    Submodules: source.submodules ?? [],
     Variables: source.variables,
     DeployKey: source.deployKey,
     Request: source.request,

@@ -5,6 +5,7 @@ import { encodeRunningCommit, type RunningCommit, type RunningCommitJson } from 
 import type { StoredRevision } from './stack-record.js'
 
 export const sourcesSince = '0.4.0'
+export const namedSubmodulesSince = '0.5.0'
 
 /** On a service that following has built: the digest of all that went into its image. */
 export const buildInputsLabel = 'skep.build-inputs'
@@ -59,12 +60,16 @@ export interface Repository {
   /** The deploy key, in the formats of OpenSSH. */
   privateKey: string
   publicKey: string
+  /** The URLs of the further repositories that the token or the deploy key may be used for. */
+  submodules?: string[]
 }
 
 export interface SourceHead {
   commit: string
   /** The first line of the commit's message. */
   subject: string
+  /** The Compose files that were read, relative to the stack's directory. */
+  files?: string[]
   /** Of the rendered stack and the inputs of its builds. It identifies a change. Empty if rendering has failed. */
   digest: string
   /**

@@ -9424,6 +9424,9 @@ export namespace skep {
             /** SourceRepository publicKey. */
             publicKey: string;
 
+            /** SourceRepository submodules. */
+            submodules: string[];
+
             /**
              * Creates a new SourceRepository instance using the specified properties.
              * @param [properties] Properties to set
@@ -9477,6 +9480,9 @@ export namespace skep {
                 /** SourceRepository publicKey */
                 publicKey?: (string|null);
 
+                /** SourceRepository submodules */
+                submodules?: (string[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -9524,6 +9530,9 @@ export namespace skep {
 
             /** SourceHead concerns. */
             concerns: string[];
+
+            /** SourceHead files. */
+            files: string[];
 
             /** SourceHead failedStep. */
             failedStep?: (string|null);
@@ -9580,6 +9589,9 @@ export namespace skep {
 
                 /** SourceHead concerns */
                 concerns?: (string[]|null);
+
+                /** SourceHead files */
+                files?: (string[]|null);
 
                 /** SourceHead failedStep */
                 failedStep?: (string|null);
@@ -25039,6 +25051,9 @@ export namespace skep {
             /** SourceChange removedVariables. */
             removedVariables: string[];
 
+            /** SourceChange submodules. */
+            submodules: string[];
+
             /**
              * Creates a new SourceChange instance using the specified properties.
              * @param [properties] Properties to set
@@ -25103,6 +25118,9 @@ export namespace skep {
 
                 /** SourceChange removedVariables */
                 removedVariables?: (string[]|null);
+
+                /** SourceChange submodules */
+                submodules?: (string[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -25662,6 +25680,9 @@ export namespace skep {
             /** SourceDetails revision. */
             revision?: (number|null);
 
+            /** SourceDetails submodules. */
+            submodules: string[];
+
             /** SourceDetails builds. */
             builds: skep.v1.SourceBuild.$Properties[];
 
@@ -25735,6 +25756,9 @@ export namespace skep {
 
                 /** SourceDetails revision */
                 revision?: (number|null);
+
+                /** SourceDetails submodules */
+                submodules?: (string[]|null);
 
                 /** SourceDetails builds */
                 builds?: (skep.v1.SourceBuild.$Properties[]|null);

@@ -14520,6 +14520,7 @@ export const skep = $root.skep = (() => {
 
             const SourceRepository = function (properties) {
                 this.hostKeys = [];
+                this.submodules = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -14533,6 +14534,7 @@ export const skep = $root.skep = (() => {
             SourceRepository.prototype.hostKeys = $util.emptyArray;
             SourceRepository.prototype.privateKey = "";
             SourceRepository.prototype.publicKey = "";
+            SourceRepository.prototype.submodules = $util.emptyArray;
 
             SourceRepository.create = function(properties) {
                 return new SourceRepository(properties);
@@ -14560,6 +14562,9 @@ export const skep = $root.skep = (() => {
                     writer.uint32(50).string(message.privateKey);
                 if (message.publicKey != null && message.publicKey !== "")
                     writer.uint32(58).string(message.publicKey);
+                if (message.submodules != null && message.submodules.length)
+                    for (let i = 0; i < message.submodules.length; ++i)
+                        writer.uint32(66).string(message.submodules[i]);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -14655,6 +14660,14 @@ export const skep = $root.skep = (() => {
                                 delete message.publicKey;
                             continue;
                         }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.submodules && message.submodules.length))
+                                message.submodules = [];
+                            message.submodules.push(reader.stringVerify());
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -14679,6 +14692,7 @@ export const skep = $root.skep = (() => {
 
             const SourceHead = function (properties) {
                 this.concerns = [];
+                this.files = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -14692,6 +14706,7 @@ export const skep = $root.skep = (() => {
             SourceHead.prototype.message = "";
             SourceHead.prototype.planId = "";
             SourceHead.prototype.concerns = $util.emptyArray;
+            SourceHead.prototype.files = $util.emptyArray;
             SourceHead.prototype.failedStep = null;
 
             let $oneOfFields;
@@ -14728,6 +14743,9 @@ export const skep = $root.skep = (() => {
                 if (message.concerns != null && message.concerns.length)
                     for (let i = 0; i < message.concerns.length; ++i)
                         writer.uint32(58).string(message.concerns[i]);
+                if (message.files != null && message.files.length)
+                    for (let i = 0; i < message.files.length; ++i)
+                        writer.uint32(98).string(message.files[i]);
                 if (message.failedStep != null)
                     writer.uint32(122).string(message.failedStep);
                 if (message.$unknowns != null)
@@ -14823,6 +14841,14 @@ export const skep = $root.skep = (() => {
                             if (!(message.concerns && message.concerns.length))
                                 message.concerns = [];
                             message.concerns.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.files && message.files.length))
+                                message.files = [];
+                            message.files.push(reader.stringVerify());
                             continue;
                         }
                     case 15: {
@@ -38554,6 +38580,7 @@ export const skep = $root.skep = (() => {
                 this.hostKeys = [];
                 this.variables = {};
                 this.removedVariables = [];
+                this.submodules = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -38571,6 +38598,7 @@ export const skep = $root.skep = (() => {
             SourceChange.prototype.hostKeys = $util.emptyArray;
             SourceChange.prototype.variables = $util.emptyObject;
             SourceChange.prototype.removedVariables = $util.emptyArray;
+            SourceChange.prototype.submodules = $util.emptyArray;
 
             let $oneOfFields;
 
@@ -38647,6 +38675,9 @@ export const skep = $root.skep = (() => {
                 if (message.removedVariables != null && message.removedVariables.length)
                     for (let i = 0; i < message.removedVariables.length; ++i)
                         writer.uint32(90).string(message.removedVariables[i]);
+                if (message.submodules != null && message.submodules.length)
+                    for (let i = 0; i < message.submodules.length; ++i)
+                        writer.uint32(98).string(message.submodules[i]);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -38789,6 +38820,14 @@ export const skep = $root.skep = (() => {
                             if (!(message.removedVariables && message.removedVariables.length))
                                 message.removedVariables = [];
                             message.removedVariables.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.submodules && message.submodules.length))
+                                message.submodules = [];
+                            message.submodules.push(reader.stringVerify());
                             continue;
                         }
                     }
@@ -39570,6 +39609,7 @@ export const skep = $root.skep = (() => {
             const SourceDetails = function (properties) {
                 this.files = [];
                 this.variables = [];
+                this.submodules = [];
                 this.builds = [];
                 this.outages = [];
                 if (properties)
@@ -39589,6 +39629,7 @@ export const skep = $root.skep = (() => {
             SourceDetails.prototype.message = "";
             SourceDetails.prototype.planId = "";
             SourceDetails.prototype.revision = null;
+            SourceDetails.prototype.submodules = $util.emptyArray;
             SourceDetails.prototype.builds = $util.emptyArray;
             SourceDetails.prototype.isHeld = null;
             SourceDetails.prototype.outages = $util.emptyArray;
@@ -39642,6 +39683,9 @@ export const skep = $root.skep = (() => {
                     writer.uint32(82).string(message.planId);
                 if (message.revision != null)
                     writer.uint32(88).uint64(message.revision);
+                if (message.submodules != null && message.submodules.length)
+                    for (let i = 0; i < message.submodules.length; ++i)
+                        writer.uint32(98).string(message.submodules[i]);
                 if (message.builds != null && message.builds.length)
                     for (let i = 0; i < message.builds.length; ++i)
                         $root.skep.v1.SourceBuild.encode(message.builds[i], writer.uint32(122).fork(), _depth + 1).ldelim();
@@ -39773,6 +39817,14 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.revision = reader.uint64();
                             message._revision = "revision";
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.submodules && message.submodules.length))
+                                message.submodules = [];
+                            message.submodules.push(reader.stringVerify());
                             continue;
                         }
                     case 15: {

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { chownSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { chownSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { connect, type AddressInfo, type Socket } from 'node:net'
 import { join } from 'node:path'
@@ -128,10 +128,20 @@ describe('a followed repository with bad input', function () {
 
   it("fetches a submodule from the repository's host, and from no other place", async () => {
     const commit = await forge.push('library', { 'settings.env': 'STEP=submodule\n' })
-    await assertRefused(/submodule "lib": invalid URL/, () => pushSubmodule(`file://${forge.at('library')}`, commit))
-    await assertRefused(/--allow Download=/, () => pushSubmodule(forge.silentUrl, commit))
-    good = await pushSubmodule('../library', commit, withWeb({ env_file: 'lib/settings.env' }))
+    const reads = withWeb({ env_file: 'lib/settings.env' })
+    const local = `file://${forge.at('library')}`
+    await assertRefused(/Submodule "lib" was left out. Invalid URL/, () => pushSubmodule(local, commit, reads))
+    const optional = withWeb({ env_file: [{ path: 'lib/settings.env', required: false }] })
+    await assertRefused(/--allow Download=/, () => pushSubmodule(forge.silentUrl, commit, optional))
+    // The stack does not read it yet.
+    good = await pushSubmodule('../library', commit)
     await sync()
+    const build = { context: '.', dockerfile_inline: 'FROM busybox' }
+    const remedy = new RegExp(`"skep stack follow app --submodule ${forge.urlOf('library')}"`)
+    await assertRefused(remedy, () => forge.push('app', withWeb({ image: undefined, build })))
+    assert.ok(!forge.gotToken.has('library'))
+    good = await forge.push('app', reads)
+    await host.skep('stack', 'follow', '-q', 'app', '--submodule', forge.urlOf('library'))
     assert.equal(await host.skep('exec', 'app_web.1', 'sh', '-c', 'echo $STEP'), 'submodule')
   })
 
@@ -171,7 +181,7 @@ describe('a followed repository with bad input', function () {
     await forge.git('app', ['checkout', '-q', 'main'])
     const build = { context: 'lib', dockerfile_inline: 'FROM busybox\nRUN sleep 3' }
     const commit = await forge.push('app', withWeb({ image: undefined, build }))
-    await forge.follow(host, 'app', 'app', '--branch=main', '--detach')
+    await forge.follow(host, 'app', 'app', '--branch=main', '--submodule=../library', '--detach')
     await eventually('the build has begun', () => readdirSync(join(host.execRoot, 'checkouts')).length > 1)
     await host.kill9()
     await host.startDaemon()
@@ -225,21 +235,61 @@ describe('a followed repository with bad input', function () {
       assert.deepEqual(new Set(tunnels), new Set([`forge.test:${port} Basic ${btoa('ann:secret')}`]))
     })
 
+    /** Fetches into a new directory, with the token for the repository `parts` too. */
+    async function prepareFetch(name: string, limits = treeLimits): Promise<{ folder: string; fetcher: TreeFetcher }> {
+      const folder = mkdtempSync(join(host.folder, name))
+      mkdirSync(join(folder, 'tree'))
+      for (const path of [folder, join(folder, 'tree')]) chownSync(path, sandboxUid, sandboxUid)
+      const own = await forge.serveOnLoopback(name)
+      const repository = { ...own, submodules: [new URL('parts.git', own.url).href] }
+      const settings = { repository, branch: '', directory: '', files: [], variables: {} }
+      const deps = { mountPoint, proxies: { httpProxy: '', httpsProxy: '', noProxy: '' } }
+      const polledCommit = await forge.git(name, ['rev-parse', 'HEAD'])
+      const request = { stack: name, settings, polledCommit, mayDownload: () => false }
+      return { folder, fetcher: new TreeFetcher(deps, request, folder, signal, limits) }
+    }
+
+    async function pin(repository: string, commit: string, url?: string): Promise<void> {
+      await forge.push(repository, url === undefined ? {} : { '.gitmodules': `[submodule "a"]\npath=lib\nurl=${url}` })
+      await forge.git(repository, ['update-index', '--add', '--cacheinfo', `160000,${commit},lib`])
+      await forge.push(repository, {})
+    }
+
+    it('fetches a submodule behind its branch by protocol 0, and passes over one without a URL', async () => {
+      const pinned = await forge.push('parts', { version: '1' })
+      await forge.push('parts', { version: '2' })
+      await pin('pinning', pinned)
+      assert.equal((await (await prepareFetch('pinning')).fetcher.fetch()).gaps, '')
+      await pin('pinning', pinned, '../parts')
+      forge.isOld = true
+      using _restored = { [Symbol.dispose]: () => void (forge.isOld = false) }
+      const { folder, fetcher } = await prepareFetch('pinning')
+      await fetcher.fetch()
+      assert.equal(readFileSync(join(folder, 'tree/lib/version'), 'utf8'), '1')
+      await pin('pinning', '1'.repeat(40))
+      await assert.rejects((await prepareFetch('pinning')).fetcher.fetch(), /parts has no commit 1+\. Push it there/)
+    })
+
+    it('sends the token to no repository that a URL reaches through a named one', async () => {
+      const commit = await forge.push('payroll', { salaries: 'private' })
+      for (const url of ['../parts/../payroll', './%2e%2e/payroll']) {
+        forge.gotToken.clear()
+        await pin('sneaking', commit, url)
+        assert.match((await (await prepareFetch('sneaking')).fetcher.fetch()).gaps, /token was not given for/)
+        assert.deepEqual([...forge.gotToken], ['sneaking'])
+      }
+    })
+
+    it('fetches a repository with SHA-256 ids, and counts its files once', async () => {
+      await forge.git('.', ['init', '-q', '-b', 'main', '--object-format=sha256', 'modern'])
+      const commit = await forge.push('modern', { 'a/b': randomBytes(60_000).toString('base64') })
+      const { fetcher } = await prepareFetch('modern', { ...treeLimits, bytes: 100_000, files: 1 })
+      assert.equal((await fetcher.fetch()).commit, commit)
+    })
+
     it('ends a download at the limit', async () => {
       await forge.push('large', { blob: randomBytes(300_000).toString('base64') })
-      const folder = join(host.folder, 'large')
-      mkdirSync(folder)
-      chownSync(folder, sandboxUid, sandboxUid)
-      const settings = {
-        repository: await forge.serveOnLoopback('large'),
-        branch: '',
-        directory: '',
-        files: [],
-        variables: {},
-      }
-      const deps = { mountPoint, proxies: { httpProxy: '', httpsProxy: '', noProxy: '' } }
-      const request = { stack: 'large', settings, mayDownload: () => false }
-      const fetcher = new TreeFetcher(deps, request, folder, signal, { ...treeLimits, bytes: 100_000 })
+      const { folder, fetcher } = await prepareFetch('large', { ...treeLimits, bytes: 100_000 })
       await assert.rejects(fetcher.fetch(), /the commit takes more than/)
       assert.deepEqual(
         readdirSync(join(folder, 'git-20/objects/pack')).filter((name) => name.endsWith('.pack')),

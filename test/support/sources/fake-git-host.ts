@@ -11,6 +11,8 @@ import { gitFollower, type Repository } from '#model/stacks/stack-source.js'
 export type Rendering = (variables: Record<string, string>) => ServiceSpec[]
 export type Step = 'look' | 'fetch' | 'build' | 'apply' | 'applied'
 
+export const someHostKey = `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${'A'.repeat(43)}`
+
 /** Repositories in memory, each with one branch. Plans and deployments go through a real control API. */
 export class FakeGitHost implements GitHost {
   /** Each step that has begun, as `look URL` or `build STACK`. */
@@ -48,7 +50,7 @@ export class FakeGitHost implements GitHost {
     return {
       commit,
       subject: `Subject of ${commit}`,
-      render: async () => JSON.stringify(render()),
+      render: async () => ({ digest: JSON.stringify(render()), files: ['compose.yml'] }),
       deploy: (order, onOutput) => {
         onOutput(`building ${commit}\n`)
         return this.deploy({ ...others, services: render(), stack, commit, prune: true }, order, signal)

@@ -20,6 +20,10 @@ export type Files = Record<string, string | { link: string } | object | null>
 export class LabForge implements Disposable {
   /** How often it was asked for the branches of a repository over HTTPS. */
   questions = 0
+  /** The repositories for which it was sent the token. */
+  readonly gotToken = new Set<string>()
+  /** With true, HTTPS has only git's protocol 0, as behind an sshd that drops `GIT_PROTOCOL`. */
+  isOld = false
   private readonly servers: Server[] = []
   private readonly connections = new Set<Socket>()
 
@@ -143,6 +147,10 @@ exec setpriv --reuid 65534 --inh-caps +dac_override --ambient-caps +dac_override
   private createHttpsServer(): Server {
     const web = serveRepositories(this.folder, (header) => header === `Basic ${btoa(`git:${forgeToken}`)}`)
     web.on('request', ({ url = '' }) => (this.questions += Number(url.includes('/info/refs'))))
+    web.prependListener('request', ({ url = '', headers }) => {
+      if (headers.authorization) this.gotToken.add(url.split('/')[1] ?? '')
+      if (this.isOld) delete headers['git-protocol']
+    })
     const tls = { key: readFileSync(this.at('key.pem')), cert: readFileSync(this.at('cert.pem')) }
     return createTlsServer(tls, (connection) => web.emit('connection', connection))
   }

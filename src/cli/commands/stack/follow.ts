@@ -2,7 +2,8 @@ import { conflict, invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { parseEnvFile } from '#compose/dotenv.js'
 import { checkoutVerb, type CheckoutOrder } from '#model/stacks/checkout.js'
-import { findHostKeys, parseRepositoryAddress } from '#model/stacks/repository-address.js'
+import { findHostKeys } from '#model/stacks/host-keys.js'
+import { parseRepositoryAddress } from '#model/stacks/repository-address.js'
 import type { SourceChangeJson } from '#model/stacks/source-requests.js'
 import { checkStackName } from '#model/stacks/stack.js'
 import { exec } from '#sys/exec.js'
@@ -11,7 +12,7 @@ import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { forEachArgument } from '../../each.js'
 import { waitFlags } from '../../progress/wait-flags.js'
-import { secretFrom } from '../../prompt.js'
+import { tokenFrom } from '../../prompt.js'
 import { askYesNo } from '../../prune.js'
 import { describeWaitingPlan, reportSync } from '../../stack/source-report.js'
 import { formatSource } from '../../stack/source-view.js'
@@ -29,7 +30,9 @@ export const follow = verb({
   summary: 'Deploy a stack from a git repository, and again after each push',
   details: [
     'The swarm looks for new commits each minute, and deploys as "stack deploy --build --prune" does, if the rendered stack or the input of a build has changed. It has the rights of a deployer of the stack. A change waits for "skep stack approve" if it removes something, leaves data behind, or starts an empty volume after the first deployment.',
-    'For a stack that follows already, it changes what is given and keeps the rest. A new URL drops the credentials.',
+    'For a stack that follows already, it changes what is given and keeps the rest. A new URL drops the token, and gets a new deploy key.',
+    'The token or deploy key is used only for the URL and for each --submodule. A new token needs these named again. Only an admin can add one for a stored token or key. A submodule that cannot be fetched for lack of rights stops only a stack that reads it.',
+    'Stored variables replace those of .env in the Compose file. If the repository has no .env, "env_file: .env" gives a service all of them but DOCKER_AUTH_CONFIG. SKEP_COMMIT is the commit.',
     'The variable DOCKER_AUTH_CONFIG gives the logins for private images, as {"auths": …} in config.json.',
     'A commit may have 1 GiB, 100,000 files and 20 submodules, and its builds may take an hour. Submodules on other hosts, and a URL that a deployer gives, need the grant "--allow Download=HOST". Git LFS, git-crypt and build.ssh are not supported.',
     exitCodes,
@@ -43,17 +46,18 @@ export const follow = verb({
     'compose-file': flag.list('Path to a Compose file, from --directory', { short: 'c', valueName: 'strings' }),
     directory: flag.string('Directory of the Compose file in the repository'),
     env: flag.list('Store a variable for the Compose file (NAME=VALUE, or NAME for its value here)', { short: 'e' }),
-    'env-file': flag.list('Store the variables of this local file'),
+    'env-file': flag.list('Store the variables of this local file, such as .env'),
     'env-rm': flag.list('Remove a stored variable'),
     'host-key': flag.list('Public key of the ssh server, as ssh-keyscan prints it (default: from ~/.ssh/known_hosts)'),
     'password-stdin': flag.bool('Take the access token for HTTPS from stdin'),
-    username: flag.string('User name for the access token', { short: 'u' }),
+    submodule: flag.list('URL of a private submodule that the token or deploy key may read (replaces the list)'),
+    username: flag.string('User name for the access token (default: from the URL)', { short: 'u' }),
     ...syncFlags,
   },
   async run({ context, args: [stack = '', url], flags }) {
     checkStackName(stack)
     const address = url === undefined ? undefined : parseRepositoryAddress(url)
-    const password = flags['password-stdin'] ? await secretFrom(context, 'token') : undefined
+    const password = flags['password-stdin'] ? await tokenFrom(context, 'token') : undefined
     if (password === '') throw invalid('the token on standard input is empty')
     const usesKnownHosts = address?.isSsh && flags['host-key'].length === 0
     const change: SourceChangeJson = {
@@ -65,11 +69,15 @@ export const follow = verb({
       ...(password !== undefined && { Password: password }),
       ...(flags.cacert !== undefined && { CACertificate: readTextFile(flags.cacert) }),
       HostKeys: usesKnownHosts ? await readKnownKeys(context, address.host) : [...flags['host-key']],
+      ...(flags.submodule.length > 0 && { Submodules: [...flags.submodule] }),
       Variables: readVariables(context, flags['env-file'], flags.env),
       RemoveVariables: [...flags['env-rm']],
     }
+    // If this fails for another reason than a new stack, the change fails too.
+    const before = address?.isSsh ? await context.api.stacks.inspectSource(stack).catch(() => undefined) : undefined
     const source = await context.api.stacks.follow(stack, change)
-    if (!address?.isSsh || source.Commit !== '') return reportSync(context, stack, source, flags)
+    const hasKeyWorked = source.Commit !== '' && source.DeployKey === before?.DeployKey
+    if (!address?.isSsh || hasKeyWorked) return reportSync(context, stack, source, flags)
     context.stderr.write(`Add this read-only deploy key to the repository, and run "skep stack sync ${stack}":\n`)
     context.stdout.write(`${source.DeployKey}\n`)
     return 0
@@ -79,7 +87,8 @@ export const follow = verb({
 export const unfollow = verb({
   name: 'unfollow',
   summary: 'Stop following the repositories of stacks',
-  details: 'The services keep running. The stored variables, the token and the deploy key are deleted.',
+  details:
+    'The services keep running. The stored variables, the token and the deploy key are deleted. A protected stack refuses this, and a held one allows it only to admins.',
   usage: 'STACK [STACK...]',
   minArgs: 1,
   maxArgs: Infinity,

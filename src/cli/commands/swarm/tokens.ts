@@ -1,7 +1,7 @@
 import { invalid } from '#base/errors.js'
 import { verb } from '../../command.js'
 import { flag } from '#base/flags.js'
-import { prompt, secretFrom } from '../../prompt.js'
+import { prompt, tokenFrom } from '../../prompt.js'
 import { checkRights } from '../../rights.js'
 import { warnOfCronjobZone } from './cronjob-flags.js'
 import { applySwarmFlags, swarmSpecFlags } from './spec-flags.js'
@@ -86,7 +86,7 @@ export const unlock = verb({
     if (state !== 'locked') throw invalid('the swarm is not locked on this node')
     const key = stdin.isTTY
       ? await prompt(context, 'Enter unlock key: ', false)
-      : await secretFrom(context, 'unlock key')
+      : await tokenFrom(context, 'unlock key')
     if (stdin.isTTY) stdout.write('\n')
     await api.swarm.unlock(key.trim())
   },

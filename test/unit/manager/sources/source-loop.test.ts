@@ -13,7 +13,7 @@ import type { ServiceSpec } from '#model/service.js'
 import type { SourceChange } from '#model/stacks/source-requests.js'
 import { gitFollower } from '#model/stacks/stack-source.js'
 import type { ContainerStatus } from '#model/task.js'
-import { FakeGitHost, type Step } from '#test/support/sources/fake-git-host.js'
+import { FakeGitHost, someHostKey, type Step } from '#test/support/sources/fake-git-host.js'
 import { refused } from '../control/fixture.js'
 import { specOf, volume } from '../specs/access/team.js'
 import { member, startShop } from '../stacks/fixture.js'
@@ -102,6 +102,7 @@ describe('the loop that follows git repositories', () => {
     await shop.wait(2)
     const { summary, newestCommit } = await shop.source()
     assert.deepEqual([shop.count('build'), summary.commit, newestCommit, summary.state], [2, 'c2', 'c3', 'up to date'])
+    assert.deepEqual((await shop.source()).files, ['compose.yml'])
     await shop.follow({ variables: { TAG: '-slim' } })
     await shop.settle()
     assert.deepEqual(shop.running('web'), ['web:2-slim'])
@@ -132,7 +133,7 @@ describe('the loop that follows git repositories', () => {
     await using shop = await startFollowing()
     const ssh = 'git@git.example.com:team.git'
     shop.git.push(ssh, 'empty', () => [])
-    for (const stack of ['a', 'b', 'c']) await shop.follow({ stack, url: ssh, hostKeys: ['ssh-ed25519 AAAAkey'] })
+    for (const stack of ['a', 'b', 'c']) await shop.follow({ stack, url: ssh, hostKeys: [someHostKey] })
     const countLooks = async (): Promise<number> => {
       shop.git.steps.length = 0
       await shop.wait(1)
@@ -283,6 +284,34 @@ describe('the loop that follows git repositories', () => {
     shop.push('c2', 'web:2')
     await shop.wait(3)
     assert.deepEqual([shop.count('apply'), await shop.control.listStacks()], [2, []])
+  })
+
+  it('lets only an admin change the source of a held stack', async () => {
+    await using shop = await startFollowing()
+    await shop.store.update((tx) =>
+      tx.create('user', { id: 'ci', role: 'deployer', stacks: ['shop'], keys: [], invitations: [] }),
+    )
+    const ci: Actor = { kind: 'user', name: 'ci' }
+    await shop.follow({ variables: { KEY: 'a' } })
+    await shop.control.holdStack('shop', 'the sale', admin)
+    for (const change of [{ variables: { KEY: 'b' } }, { removedVariables: ['KEY'] }, { branch: 'next' }])
+      await refused('forbidden', 'is held', shop.follow(change, ci))
+    for (const request of [{ force: true }, { force: false, approvedPlan: 'any' }])
+      await refused('forbidden', 'is held', shop.control.syncSource({ stack: 'shop', ...request }, ci))
+    await refused('forbidden', 'is held', shop.control.removeSource('shop', ci))
+    await shop.follow({ url }, ci)
+    await shop.control.syncSource({ stack: 'shop', force: false }, ci)
+    await shop.follow({ removedVariables: ['KEY'] })
+    await shop.control.removeSource('shop', admin)
+  })
+
+  it("lets nobody delete a protected stack's source or variables", async () => {
+    await using shop = await startFollowing()
+    await shop.control.changeGrants({ stack: 'shop', added: [], removed: [], isProtected: true }, admin)
+    await shop.follow({ variables: { KEY: 'a' } })
+    await refused('forbidden', 'is protected', shop.follow({ removedVariables: ['KEY'] }))
+    await refused('forbidden', 'is protected', shop.control.removeSource('shop', admin))
+    assert.deepEqual((await shop.source()).variables, ['KEY'])
   })
 
   it('lets a deployer follow only for its own stack, and only a host that is granted', async () => {
