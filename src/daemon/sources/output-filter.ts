@@ -8,6 +8,9 @@ const lineLengthMax = 2_000
 const messageLengthMax = 8_000
 /** The step's number and the time, with which the builder begins a line. */
 const framePattern = /^(#\d+ )(?:\d+\.\d+ )?/
+/** Beside these, a number is a part of a longer one, or is the builder's or skep's own. */
+const beforeNumber = /(\d[./:]|exit code:? |\(line |Dockerfile:)$/
+const afterNumber = /^([./:]\d| \|( |$)| warnings? found| tasks?\b)/
 
 export class OutputFilter {
   private readonly secrets: Secret[]
@@ -74,7 +77,7 @@ export class OutputFilter {
   private standsAlone(before: string, word: string, after: string): boolean {
     const [left, right] = [before.slice(-2), after.slice(0, 2)]
     if (/[\p{L}\p{N}_]$/u.test(left) || /^[\p{L}\p{N}_]/u.test(right)) return false
-    if (/^\d+$/.test(word) && (/\d[./:]$/.test(left) || /^[./:]\d/.test(right))) return false
+    if (/^\d+$/.test(word) && (beforeNumber.test(before.slice(-12)) || afterNumber.test(after))) return false
     return (
       !left.endsWith(word.slice(0, 1)) &&
       !right.startsWith(word.slice(-1)) &&

@@ -18,6 +18,7 @@ describe("the output of a followed stack's build", () => {
     ['two letters only as a word', { KEY: 'ab' }, 'about u:ab@h "ab" tab', 'about u:***@h "***" tab'],
     ['a usual word only as a word', { MODE: 'test' }, 'MODE=test node:latest', 'MODE=*** node:latest'],
     ['a digit, but not in numbers', { DEBUG: '1' }, '#1 1.500 [1/3] v1 1.2 DEBUG=1', '#1 1.500 [1/3] v1 1.2 DEBUG=***'],
+    ["no digit of the builder's", { DEBUG: '1' }, '1 warning found, exit code: 1', '1 warning found, exit code: 1'],
     ['a sign, but not in a rule', { SEP: '-' }, '------ a-b SEP=-', '------ a-b SEP=***'],
     ['values that overlap', { A: 'first-half', B: 'half-second' }, 'first-half-second', '${A}${B}'],
     [
