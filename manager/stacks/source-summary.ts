@@ -11,6 +11,7 @@ import type { StoredRevision } from '#model/stacks/stack-record.js'
 import type { SourceHead, SourceState, SourceSummary, StackSource } from '#model/stacks/stack-source.js'
 import { membersOf } from './members.js'
 import { judgeApplied } from './rules/source.js'
+import { awaitsRollback } from './rules/undo.js'
 import { findRunning } from './running.js'
 import type { ReadTx } from '../store/store.js'
 
@@ -49,6 +50,7 @@ function isRollingBack(tx: ReadTx, stack: string): boolean {
   const last = tx.get('stack', stack)?.revisions.at(-1)
   if (last?.actor.kind !== 'follower') return false
   if (last.actor.name === 'rollback') return last.outcome === 'running'
+  if (awaitsRollback(tx, stack)) return true
   return (
     last.outcome === 'rolled_back' &&
     membersOf(tx, stack, 'service').some(({ updateStatus }) => updateStatus?.state === UpdateState.rollbackStarted)
@@ -74,6 +76,7 @@ export function explainRevision(tx: ReadTx, source: StackSource, revision: Store
   const sentences = [
     failure && describeRevisionFailure(withoutOutput(failure)),
     stayed.length > 0 && `The changes to ${listSome(stayed, namedMax)} are still in place.`,
+    stayed.length > 0 && revision?.whyNotRolledBack,
   ]
   return sentences.filter(Boolean).join(' ')
 }

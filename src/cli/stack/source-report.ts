@@ -13,7 +13,7 @@ import type { WaitFlags } from '../progress/wait-flags.js'
 import { escapeControls, escapeInLines } from '../terminal-text.js'
 import { waitUntil } from '../wait-until.js'
 import { BuildWatcher } from './build-watcher.js'
-import { ofStack } from './names.js'
+import { listStackServices } from './names.js'
 import { describeMessage, describeOutages, describeWhatRuns } from './source-view.js'
 
 /** As for `--plan`: there are changes, and they are not made. */
@@ -58,11 +58,7 @@ export async function reportSync(
 /** Shows the progress of the services. Returns false if the revision waits at a canary for a user's decision. */
 async function followRevision(context: Context, stack: string, number: number, flags: WaitFlags): Promise<boolean> {
   const { api } = context
-  const [{ Services: names }, labelled] = await Promise.all([
-    api.stacks.inspect(stack),
-    api.services.list({ filters: ofStack(stack) }),
-  ])
-  const services = labelled.filter(({ Spec }) => names.includes(Spec?.Name ?? ''))
+  const services = await listStackServices(api, stack)
   const changes = services.map(({ Spec, Skep }) => ({ ref: Spec?.Name ?? '', rollout: Skep?.Rollouts?.at(-1)?.ID }))
   try {
     await followChanges(context, changes, { ...flags, revision: { stack, number }, isSummary: true })
@@ -71,7 +67,7 @@ async function followRevision(context: Context, stack: string, number: number, f
     if (thrown instanceof ExitError && thrown.code === 1) return true
     throw thrown
   }
-  const after = await api.services.list({ filters: ofStack(stack) })
+  const after = await listStackServices(api, stack)
   return !after.some(({ Skep }) => Skep?.Canary?.State === 'waiting')
 }
 

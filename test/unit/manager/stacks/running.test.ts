@@ -114,7 +114,7 @@ describe('what a followed stack runs', function () {
     assert.deepEqual(await shop.whatRuns(), ['Subject of c1', 'shop_db has the version of commit c2.'])
     assert.match(
       shop.sourceFaults(),
-      /^commit-failed Commit c2 \(Subject of c2\) of stack shop was rolled back\. web .*\. The changes to shop_db are still in place\./,
+      /^commit-failed Commit c2 \(Subject of c2\) of stack shop was rolled back\. web .*\. The changes to shop_db are still in place\. shop_db has volumes/,
     )
     await shop.deployCommit('c3', [member('web', 'web:1'), db('bad')])
     const [fault] = deploymentFaults(shop.store.view(), shop.manager.clock.nowMs())
