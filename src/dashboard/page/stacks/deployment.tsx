@@ -26,6 +26,8 @@ export function DeploymentFacts({ stack }: { stack: StackJson }): VNode | null {
     State: source && <SourceState source={source} />,
     Running: running?.Commit && <Commit {...running} />,
     Commit: !source?.Newest && !running && commit && <Commit Commit={commit} />,
+    'Newest commit': source?.Newest && source.Newest.Commit !== running?.Commit && <Commit {...source.Newest} />,
+    Updated: newest && <Time at={newest.CreatedAt} />,
     Differences: running && running.Differences.length > 0 && (
       <ul class="service-wide">
         {describeDifferences(running).map((text) => (
@@ -34,12 +36,10 @@ export function DeploymentFacts({ stack }: { stack: StackJson }): VNode | null {
         {source && hasDrifted(source) && <li class="muted">{restoreRemedy(name, hold !== undefined)}</li>}
       </ul>
     ),
-    'Newest commit': source?.Newest && source.Newest.Commit !== running?.Commit && <Commit {...source.Newest} />,
-    Reason: source?.Reason,
+    Reason: source?.Reason && <div class="service-wide">{source.Reason}</div>,
     Details: !skip && details?.Revision === undefined && details?.Message && (
-      <pre class="stack-message">{details.Message}</pre>
+      <pre class="service-wide stack-message">{details.Message}</pre>
     ),
-    Updated: newest && <Time at={newest.CreatedAt} />,
     Hold: hold && (
       <>
         <div class="stack-hold" data-tone="warning">
@@ -94,7 +94,7 @@ export function DeploymentLines({ stack }: { stack: StackJson }): VNode {
 
 function SourceState({ source }: { source: SourceSummaryJson }): VNode {
   return (
-    <div class="stack-state" data-tone={hasDrifted(source) ? 'warning' : undefined}>
+    <div class="source-state" data-tone={hasDrifted(source) ? 'warning' : undefined}>
       {describeSourceState(source)}
       {source.BuildingSince !== undefined && (
         <>
