@@ -44,11 +44,11 @@ function changeHttps(
   address: RepositoryAddress,
 ): Partial<Repository> {
   const { password = kept?.password ?? '', caCertificate = kept?.caCertificate ?? '' } = change
-  if (address.username !== '' && password === '')
+  if (address.username !== '' && !change.password && address.username !== kept?.username)
     throw invalid(
       'the URL of the repository has a user name or a token. Give the token with --password-stdin, or leave out all before the "@" for a public repository',
     )
-  const { username = (change.password && address.username) || (kept?.username ?? '') } = change
+  const { username = address.username || (kept?.username ?? '') } = change
   if (change.hostKeys.length > 0) throw invalid('--host-key is only for a repository that is read over ssh')
   if (/[\p{Cc}:]/u.test(username) || /\p{Cc}/u.test(password))
     throw invalid('the user name and the password must be one line each, and the name may have no ":"')

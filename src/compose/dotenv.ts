@@ -83,6 +83,13 @@ export function parseEnvFile(text: string, file: string, lookup: Lookup, into: M
   }
 }
 
+/** Compose ends a line only at LF, so a first comment or value takes in all of such a file. */
+export function checkLineEnds(text: string, file: string, warn: ((sentence: string) => void) | undefined): string {
+  if (/\r[^\r\n]/.test(text) && !text.trimEnd().includes('\n'))
+    warn?.(`${file} ends its lines with CR alone, so its variables are not read. Save it with LF or CRLF`)
+  return text
+}
+
 /** Adds `NAME=value` lines as they are: the format `raw`. */
 export function parseRawEnvFile(text: string, lookup: Lookup, into: Map<string, string>): void {
   for (const line of text.split(/\r?\n/).map((one) => one.trimStart())) {

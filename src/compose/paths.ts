@@ -8,7 +8,10 @@ export function absolutePath(path: string, { reader: { options } }: KeyPath): st
   if (path.startsWith('~') && options.home !== undefined)
     return join(options.home, path.slice(1)).replace(/(?<=.)\/$/, '')
   // A path on another system's disk stays: the client may run on Windows.
-  return isAbsolute(path) || /^[a-zA-Z]:[\\/]|^\\\\/.test(path) ? path : resolve(options.folder, path)
+  if (isAbsolute(path) || /^[a-zA-Z]:[\\/]|^\\\\/.test(path)) return path
+  const absolute = resolve(options.folder, path)
+  options.onRelativePath?.(path, absolute)
+  return absolute
 }
 
 /** A path, relative to the directory of the project. */

@@ -89,7 +89,7 @@ export async function loadProject(options: ProjectOptions): Promise<Project> {
   const runnable = options.runsJobs === true ? withJobs(project, options.services ?? []) : project
   const chosen = options.services?.length ? selectServices(runnable, options.services) : project
   const selected = options.allResources === true ? chosen : withUsedResources(chosen)
-  return options.resolveFiles === false ? selected : resolveServiceFiles(selected)
+  return options.resolveFiles === false ? selected : resolveServiceFiles(selected, options.warn)
 }
 
 /** The Compose files, their directory, and the variables they are read with. */
@@ -99,7 +99,8 @@ export function findComposeFiles({
   files,
   folder,
   envFiles,
-}: Pick<ProjectOptions, 'cwd' | 'environment' | 'files' | 'folder' | 'envFiles'>): Found {
+  warn,
+}: Pick<ProjectOptions, 'cwd' | 'environment' | 'files' | 'folder' | 'envFiles' | 'warn'>): Found {
   const own: Environment = new Map(
     Object.entries(given).flatMap(([name, value]): [string, string][] => (value === undefined ? [] : [[name, value]])),
   )
@@ -115,6 +116,7 @@ export function findComposeFiles({
         : parseBool(own.get('COMPOSE_DISABLE_ENV_FILE') ?? '') === true
           ? []
           : defaultEnvFile(base),
+      warn,
     )
   const asked = absolute(files)
   // COMPOSE_FILE may stand in the .env file of the current directory.

@@ -14,6 +14,7 @@ export interface ReaderOptions {
   /** The base of relative paths. Without it they stay unchanged. */
   folder: string | undefined
   home: string | undefined
+  onRelativePath?: ((written: string, absolute: string) => void) | undefined
 }
 
 /** Reads the values of a file and gathers its mistakes, so that all are reported at once. */

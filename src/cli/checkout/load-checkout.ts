@@ -16,7 +16,7 @@ export async function loadCheckout(order: CheckoutOrder): Promise<StackFile> {
   const cwd = join(root, directory).replace(/\/$/, '')
   if (!statSync(cwd, { throwIfNoEntry: false })?.isDirectory())
     throw invalid(`the commit has no directory ${JSON.stringify(directory)}`)
-  const missing = new Set<string>()
+  const [missing, warnings] = [new Set<string>(), new Set<string>()]
   const file = await loadStackFile(files, {
     cwd,
     environment: variables,
@@ -27,7 +27,7 @@ export async function loadCheckout(order: CheckoutOrder): Promise<StackFile> {
     stdin: () => Promise.reject(invalid('a Compose file of a repository cannot be "-"')),
     onMissing: (name) => missing.add(name),
     readCommit: () => Promise.resolve(commit),
-    missingEnvFile: (folder) => standInForEnvFile(order, join(folder, '.env')),
+    missingEnvFile: (folder) => standInForEnvFile(order, join(folder, '.env'), warnings),
   })
   // The search goes on in the directories above, whose file is another application's.
   if (files.length === 0 && file.folder !== cwd && !file.environment.get('COMPOSE_FILE'))
@@ -37,8 +37,7 @@ export async function loadCheckout(order: CheckoutOrder): Promise<StackFile> {
     throw invalid(
       `these variables are not set: ${listSome([...missing], 10)}. Set them with "skep stack follow ${stack} --env NAME=VALUE", or write \${NAME:-} for an empty one`,
     )
-  refuseBindsOfCheckout(file, root)
-  return file
+  return { ...file, warnings: [...file.warnings, ...warnings, ...checkBinds(file, root)] }
 }
 
 /** They are stored, and a repository can name any number of them in `COMPOSE_FILE`. */
@@ -47,30 +46,46 @@ export function listReadFiles({ root, directory }: CheckoutOrder, { files }: Sta
 }
 
 /** People keep `.env` out of git, and store its variables with the stack. */
-function standInForEnvFile({ stack, variables }: CheckoutOrder, dotEnv: string): MissingEnvFile {
+function standInForEnvFile({ stack, variables }: CheckoutOrder, dotEnv: string, warnings: Set<string>): MissingEnvFile {
   const { [loginVariable]: _, ...stored } = variables
+  const hasStored = Object.keys(stored).length > 0
   const store = `skep stack follow ${stack} --env-file`
   return (path, isRequired) => {
     // This throws for a file in a submodule that was left out.
     statSync(path, { throwIfNoEntry: false })
-    // Stacks that run without an optional file must not get all stored variables unasked.
-    if (!isRequired) return {}
+    if (!isRequired) {
+      // A service that runs without the file must not be restarted with all stored variables, unasked.
+      if (path === dotEnv && hasStored)
+        warnings.add('the stored variables do not stand in for an optional .env. To get them, write "env_file: .env"')
+      return {}
+    }
     if (path !== dotEnv)
       throw invalid(
         `env file ${path} not found. Commit it, or write "env_file: .env" and store its variables with "${store} FILE"`,
       )
-    if (Object.keys(stored).length === 0)
+    if (!hasStored)
       throw invalid(`the env file .env is not in the repository. Store its variables with "${store} .env"`)
     return stored
   }
 }
 
-/** With a wide grant, the task would get a path of its node that has nothing to do with the repository. */
-function refuseBindsOfCheckout({ services }: StackFile, root: string): void {
+/**
+ * With a wide grant, the task would get a path of its node that has nothing to do with the repository. Throws `invalid` for
+ * a path in the repository, and returns warnings for those that lead out of it, because services may have their data there.
+ */
+function checkBinds({ services, relativePaths }: StackFile, root: string): string[] {
+  const warnings: string[] = []
   for (const [key, { volumes = [] }] of Object.entries(services))
-    for (const { type, source = '' } of volumes)
-      if (type === 'bind' && `${source}/`.startsWith(`${root}/`))
+    for (const { source = '' } of volumes.filter(({ type }) => type === 'bind')) {
+      if (`${source}/`.startsWith(`${root}/`))
         throw invalid(
           `service ${key} mounts .${source.slice(root.length)} of the repository, which is not on the nodes. Use "configs" for a file, and a named volume for data`,
         )
+      const written = relativePaths.get(source)
+      if (written !== undefined)
+        warnings.push(
+          `service ${key} mounts ${written}, which leads out of the repository, to ${source} on its node. If that is meant, write ${source}`,
+        )
+    }
+  return warnings
 }

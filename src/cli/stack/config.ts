@@ -24,6 +24,8 @@ export async function configText(file: StackFile, interpolated: boolean): Promis
     files: _files,
     folder: __,
     commit: _commit,
+    relativePaths: _relativePaths,
+    warnings: _warnings,
     inactive: ___,
     disabled: _disabled,
     locations: ____,

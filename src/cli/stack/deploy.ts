@@ -13,6 +13,7 @@ import type { StackFile } from './load.js'
 import { ofStack, scopedName } from './names.js'
 import { deployOneByOne } from './one-by-one/deploy.js'
 import { prepareStack, type ImageOptions, type PreparedStack } from './prepare.js'
+import { withConfigHints } from './refusals.js'
 import { reviewChanges, showsPlan, type ReviewOptions } from './review.js'
 import { findProject } from './takeover/project.js'
 import { Takeover } from './takeover/take-over.js'
@@ -46,7 +47,9 @@ export async function deployStack(
   const { ifPlan } = options
   await using builds = new StackBuilds(context, stack)
   if (ifPlan !== undefined && !options.build) await builds.takeFromPlan(withImageNames(file, stack), ifPlan)
-  const deployed = await deployWith(context, stack, file, options, builds)
+  const deployed = await deployWith(context, stack, file, options, builds).catch((thrown: unknown) => {
+    throw withConfigHints(thrown, stack, file)
+  })
   if (typeof deployed !== 'number') builds.releasePlans()
   return deployed
 }

@@ -7,6 +7,6 @@ import type { StackFile } from './load.js'
 export function warnOfFile({ stderr }: Context, file: StackFile, isInterpolated = true): void {
   if (file.inactive.length > 0)
     stderr.write(`Leaving out services whose profiles are not active: ${file.inactive.join(', ')}\n`)
-  for (const sentence of ignoredSettingKeys(file)) stderr.write(`WARNING: ${sentence}\n`)
+  for (const sentence of [...file.warnings, ...ignoredSettingKeys(file)]) stderr.write(`WARNING: ${sentence}\n`)
   for (const sentence of isInterpolated ? ignoredAddresses(file) : []) stderr.write(`${sentence}\n`)
 }

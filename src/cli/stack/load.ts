@@ -22,13 +22,17 @@ export interface StackFile extends ComposeFile {
   folder: string
   /** The git commit that the files come from, with `-dirty` for a work tree that has changes. */
   commit?: string
+  /** As they were written, by the absolute paths that they have become. */
+  relativePaths: ReadonlyMap<string, string>
+  /** About the files that were read. */
+  warnings: readonly string[]
   /** Services that are left out, because their profiles are not active. */
   inactive: readonly string[]
   /** The inactive services. Images of others may be built on theirs. */
   disabled: Record<string, Service>
 }
 
-export interface StackOptions extends LoadSettings {
+export interface StackOptions extends Omit<LoadSettings, 'warn' | 'onRelativePath'> {
   environment: Readonly<Record<string, string | undefined>>
   /** The name of the stack, if it is known before the files are read. They see it as the name of a project. */
   stack?: string | undefined
@@ -45,7 +49,9 @@ export interface StackOptions extends LoadSettings {
  * `invalid` with the file and line of each mistake.
  */
 export async function loadStackFile(files: readonly string[], options: StackOptions): Promise<StackFile> {
-  const { folder, files: absolute, environment: found } = findComposeFiles({ envFiles: [], ...options, files })
+  const [warnings, relativePaths] = [new Set<string>(), new Map<string, string>()]
+  const warn = (sentence: string): void => void warnings.add(sentence)
+  const { folder, files: absolute, environment: found } = findComposeFiles({ envFiles: [], ...options, files, warn })
   if (absolute.length === 0) throw invalid('specify a Compose file (with --compose-file)')
   const { stack } = options
   // A file from standard input may come from anywhere.
@@ -53,7 +59,7 @@ export async function loadStackFile(files: readonly string[], options: StackOpti
   const environment = new Map(found)
   for (const [name, value] of Object.entries({ COMPOSE_PROJECT_NAME: stack, [commitVariable]: commit }))
     if (value !== undefined && !environment.has(name)) environment.set(name, value)
-  const loader = new ComposeLoader(options)
+  const loader = new ComposeLoader({ ...options, warn, onRelativePath: (written, path) => relativePaths.set(path, written) })
   const { services = {}, jobs, ...file } = await loader.load(absolute, { folder, environment })
   const { scheduled, manual } = splitJobs(jobs ?? {}, services)
   const complete = completeServices({ ...services, ...scheduled }, environment)
@@ -70,13 +76,15 @@ export async function loadStackFile(files: readonly string[], options: StackOpti
     services: Object.fromEntries(
       all
         .filter(([, service]) => hasProfile(service, active))
-        .map(([name, service]) => [name, withServiceFiles(service, environment, options.missingEnvFile?.(folder))]),
+        .map(([name, service]) => [name, withServiceFiles(service, environment, warn, options.missingEnvFile?.(folder))]),
     ),
     environment,
     locations: loader.locations,
     files: absolute,
     folder,
     ...(commit !== undefined && { commit }),
+    relativePaths,
+    warnings: [...warnings],
     inactive: all.flatMap(([name, service]) => (hasProfile(service, active) ? [] : [name])),
     disabled: Object.fromEntries(all.filter(([, service]) => !hasProfile(service, active))),
   }

@@ -27,7 +27,7 @@ export async function checkGrantsBeforeBuilds(
  * Takes the paths of the project's own files out of the command that a refusal suggests. The daemon cannot know that
  * they are on the client's machine, where no grant reaches. It goes by the flags and the command, whatever words are around them.
  */
-export function withConfigHints(thrown: unknown, stack: string, { services, folder }: StackFile): unknown {
+export function withConfigHints(thrown: unknown, stack: string, { services, folder, relativePaths }: StackFile): unknown {
   if (!(thrown instanceof DaemonError) || thrown.kind !== 'forbidden') return thrown
   const refused = thrown.message.split('\n')
   const hasFlag = (line: string, flag: string): boolean => `${line} `.includes(` ${flag} `)
@@ -35,11 +35,14 @@ export function withConfigHints(thrown: unknown, stack: string, { services, fold
   let lines = refused
   for (const [name, { volumes = [] }] of Object.entries(services))
     for (const { type, source = '', read_only: isReadOnly } of volumes) {
-      if (type !== 'bind' || !`${source}${sep}`.startsWith(`${folder}${sep}`)) continue
+      const isInside = `${source}${sep}`.startsWith(`${folder}${sep}`)
+      const written = relativePaths.get(source)
+      if (type !== 'bind' || (!isInside && written === undefined)) continue
       const flag = grantFlags([{ kind: 'path', value: isReadOnly ? `${source}:ro` : source }])
       if (!refused.some((line) => hasFlag(line, flag))) continue
+      const what = isInside ? `${source}, which is on this machine` : `${written}, which is beside the project's files`
       hints.push(
-        `service ${stack}_${name} mounts ${source}, which is on this machine and not on the nodes. Use "configs" for a file, and a named volume for data`,
+        `service ${stack}_${name} mounts ${what} and not on the nodes. Use "configs" for a file, and a named volume for data`,
       )
       lines = lines.flatMap((line) => {
         if (!hasFlag(line, flag)) return line

@@ -112,6 +112,7 @@ describe('a followed repository with bad input', function () {
       [/logo is in Git LFS/, { ...withWeb({}, { configs: { logo: { file: 'logo' } } }), logo: pointer }],
       [/key is encrypted/, { ...withWeb({}, { secrets: { key: { file: 'key' } } }), key: '\0GITCRYPT\0data' }],
       [/mounts \.\/data of the repository/, withWeb({ volumes: ['./data:/data'] })],
+      [/^(?![^]*--path)[^]*mounts \.\.\/data, which is beside/, withWeb({ volumes: ['../data:/data'] })],
       [/Compose file is empty/, { 'compose.yaml': '' }],
     ]
     for (const [reason, files] of rows) await assertRefused(reason, () => forge.push('app', files))
@@ -282,8 +283,8 @@ describe('a followed repository with bad input', function () {
 
     it('fetches a repository with SHA-256 ids, and counts its files once', async () => {
       await forge.git('.', ['init', '-q', '-b', 'main', '--object-format=sha256', 'modern'])
-      const commit = await forge.push('modern', { 'a/b': randomBytes(60_000).toString('base64') })
-      const { fetcher } = await prepareFetch('modern', { ...treeLimits, bytes: 100_000, files: 1 })
+      const commit = await forge.push('modern', { 'a/b/c': randomBytes(60_000).toString('base64') })
+      const { fetcher } = await prepareFetch('modern', { ...treeLimits, bytes: 100_000, files: 2 })
       assert.equal((await fetcher.fetch()).commit, commit)
     })
 

@@ -93,6 +93,20 @@ describe('the Compose file of a checkout', () => {
     await assert.rejects(load({ KEY: 'stored' }), /web\/\.env not found\. Commit it, or write "env_file: \.env"/)
   })
 
+  it('warns of variables that do not arrive, and of a mount that leads out of the repository', async () => {
+    const warningsOf = async (web: object): Promise<string> => {
+      writeWeb(web)
+      return (await load({ KEY: 'stored' })).warnings.join()
+    }
+    write({ 'old.env': '# comment\rA=1\r', 'windows.env': '# comment\r\nA=1\r\n' })
+    assert.match(await warningsOf({ env_file: 'old.env' }), /old\.env ends its lines with CR alone/)
+    assert.match(await warningsOf({ env_file: [{ path: '.env', required: false }] }), /for an optional \.env/)
+    assert.match(await warningsOf({ volumes: ['../data:/data'] }), /mounts \.\.\/data, which leads out/)
+    assert.equal(await warningsOf({ env_file: 'windows.env', volumes: ['/data:/data'] }), '')
+    write({ '.env': '# comment\rA=1' })
+    assert.match(await warningsOf({}), /\.env ends its lines with CR alone/)
+  })
+
   it('makes a secret of a stored variable', async () => {
     writeWeb({ secrets: ['key'] }, { secrets: { key: { environment: 'KEY' } } })
     const file = await load({ KEY: 'stored' })

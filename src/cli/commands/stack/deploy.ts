@@ -12,7 +12,6 @@ import { applyFlags, followStack, isDetached } from '../../stack/apply.js'
 import { deployStack } from '../../stack/deploy.js'
 import { configText } from '../../stack/config.js'
 import { warnOfFile } from '../../stack/file-warnings.js'
-import { withConfigHints } from '../../stack/refusals.js'
 import { readGitCommit } from '../../stack/git-commit.js'
 import { loadStackFile, type StackFile } from '../../stack/load.js'
 
@@ -71,8 +70,6 @@ export const deploy = verb({
       ifPlan: flags['if-plan'],
       yes: flags.yes,
       takeover: { quiet: flags.quiet, timeout: flags.timeout },
-    }).catch((thrown: unknown) => {
-      throw withConfigHints(thrown, stack, project)
     })
     if (typeof deployed === 'number') return deployed
     return followStack(context, deployed, { ...flags, detach: isDetached(flags, givenFlags) })

@@ -1,6 +1,6 @@
 import { conflict, invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
-import { parseEnvFile } from '#compose/dotenv.js'
+import { checkLineEnds, parseEnvFile } from '#compose/dotenv.js'
 import { checkoutVerb, type CheckoutOrder } from '#model/stacks/checkout.js'
 import { findHostKeys } from '#model/stacks/host-keys.js'
 import { parseRepositoryAddress } from '#model/stacks/repository-address.js'
@@ -14,6 +14,7 @@ import { forEachArgument } from '../../each.js'
 import { waitFlags } from '../../progress/wait-flags.js'
 import { tokenFrom } from '../../prompt.js'
 import { askYesNo } from '../../prune.js'
+import { commitVariable } from '../../stack/commit-variable.js'
 import { describeWaitingPlan, reportSync } from '../../stack/source-report.js'
 import { formatSource } from '../../stack/source-view.js'
 
@@ -170,12 +171,17 @@ export const deployCheckout = verb({
 
 /** Files are read as Compose reads `.env`. */
 function readVariables(
-  { environment }: Context,
+  { environment, stderr }: Context,
   files: readonly string[],
   items: readonly string[],
 ): Record<string, string> {
   const variables = new Map<string, string>()
-  for (const file of files) parseEnvFile(readTextFile(file), file, (name) => environment[name], variables)
+  const warn = (sentence: string): void => void stderr.write(`WARNING: ${sentence}\n`)
+  const lookup = (name: string): string | undefined => {
+    if (name === commitVariable) warn(`a stored value does not follow ${name}. Use that in the Compose file instead`)
+    return environment[name]
+  }
+  for (const file of files) parseEnvFile(checkLineEnds(readTextFile(file), file, warn), file, lookup, variables)
   for (const item of items) {
     const [name = ''] = item.split('=', 1)
     const value = name === item ? environment[name] : item.slice(name.length + 1)
