@@ -240,7 +240,11 @@ export function defaultEnvFile(folder: string): string[] {
 }
 
 /** The environment with the variables of files. Variables that are set already have priority. */
-export function withEnvFiles(environment: Environment, files: readonly string[], warn: LoadSettings['warn']): Environment {
+export function withEnvFiles(
+  environment: Environment,
+  files: readonly string[],
+  warn: LoadSettings['warn'],
+): Environment {
   const found = new Map<string, string>()
   const lookup: Lookup = (name) => environment.get(name)
   for (const file of files) parseEnvFile(checkLineEnds(readText(file), file, warn), file, lookup, found)

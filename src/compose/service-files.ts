@@ -10,7 +10,10 @@ export function resolveServiceFiles(project: Project, warn?: LoadSettings['warn'
   return {
     ...project,
     services: Object.fromEntries(
-      Object.entries(project.services).map(([name, service]) => [name, withServiceFiles(service, project.environment, warn)]),
+      Object.entries(project.services).map(([name, service]) => [
+        name,
+        withServiceFiles(service, project.environment, warn),
+      ]),
     ),
   }
 }

@@ -59,7 +59,11 @@ export async function loadStackFile(files: readonly string[], options: StackOpti
   const environment = new Map(found)
   for (const [name, value] of Object.entries({ COMPOSE_PROJECT_NAME: stack, [commitVariable]: commit }))
     if (value !== undefined && !environment.has(name)) environment.set(name, value)
-  const loader = new ComposeLoader({ ...options, warn, onRelativePath: (written, path) => relativePaths.set(path, written) })
+  const loader = new ComposeLoader({
+    ...options,
+    warn,
+    onRelativePath: (written, path) => relativePaths.set(path, written),
+  })
   const { services = {}, jobs, ...file } = await loader.load(absolute, { folder, environment })
   const { scheduled, manual } = splitJobs(jobs ?? {}, services)
   const complete = completeServices({ ...services, ...scheduled }, environment)
@@ -76,7 +80,10 @@ export async function loadStackFile(files: readonly string[], options: StackOpti
     services: Object.fromEntries(
       all
         .filter(([, service]) => hasProfile(service, active))
-        .map(([name, service]) => [name, withServiceFiles(service, environment, warn, options.missingEnvFile?.(folder))]),
+        .map(([name, service]) => [
+          name,
+          withServiceFiles(service, environment, warn, options.missingEnvFile?.(folder)),
+        ]),
     ),
     environment,
     locations: loader.locations,

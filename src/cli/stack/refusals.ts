@@ -27,7 +27,11 @@ export async function checkGrantsBeforeBuilds(
  * Takes the paths of the project's own files out of the command that a refusal suggests. The daemon cannot know that
  * they are on the client's machine, where no grant reaches. It goes by the flags and the command, whatever words are around them.
  */
-export function withConfigHints(thrown: unknown, stack: string, { services, folder, relativePaths }: StackFile): unknown {
+export function withConfigHints(
+  thrown: unknown,
+  stack: string,
+  { services, folder, relativePaths }: StackFile,
+): unknown {
   if (!(thrown instanceof DaemonError) || thrown.kind !== 'forbidden') return thrown
   const refused = thrown.message.split('\n')
   const hasFlag = (line: string, flag: string): boolean => `${line} `.includes(` ${flag} `)
