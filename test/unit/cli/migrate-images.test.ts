@@ -23,7 +23,6 @@ describe("an image that Docker's containers run", () => {
         isPulled = layer !== undefined
         return isPulled ? {} : new Error('pull access denied')
       },
-      [`GET /images/${encodeURIComponent(`app@${digest}`)}/json`]: () => (isPulled ? pulled : undefined),
       [`GET /images/app@${digest}/json`]: () => (isPulled ? pulled : undefined),
     })
     const apiOf = ({ host }: FakeDaemon) => new EngineApi(new Client({ host }))
