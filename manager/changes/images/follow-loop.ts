@@ -144,13 +144,14 @@ class ImageFollower implements LoopHandler {
 
   private findWait(tx: ReadTx, service: Service, { tag, digest = '' }: Watched): Wait | undefined {
     const stack = stackOf(service)
+    const hold = holdOf(tx, stack)
     if (service.failedDigests?.digests.includes(digest))
       return {
-        level: 'problem',
+        // Whoever holds a stack is looking after it already.
+        level: hold ? 'warning' : 'problem',
         cause: 'it has failed before, or was rolled back',
         remedy: `Push a fixed image. To try this one again, run "${updateCommand(service, tag)}".`,
       }
-    const hold = holdOf(tx, stack)
     if (hold) return { level: 'warning', cause: describeHold(stack, hold), remedy: resumeRemedy(stack, hold) }
     if (holdsSchedules(tx))
       return {
