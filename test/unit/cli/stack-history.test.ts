@@ -125,6 +125,39 @@ describe("the commands for a stack's history", () => {
     assert.deepEqual([code, image()], [0, 'x:1'], stderr)
   })
 
+  const withMigration = (version: number): string => `
+services:
+  migrate: {image: "m:${version}", restart: "no"}
+  web: {image: "x:${version}", depends_on: {migrate: {condition: service_completed_successfully}}}
+`
+
+  it('wait for a migration that runs, say so, and succeed although it fails', async () => {
+    const { agent } = daemon.manager
+    agent.behave = ({ spec }) => (spec.container?.image === 'm:1' ? 'complete' : 'run')
+    await deploy(withMigration(1))
+    await deploy(withMigration(2))
+    const [task] = daemon.manager.running(service('migrate')!.id)
+    daemon.manager.clock.setTimer(20_000, () => void agent.end(task!.id, TaskState.failed))
+    const { code, stdout, stderr } = await runWaiting('stack rollback --detach=false shop')
+    assert.deepEqual([code, image()], [0, 'x:1'], stderr)
+    assert.match(stdout, /the running migration shop_migrate has ended. .*"skep service update --force shop_migrate"/)
+  })
+
+  it('exit with 1 and say what would help if the stack does not work after a rollback', async () => {
+    const { agent } = daemon.manager
+    await deploy(file(1))
+    await deploy(file(2))
+    agent.behave = ({ spec }) => (spec.container?.image === 'db:1' ? 'hang' : 'run')
+    await agent.end(daemon.manager.running(service('db')!.id)[0]!.id, TaskState.failed)
+    const untouched = await runWaiting('stack rollback --detach=false shop')
+    assert.equal(untouched.code, 1)
+    assert.match(untouched.stderr, /No task of shop_db runs[^]*deploy a corrected version or restore a backup/)
+    agent.behave = ({ spec }) => (spec.container?.image === 'x:2' ? 'fail' : 'run')
+    const restored = await runWaiting('stack rollback --to 2 --detach=false shop')
+    assert.equal(restored.code, 1)
+    assert.match(restored.stderr, /The update of shop_web is paused[^]*deploy a corrected version or restore a backup/)
+  })
+
   it('name a stack or revision that is not there', async () => {
     await deploy(file(1))
     for (const [line, message] of [

@@ -2,12 +2,13 @@ import { messageOf } from '#base/errors.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import { httpRoutesOf, secretsOf } from '#model/http/http-route.js'
 import type { Context } from '../../context.js'
+import { listStackServices } from '../names.js'
 import { objectsOf, removeObject } from '../remove.js'
 
 /** Removes the stack's services that are not among those wanted, given by name. */
 export async function pruneServices(context: Context, stack: string, wanted: ReadonlySet<string>): Promise<void> {
-  for (const object of await objectsOf(context.api, stack))
-    if (object.kind === 'service' && !wanted.has(object.name)) await removeObject(context, object)
+  for (const { ID: id = '', Spec: { Name: name = '' } = {} } of await listStackServices(context.api, stack))
+    if (!wanted.has(name)) await removeObject(context, { kind: 'service', id, name })
 }
 
 /**
