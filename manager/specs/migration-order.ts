@@ -1,10 +1,11 @@
 /* What a new spec means for migrations. The loop of the start order does the rest. */
 import { failureMessage } from '#model/monitoring/failure-message.js'
 import { awaitedNamesOf, mayStart, type Service, type ServiceSpec, type StartOrder } from '#model/service.js'
+import { hasActivity } from '#model/services/activity.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
-import { isWanted } from '#model/task.js'
-import { deepEqual } from '#model/schema/equality.js'
+import { isWanted, type Task } from '#model/task.js'
+import { deepEqual, taskSpecsEqual } from '#model/schema/equality.js'
 import {
   followsMigration,
   isMigration,
@@ -13,7 +14,6 @@ import {
   runsToEnd,
   waitForMigration,
 } from '../orchestrator/rules/migrations.js'
-import { groupBySlot, newestOf, type Slot } from '../orchestrator/slots.js'
 import { isSameRevision } from '../stacks/rules/same-revision.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import type { CheckContext } from './check.js'
@@ -69,16 +69,23 @@ export function skipMigration<T extends Written>(
   return { ...next, startOrder: isRunningMigration(tx.base, old) ? waitingFor(order, old) : order }
 }
 
-/** Another attempt at a deployment runs a migration again that has not succeeded, as `compose up` does. */
+/** Another attempt at a deployment runs a migration again that has failed, as `compose up` does. */
 export function withRetry(tx: ReadTx, old: Service, spec: ServiceSpec): ServiceSpec {
   if (old.jobStatus || !isMigration(tx, old) || !makesSameTasks(old.spec, spec)) return spec
-  const slots = [...groupBySlot(old, tx.tasksByService(old.id)).values()]
-  const hasGivenUp = (slot: Slot): boolean => {
-    const newest = newestOf(slot)
-    return newest !== undefined && !isWanted(newest) && newest.status.state !== TaskState.complete
-  }
-  if (!slots.some(hasGivenUp)) return spec
+  const tasks = tx.tasksByService(old.id)
+  const hasFailed = hasActivity(old, 'failed') || old.rollouts?.recent.at(-1)?.outcome === 'failed'
+  if (tasks.some(isWanted) || !(hasFailed || wasOnlySkipped(old, tasks))) return spec
   return { ...spec, task: { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 } }
+}
+
+/** Whether a rollback has led to a version that is not known to have succeeded. A run that was skipped has no node. */
+function wasOnlySkipped({ spec }: Service, tasks: readonly Task[]): boolean {
+  const done = tasks.filter(
+    (task) =>
+      task.status.state === TaskState.complete &&
+      taskSpecsEqual(spec.task, { ...task.spec, forceUpdate: spec.task.forceUpdate }),
+  )
+  return done.length > 0 && done.every(({ nodeId }) => nodeId === '')
 }
 
 function waitingFor(order: StartOrder, migration: Service): StartOrder {

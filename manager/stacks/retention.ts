@@ -1,5 +1,5 @@
 import { defaults } from '#model/defaults.js'
-import type { Stack, StoredRevision } from '#model/stacks/stack-record.js'
+import { hasCompleted, type Stack, type StoredRevision } from '#model/stacks/stack-record.js'
 import type { StackSource } from '#model/stacks/stack-source.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { isUnschedulable } from '#model/monitoring/failure.js'
@@ -11,10 +11,6 @@ import type { ReadTx, WriteTx } from '../store/store.js'
 
 export function historyLimitOf(tx: ReadTx): number {
   return tx.list('cluster')[0]?.spec.stackHistoryLimit ?? defaults.stackHistoryLimit
-}
-
-export function hasCompleted({ outcome, hasWorked }: StoredRevision): boolean {
-  return outcome === 'completed' || hasWorked === true
 }
 
 /**

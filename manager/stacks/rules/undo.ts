@@ -1,6 +1,5 @@
-import type { Stack } from '#model/stacks/stack-record.js'
+import { hasCompleted, type Stack } from '#model/stacks/stack-record.js'
 import type { ReadTx } from '../../store/store.js'
-import { hasCompleted } from '../retention.js'
 
 /** The newest revision of a stack, which following has made, and which has not worked. */
 export interface FailedRevision {

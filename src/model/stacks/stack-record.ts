@@ -26,6 +26,10 @@ export interface StoredRevision extends Omit<Revision, 'summary'> {
   isScaling?: boolean
 }
 
+export function hasCompleted({ outcome, hasWorked }: StoredRevision): boolean {
+  return outcome === 'completed' || hasWorked === true
+}
+
 /**
  * One object of a stack, from a revision on until the object's next entry. So a revision writes only what it changes:
  * with entries of `web` for revisions 1 and 4, revision 3 has the first of them.

@@ -259,6 +259,22 @@ describe('a service that others await', () => {
     assert.equal(shop.service('migrate').updateStatus?.state, 'rollback_completed')
   })
 
+  for (const [to, runs] of [
+    [1, ['app:1', 'app:2', 'app:3']],
+    [2, ['app:1', 'app:2', 'app:3', 'app:2']],
+  ] as const)
+    it(`runs with a deployment of what a rollback has skipped only if that has never succeeded (revision ${to})`, async () => {
+      await using shop = await startShop()
+      const migrations = watchMigrations(shop)
+      const deploy = (image: string) =>
+        shop.deploy({ services: [once('migrate', image, 'none'), member('web', image, awaiting('shop_migrate'))] })
+      migrations.fates.set('app:2', 'fail')
+      for (const image of ['app:1', 'app:2', 'app:3']) await deploy(image)
+      await shop.rollBack(to)
+      await deploy(`app:${to}`)
+      assert.deepEqual(migrations.runs(), runs)
+    })
+
   it('is awaited again when an earlier version comes back by a deployment', async () => {
     await using shop = await startShop()
     const migrations = watchMigrations(shop)
