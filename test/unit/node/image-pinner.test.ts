@@ -273,6 +273,10 @@ describe('pinning the image of a service', () => {
     const descriptor = { mediaType: MediaType.ociIndex, digest: c, size: 1 }
     await storeOf('n1').addIndex({ descriptor, manifests, addedAtMs: 0 }, [parseReference('web:1')])
     assert.deepEqual(await write('n1'), { ids: [a, b], image: 'web:1', said: '' })
+    await put('n1', a)
+    await write('n1', anew)
+    await storeOf('n1').addIndex({ descriptor, manifests, addedAtMs: 0 }, [parseReference('web:held')])
+    assert.deepEqual((await write('n2', { fixedImage: { builds: [], taggedAtMs: 0, wantedId: c } })).ids, [a, b])
   })
 
   it('pins nothing for a service that always pulls', async () => {
