@@ -2,7 +2,6 @@
  * A deployment builds under a temporary tag, because later commands roll out whatever an image's name means. The tag is
  * in the image's repository, so the same grant covers it. It keeps the build until the services have its id.
  */
-import { createHash } from 'node:crypto'
 import { splitReference } from './image-reference.js'
 
 /** The first release whose daemons know planned builds, and restarts that keep the image. */
@@ -23,9 +22,11 @@ export function temporaryNameOf(image: string, stack: string, key: string): stri
   return withTagSuffix(image, `.skep-${builderIdOf(stack)}-${key}`)
 }
 
-/** Stands for a stack in tags, which the deployers of other stacks can read. */
+/** Stands for a stack in tags, which the deployers of other stacks can read. It is the end of a 64-bit FNV-1a hash. */
 export function builderIdOf(stack: string): string {
-  return createHash('sha256').update(stack).digest('hex').slice(0, 12)
+  let hash = 0xcbf29ce484222325n
+  for (const byte of new TextEncoder().encode(stack)) hash = BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n)
+  return hash.toString(16).padStart(12, '0').slice(-12)
 }
 
 /** The `builderIdOf` the stack. Undefined unless the name is from `temporaryNameOf`. */
