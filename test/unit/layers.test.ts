@@ -136,7 +136,7 @@ const layers: Record<string, readonly string[]> = {
   'manager/data': onOrchestrator,
   'manager/data/restore': [...onOrchestrator, 'manager/data', 'manager/control'],
   'manager/stacks': [...onOrchestrator, 'manager/specs'],
-  'manager/sources': [...onStore, 'src/pki', 'manager/specs'],
+  'manager/sources': [...onStore, 'src/pki', 'src/sys', 'manager/specs'],
   'manager/control': [
     ...withWire,
     'manager/store',
