@@ -94,13 +94,14 @@ export class TokenVerifier implements Disposable {
     const origin = { issuer: issuer.id, ruleIds, identity, ...(isPerson && { issuedAtMs: iat * 1000 }) }
     const signIn = { origin, issuerVersion: issuer.meta.version }
     // A claim that could not be read is no proof that the person has lost it.
-    const failure = issuer.rules.some((rule) => dependsOnMissingClaim(rule, claims)) ? userInfo.failure : undefined
+    const lacksClaim = issuer.rules.some((rule) => dependsOnMissingClaim(rule, claims))
+    const failure = lacksClaim ? userInfo.failure : undefined
     const endsValidKey = (): boolean =>
       listSupersededKeys(tx, origin).some((key) => !hasExpired(key, this.clock.nowMs()))
     if (failure && (ruleIds.length === 0 || endsValidKey())) throw failure
     if (ruleIds.length === 0) {
       const sentences = [explainMismatch(issuer, claims, 'email' in payload || 'email' in userInfo.claims)]
-      if (userInfo.note) sentences.push(userInfo.note)
+      if (lacksClaim && userInfo.note) sentences.push(userInfo.note)
       if (isPerson && hasEarlierSignIn(tx, origin)) sentences.push(await endEarlierSignIns(request, signIn))
       throw refused(sentences.join('. '))
     }
@@ -145,7 +146,7 @@ export class TokenVerifier implements Disposable {
 interface UserInfo {
   claims: TokenClaims
   /** Why the issuer's claims are unknown this time. */
-  failure?: unknown
+  failure?: StatusError
   /** A sentence for a refusal, if this issuer's UserInfo never counts. */
   note?: string
 }
@@ -168,8 +169,9 @@ async function readUserInfo(
     if (payload['at_hash'] !== hashAccessToken(accessToken, protectedHeader.alg))
       throw refused('the ID token\'s claim "at_hash" is not that of the access token: send both tokens of one sign-in')
     return { claims: await client.readUserInfo(accessToken, payload.sub ?? '') }
-  } catch (failure) {
-    return { claims: {}, failure }
+  } catch (thrown) {
+    if (!(thrown instanceof StatusError)) throw thrown
+    return { claims: {}, failure: thrown }
   }
 }
 

@@ -117,7 +117,7 @@ describe("the manual's examples for OIDC providers", function () {
     await followPage('Authentik')
     assert.equal(await signIn({ login: 'ada', teams: ['ops'] }), 'ada admin')
     assert.equal(await signIn({ login: 'bob', teams: ['shop'] }), 'bob deployer shop')
-    await refused('unauthorized', 'groups=[]', signIn({ login: 'eve', teams: [] }))
+    await assert.rejects(signIn({ login: 'eve', teams: [] }), /groups=\[\].*"skep issuer allow"$/)
   })
 
   it("give roles by Google's domain and address", async () => {
