@@ -14,8 +14,8 @@ import { TunnelClient } from '#wire/tunnel/tunnel-client.js'
 import { defaultIngressNetwork, ensurePredefinedNetworks } from './allocator/initial-networks.js'
 import type { NetworkPluginCalls } from './allocator/plugin-networks.js'
 import { ReleasedAddresses } from './allocator/released-addresses.js'
+import { beforeCommit } from './before-commit.js'
 import type { ProbeNode } from './dispatcher/restarting-nodes.js'
-import { recordEvents } from './history/record.js'
 import type { AcmeNetwork } from './http/acme/acme-network.js'
 import { leaderLoops } from './leader-loops.js'
 import { Leader, type LoopReport } from './leadership/leader.js'
@@ -121,7 +121,7 @@ export class Manager implements AsyncDisposable {
     }
     const leadership = new LeaderTracker()
     const raft = new RaftGroup(clock)
-    const store = new MemoryStore(raft, wireChangeCodec, clock, { beforeCommit: recordEvents })
+    const store = new MemoryStore(raft, wireChangeCodec, clock, { beforeCommit })
     const released = scope.use(new ReleasedAddresses(store, clock))
     const { alertSender, alertHoldMs, git } = options
     const deps = { identity, store, raft, leadership, clock, rng, ids, log, alertSender, alertHoldMs }

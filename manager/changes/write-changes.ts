@@ -60,7 +60,7 @@ export function* writeChanges(
   { ids, images }: Pick<ControlDeps, 'ids' | 'images'>,
   origin: Origin,
 ): Steps<Outcome> {
-  const { stack, rollbackTo, commit, lifetime } = deployment.request
+  const { stack, rollbackTo, commit, subject, lifetime } = deployment.request
   checkMayDeploy(tx, origin.actor, stack)
   const rollback =
     stack !== undefined && rollbackTo !== undefined
@@ -88,7 +88,7 @@ export function* writeChanges(
   if (obstacle !== undefined) outcome.errors.unshift(obstacle)
   if (outcome.errors.length > 0) return { ...outcome, ...remarks }
   const revision = yield* recordChanges(tx, origin, {
-    deployment: stack === undefined ? undefined : { stack, commit, rollbackTo, lifetime },
+    deployment: stack === undefined ? undefined : { stack, commit, subject, rollbackTo, lifetime },
     rolledBackServices: request.rolledBackServices,
   })
   const notes = [...(rollback?.notes ?? []), ...listSteeringNotes(tx, request)]

@@ -1,12 +1,16 @@
 import { conflict, internal, invalid, messageOf, notFound, StatusError } from '#base/errors.js'
-import type { AlertChannel, AlertChannelSpec, AlertOverview } from '#model/monitoring/alert.js'
+import type { AlertChannel, AlertChannelKind, AlertChannelSpec, AlertOverview } from '#model/monitoring/alert.js'
+import { deploymentReportsFeature } from '#model/monitoring/deployment-report.js'
 import { swarmSubject } from '#model/monitoring/problem.js'
 import { checkChannelUrl, kindOfChannel, originOf } from '../monitoring/alerts/channel-url.js'
 import { isPending } from '../monitoring/alerts/lifecycle.js'
 import { notify, recordOutcome, type OutgoingAlert } from '../monitoring/alerts/notification.js'
 import { setSilence } from '../monitoring/alerts/silences.js'
+import { listDueReports, releaseReport } from '../monitoring/alerts/report-queue.js'
 import { validateFileAnnotations } from '../specs/annotations-validate.js'
+import { useRelease } from '../store/releases.js'
 import type { ReadTx } from '../store/store.js'
+import { checkStackPatterns } from '../users/user-changes.js'
 import type { ControlDeps } from './deps.js'
 
 const channelsMax = 20
@@ -25,9 +29,10 @@ export class AlertControl {
         name: channel.name,
         kind: kindOfChannel(channel),
         origin: originOf(channel),
-        pending: alerts.filter((alert) => isPending(alert, channel)).length,
+        pending: alerts.filter((alert) => isPending(alert, channel)).length + listDueReports(view, channel.id).length,
         ...(channel.error !== undefined && { error: channel.error }),
         ...(channel.periodMs !== undefined && { periodMs: channel.periodMs }),
+        ...(channel.deployments && { deployments: channel.deployments }),
       })),
       silences: view.list('alertSilence').filter(({ untilMs }) => untilMs > this.deps.clock.nowMs()),
     }
@@ -38,17 +43,23 @@ export class AlertControl {
     validateFileAnnotations({ name, labels: {} })
     checkChannelUrl(spec)
     checkPeriod(spec)
+    checkDeployments(spec)
     await this.deps.store.update((tx) => {
       if (tx.byName('alertChannel', name))
         throw conflict(`alert channel ${name} already exists: choose another name, or run "skep alert rm ${name}"`)
       if (tx.count('alertChannel') >= channelsMax)
         throw conflict(`a swarm may have ${channelsMax} alert channels: remove one first`)
+      if (spec.deployments) useRelease(tx, deploymentReportsFeature.since, deploymentReportsFeature.name)
       tx.create('alertChannel', { ...spec, id: this.deps.ids.objectId() })
     })
   }
 
   remove(name: string): Promise<void> {
-    return this.deps.store.update((tx) => tx.remove('alertChannel', findChannel(tx, name).id))
+    return this.deps.store.update((tx) => {
+      const { id } = findChannel(tx, name)
+      tx.remove('alertChannel', id)
+      for (const report of tx.list('deploymentReport')) releaseReport(tx, report.id, id)
+    })
   }
 
   async test(name: string): Promise<void> {
@@ -56,7 +67,9 @@ export class AlertControl {
     const channel = findChannel(store.view(), name)
     if (!alertSender) throw new StatusError('unsupported', 'this manager sends no alerts')
     try {
-      await notify({ store, clock, alertSender }, channel, channel.isHeartbeat ? [] : [this.createTestAlert(channel)])
+      await notify({ store, clock, alertSender }, channel, {
+        alerts: channel.isHeartbeat ? [] : [this.createTestAlert(channel)],
+      })
     } catch (thrown) {
       await recordOutcome(store, channel.id, thrown)
       throw internal(`cannot send to the alert channel ${channel.name}: ${messageOf(thrown)}`)
@@ -89,6 +102,22 @@ function checkPeriod({ isHeartbeat, periodMs }: AlertChannelSpec): void {
   if (!isHeartbeat) throw invalid('only a heartbeat has a period: add --heartbeat, or leave out --every')
   if (!(periodMs >= periodMinMs && periodMs <= periodMaxMs))
     throw invalid('invalid period of a heartbeat: it must be from 10s to 24h')
+}
+
+const deploymentRefusals: Record<AlertChannelKind, string | undefined> = {
+  webhook: undefined,
+  smtp: undefined,
+  heartbeat: 'a heartbeat gets no messages: leave out --heartbeat or --deployments',
+  // It would page for a good deployment, merge those that follow each other, and later call each of them resolved.
+  alertmanager:
+    'Alertmanager takes only problems, and a good deployment is none: add a webhook or a mail address with --deployments',
+}
+
+function checkDeployments(spec: AlertChannelSpec): void {
+  if (!spec.deployments) return
+  const refusal = deploymentRefusals[kindOfChannel(spec)]
+  if (refusal !== undefined) throw invalid(refusal)
+  checkStackPatterns(spec.deployments.stacks, 'a channel')
 }
 
 function findChannel(tx: ReadTx, name: string): AlertChannel {

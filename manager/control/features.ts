@@ -1,4 +1,5 @@
 import type { Control } from '#model/control.js'
+import { deploymentReportsFeature } from '#model/monitoring/deployment-report.js'
 import type { ServiceSpec } from '#model/service.js'
 import { featuresOf } from '../specs/features.js'
 import { checkManagersHave } from '../store/releases.js'
@@ -14,6 +15,11 @@ export function withFeatureChecks(control: Control, store: Store): Control {
   }
   return {
     ...control,
+    async addAlertChannel(spec) {
+      const { since, name } = deploymentReportsFeature
+      if (spec.deployments) checkManagersHave(store.view(), since, name)
+      return control.addAlertChannel(spec)
+    },
     async createService(spec, ...rest) {
       check(spec)
       return control.createService(spec, ...rest)

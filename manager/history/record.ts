@@ -10,7 +10,7 @@ import type { Transaction } from '../store/transaction.js'
 const textLengthMax = 2_000
 
 /**
- * The last step of every transaction: stores the events of its changes. They share one entry of the Raft log with those
+ * A last step of every transaction: stores the events of its changes. They share one entry of the Raft log with those
  * changes, so no failure loses or repeats one, and they need no commit of their own.
  */
 export function* recordEvents(tx: Transaction): Steps {

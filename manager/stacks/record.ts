@@ -37,6 +37,7 @@ export const burstPauseMs = 10_000
 export interface StackDeployment {
   stack: string
   commit: string | undefined
+  subject?: string | undefined
   rollbackTo: number | undefined
   lifetime: Lifetime | undefined
 }
@@ -180,7 +181,7 @@ function* recordStack(
   } else {
     if (last) revisions.push(yield* closeRevision(tx.base, name, last, nowMs))
     const { commit, rollbackTo } = deployment ?? {}
-    const subject = isGitFollower(actor) ? sourceOf(tx, name)?.head?.subject : undefined
+    const subject = isGitFollower(actor) ? sourceOf(tx, name)?.head?.subject : deployment?.subject
     revisions.push({
       number: (last?.number ?? 0) + 1,
       timeMs: nowMs,

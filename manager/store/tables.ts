@@ -1,4 +1,5 @@
 import type { Alert, AlertChannel, AlertSilence } from '#model/monitoring/alert.js'
+import type { DeploymentReport } from '#model/monitoring/deployment-report.js'
 import type { Cluster } from '#model/cluster.js'
 import type { BackupRecord } from '#model/data/backup-record.js'
 import type { DirectoryLocation } from '#model/data/directory-location.js'
@@ -221,6 +222,7 @@ const tables = {
   alertChannel: table<AlertChannel>({ name: (channel) => channel.name, uniqueNames: true }),
   alertSilence: table<AlertSilence>(),
   alert: table<Alert>(),
+  deploymentReport: table<DeploymentReport>(),
   user: table<User>(),
   issuer: table<Issuer>(),
   usedToken: table<UsedToken>(),

@@ -32,7 +32,12 @@ export function checkRights({ role, stacks }: Rights): void {
     throw invalid('an admin cannot be limited to stacks: leave them out, or use --role deployer')
   if (role === 'deployer' && stacks.length === 0)
     throw invalid('a deployer needs at least one stack: name it, or use a pattern such as "pr-*"')
-  if (stacks.length > stacksMax) throw invalid(`a user may have ${stacksMax} stacks: use a pattern such as "pr-*"`)
+  checkStackPatterns(stacks, 'a user')
+}
+
+/** Throws `invalid` unless these are names of stacks, or patterns for `matchesStack`. `owner` is for the message. */
+export function checkStackPatterns(stacks: readonly string[], owner: string): void {
+  if (stacks.length > stacksMax) throw invalid(`${owner} may have ${stacksMax} stacks: use a pattern such as "pr-*"`)
   const wrong = stacks.find((one) => one.length > patternLengthMax || !isStackName(one.replaceAll('*', 'x')))
   if (wrong !== undefined)
     throw invalid(

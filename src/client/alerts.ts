@@ -1,6 +1,12 @@
 import { errorCodeOf, invalid, StatusError } from '#base/errors.js'
 import type { AlertChannelSpecJson, AlertSilenceSpecJson, AlertsJson } from '#model/monitoring/alert-json.js'
+import { deploymentReportsFeature } from '#model/monitoring/deployment-report.js'
 import type { Client } from './client.js'
+
+const laterSettings = {
+  period: { field: 'PeriodSeconds', name: 'the period of a heartbeat', since: '0.4.0' },
+  deployments: { field: 'Deployments', ...deploymentReportsFeature },
+} as const
 
 /** Not in Docker's API: alert channels and silences. Each call throws `unsupported` if the daemon or the leader is too old. */
 export class AlertsClient {
@@ -12,12 +18,16 @@ export class AlertsClient {
 
   async add(spec: AlertChannelSpecJson): Promise<void> {
     await this.call('POST', '/channels', spec)
-    if (spec.PeriodSeconds === undefined) return
-    // A manager of 0.3.0 drops the period, and would use up the receiver's allowance with a call each minute.
-    const added = (await this.list()).Channels.find(({ Name }) => Name === spec.Name)
-    if (!added || added.PeriodSeconds !== undefined) return
+    // An older daemon or leader drops the settings that it does not know.
+    const asked = [
+      ...(spec.PeriodSeconds === undefined ? [] : [laterSettings.period]),
+      ...(spec.Deployments?.length ? [laterSettings.deployments] : []),
+    ]
+    const added = asked.length > 0 && (await this.list()).Channels.find(({ Name }) => Name === spec.Name)
+    const lost = added && asked.find(({ field }) => added[field] === undefined)
+    if (!lost) return
     await this.remove(spec.Name)
-    throw new StatusError('unsupported', 'the period of a heartbeat needs skep 0.4.0 on all managers: upgrade them')
+    throw new StatusError('unsupported', `${lost.name} needs skep ${lost.since} on all managers: upgrade them`)
   }
 
   async remove(name: string): Promise<void> {

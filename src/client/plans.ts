@@ -30,6 +30,8 @@ export interface Changes {
   Builds?: string[]
   /** The git commit that the stack is deployed from, for its history. */
   Commit?: string
+  /** The first line of that commit's message. A daemon before 0.5.0 ignores it. */
+  Subject?: string
   /** As `--lifetime` takes it: `7d`, `7d,volumes` or `none`. A daemon before 0.4.0 ignores it. */
   Lifetime?: string
   /** In place of objects: see `StacksClient.prepareRollback`. */

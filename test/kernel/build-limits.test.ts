@@ -128,11 +128,11 @@ describe('builds beside tasks on the real kernel', function () {
       const mounts = { '/dev/zero': '/dev/zero', '/proc': '/proc' }
       return runInSandbox({ mountPoint, builds, mounts, command: ['sh', '-c', script], ...limits }, signal)
     }
-    assert.equal((await run(`${touch(92)} && cat /proc/self/oom_score_adj`)).stdout, '1000\n')
-    const step = build(hold(50))
-    await eventually('the memory is taken', () => heldBy('skep-builds') >= 49)
-    await assert.rejects(run(touch(92)), { kind: 'unavailable', message: /it has run out of memory\. All builds/ })
-    await host.engine.kill(must(host.engine.all().at(-1), 'the step runs').id, 'SIGKILL')
-    assert.equal((await step).reason, undefined)
+    assert.equal((await run(`${touch(92)} && cat /proc/self/oom_score_adj`)).stdout, '800\n')
+    const step = build(hold(75))
+    await eventually('the memory is taken', () => heldBy('skep-builds') >= 74)
+    assert.equal((await run(touch(75))).code, 0)
+    assert.match((await step).reason ?? '', /^it has run out of memory/)
+    await assert.rejects(run(touch(145)), { kind: 'unavailable', message: /it has run out of memory\. All builds/ })
   })
 })

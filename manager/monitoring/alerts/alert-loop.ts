@@ -1,11 +1,13 @@
 import { withTimeout } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import type { AlertChannel } from '#model/monitoring/alert.js'
+import type { DeploymentNews } from '#model/monitoring/deployment-report.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { batch } from '../../store/batch.js'
 import type { Loop } from '../../store/loop-scope.js'
 import type { WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
+import { listDueReports, releaseReport, tendReports } from './report-queue.js'
 import { readConditions } from './conditions.js'
 import { Deliveries, roundMs, type DeliveryDeps } from './deliveries.js'
 import { FlapTracker, seriesKeyOf } from './flapping.js'
@@ -34,8 +36,8 @@ export interface AlertLoopDeps extends DeliveryDeps, HoldDeps {
 }
 
 /**
- * Turns the problems that last into alerts, and sends them and the heartbeats. A delivery is stored after the receiver
- * has accepted it, so a new leader may repeat a message, and never skips one.
+ * Turns the problems that last into alerts, and sends them, the deployments and the heartbeats. A delivery is stored after
+ * the receiver has accepted it, so a new leader may repeat a message, and never skips one.
  */
 class AlertLoop implements LoopHandler {
   readonly name = 'alerts'
@@ -57,7 +59,8 @@ class AlertLoop implements LoopHandler {
     this.deliveries = new Deliveries(deps, loop, {
       // The heartbeat stops if no problem would be noticed, so that its receiver raises the alarm.
       maySend: async ({ isHeartbeat }) => (!isHeartbeat || deps.areProblemsCurrent()) && this.hasQuorum(),
-      onSent: (channel, alerts) => this.recordDelivery(channel, alerts),
+      nextDeployment: ({ id, deployments }) => deployments && listDueReports(deps.store.view(), id)[0],
+      onSent: (...delivery) => this.recordDelivery(...delivery),
       onFailure: ({ id }, thrown) => recordOutcome(deps.store, id, thrown),
     })
   }
@@ -79,6 +82,7 @@ class AlertLoop implements LoopHandler {
     this.loop.wakeAfter('round', roundMs)
     if (clock.monotonicMs() >= this.graceEndMs) await this.updateAlerts()
     await this.dropOverflow()
+    await tendReports(this.deps)
     this.deliveries.startDue(store.view().list('alertChannel'), store.view().list('alert'))
   }
 
@@ -114,7 +118,12 @@ class AlertLoop implements LoopHandler {
     )
   }
 
-  private async recordDelivery({ id }: AlertChannel, alerts: readonly AlertState[]): Promise<void> {
+  private async recordDelivery(
+    { id }: AlertChannel,
+    alerts: readonly AlertState[],
+    deployment?: DeploymentNews,
+  ): Promise<void> {
+    if (deployment) await this.deps.store.update((tx) => releaseReport(tx, deployment.id, id))
     await batch(this.deps.store, alerts, (tx, sent) => {
       const alert = tx.get('alert', sent.id)
       if (alert && alert.delivered[id] !== sent.announcedAtMs) tx.update('alert', withDelivery(alert, id, sent))

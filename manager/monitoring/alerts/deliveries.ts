@@ -1,5 +1,6 @@
 import { messageOf } from '#base/errors.js'
 import type { AlertChannel, AlertChannelKind } from '#model/monitoring/alert.js'
+import type { DeploymentNews } from '#model/monitoring/deployment-report.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import type { Loop } from '../../store/loop-scope.js'
 import type { LoopDeps } from '../../store/store-loop.js'
@@ -22,13 +23,16 @@ export interface DeliveryDeps extends LoopDeps {
 export interface DeliveryHooks {
   /** Nothing is sent, and nothing has failed, if it resolves with false. */
   maySend?(channel: AlertChannel): Promise<boolean>
-  onSent(channel: AlertChannel, alerts: readonly AlertState[]): void | Promise<void>
+  onSent(channel: AlertChannel, alerts: readonly AlertState[], deployment?: DeploymentNews): void | Promise<void>
+  /** The next deployment that waits for the channel. Each gets a message of its own, after the alerts. */
+  nextDeployment?(channel: AlertChannel): DeploymentNews | undefined
   onFailure?(channel: AlertChannel, thrown: unknown): Promise<void>
 }
 
 interface Delivery {
   channel: AlertChannel
   alerts: AlertState[]
+  deployment: DeploymentNews | undefined
   retryAfterMs?: number
 }
 
@@ -65,17 +69,19 @@ export class Deliveries {
       const quietMs = this.deps.clock.monotonicMs() - (this.sentAtMs.get(channel.id) ?? -Infinity)
       const repeats = quietMs >= (channel.periodMs ?? repeatMs)
       const due = selectAlerts(channel, alerts, repeats)
-      if (channel.isHeartbeat ? repeats : due.length > 0) this.jobs.start(channel.id, { channel, alerts: due })
+      const deployment = due.length === 0 ? this.hooks.nextDeployment?.(channel) : undefined
+      if (channel.isHeartbeat ? repeats : due.length > 0 || deployment)
+        this.jobs.start(channel.id, { channel, alerts: due, deployment })
     }
   }
 
-  private async send({ channel, alerts }: Delivery, signal: AbortSignal): Promise<void> {
+  private async send({ channel, alerts, deployment }: Delivery, signal: AbortSignal): Promise<void> {
     const startMs = this.deps.clock.monotonicMs()
     if ((await this.hooks.maySend?.(channel)) === false) return
     const outgoing = alerts.map((alert) => ({ ...alert, isFirst: alert.delivered[channel.id] === undefined }))
-    await notify(this.deps, channel, outgoing, signal)
+    await notify(this.deps, channel, { alerts: outgoing, deployment }, signal)
     this.sentAtMs.set(channel.id, startMs)
-    await this.hooks.onSent(channel, alerts)
+    await this.hooks.onSent(channel, alerts, deployment)
   }
 }
 

@@ -2,6 +2,7 @@ import { TimeLimit, type Clock } from '#base/clock.js'
 import { messageOf } from '#base/errors.js'
 import { shortId } from '#base/short-id.js'
 import type { AlertChannel, AlertChannelSpec, AlertContent } from '#model/monitoring/alert.js'
+import type { DeploymentNews } from '#model/monitoring/deployment-report.js'
 import { nodeName } from '#model/node.js'
 import type { Store } from '../../store/store.js'
 
@@ -12,13 +13,14 @@ export interface OutgoingAlert extends AlertContent {
   isFirst: boolean
 }
 
-/** One message to one channel. A heartbeat has no alerts. */
+/** One message to one channel. It has alerts or a deployment, and a heartbeat has neither. */
 export interface Notification {
   swarmId: string
   /** `swarm of host1`. A swarm has no name of its own, so it goes by the first of its managers in the alphabet. */
   swarmName: string
   timeMs: number
   alerts: OutgoingAlert[]
+  deployment?: DeploymentNews | undefined
 }
 
 /** A manager's way to the receivers. */
@@ -41,7 +43,7 @@ export class RefusalError extends Error {
 export async function notify(
   { store, clock, alertSender }: { store: Store; clock: Clock; alertSender: AlertSender },
   channel: AlertChannel,
-  alerts: OutgoingAlert[],
+  content: Pick<Notification, 'alerts' | 'deployment'>,
   signal?: AbortSignal,
 ): Promise<void> {
   const swarmId = store.view().list('cluster')[0]?.id ?? ''
@@ -53,7 +55,7 @@ export async function notify(
     () => new Error(`no answer within ${sendTimeoutMs / 1000}s`),
     signal,
   )
-  await alertSender.send(channel, { swarmId, swarmName, timeMs: clock.nowMs(), alerts }, limit.signal)
+  await alertSender.send(channel, { swarmId, swarmName, timeMs: clock.nowMs(), ...content }, limit.signal)
 }
 
 /** Stores whether the channel works, if that has changed. `failure` is undefined after a success. */

@@ -1,8 +1,10 @@
 import { humanDuration } from '#base/human-duration.js'
 import { listSome } from '#base/list-some.js'
 import type { AlertContent } from '#model/monitoring/alert.js'
+import type { DeploymentNews, DeploymentOutcome } from '#model/monitoring/deployment-report.js'
 import type { ProblemSubject } from '#model/monitoring/problem.js'
 import { describeTime } from '#model/monitoring/problem-text.js'
+import { describeCommit } from '#model/stacks/source-text.js'
 import type { Notification } from './notification.js'
 
 /** Discord takes 2,000 characters, and ntfy 4,096 bytes. */
@@ -39,27 +41,44 @@ export function plainAlert<T extends AlertContent>(alert: T): T {
   }
 }
 
+/** As `plainAlert`. */
+export function plainDeployment(deployment: DeploymentNews): DeploymentNews {
+  return {
+    ...deployment,
+    commit: plainText(deployment.commit, 80),
+    subject: plainText(deployment.subject, 200),
+    actor: plainText(deployment.actor, 100),
+    reason: plainText(deployment.reason, 1_300),
+  }
+}
+
 export function describeSubject({ kind, name }: ProblemSubject): string {
   return kind === 'swarm' ? kind : `${kind} ${name}`
 }
 
-export function titleOf({ swarmName, alerts }: Notification): string {
-  const what = alerts.length === 0 ? 'last heartbeat' : listSome(alerts.map(headlineOf), 1)
+export function titleOf({ swarmName, alerts, deployment }: Notification): string {
+  const headlines = deployment ? [headlineOfDeployment(deployment)] : alerts.map(headlineOf)
+  const what = headlines.length === 0 ? 'last heartbeat' : listSome(headlines, 1)
   return plainText(`skep ${swarmName}: ${what}`, 250)
 }
 
-export function fullText(alerts: readonly AlertContent[]): string {
-  return alerts.map(paragraphOf).join('\n\n')
+export function fullText({ alerts, deployment }: Pick<Notification, 'alerts' | 'deployment'>): string {
+  if (!deployment) return alerts.map(paragraphOf).join('\n\n')
+  const plain = plainDeployment(deployment)
+  const commit = plain.commit && `Commit ${describeCommit(plain.commit, plain.subject)}`
+  const origin = `By ${plain.actor}, ended ${describeTime(plain.endedAtMs)}`
+  return [headlineOfDeployment(plain), commit, plain.reason, origin].filter(Boolean).join('\n')
 }
 
 /** The text for a chat. That of a heartbeat is for receivers that show the last one when no other follows. */
-export function chatText({ alerts, timeMs }: Notification): string {
+export function chatText({ alerts, deployment, timeMs }: Notification): string {
+  if (deployment) return fullText({ alerts, deployment })
   if (alerts.length === 0) return `The swarm was last known to be alive at ${describeTime(timeMs)}.`
   const count = countFitting(alerts)
-  if (count === alerts.length) return fullText(alerts)
+  if (count === alerts.length) return fullText({ alerts })
   const rest = alerts.slice(count).map(headlineOf)
   const overflow = `And ${rest.length} more (see "skep doctor"): ${rest.join(', ')}`
-  return `${fullText(alerts.slice(0, count))}\n\n${plainText(overflow, overflowBytesMax)}`
+  return `${fullText({ alerts: alerts.slice(0, count) })}\n\n${plainText(overflow, overflowBytesMax)}`
 }
 
 /** How many of the first alerts fit into a chat message in full. At least one does. */
@@ -74,6 +93,19 @@ export function countFitting(alerts: readonly AlertContent[]): number {
 
 function headlineOf({ status, code, subject }: AlertContent): string {
   return `${status === 'firing' ? 'PROBLEM' : 'RESOLVED'} [${code}] ${describeSubject(subject)}`
+}
+
+const outcomeWords: Record<DeploymentOutcome, string> = {
+  completed: 'DEPLOYED',
+  unchanged: 'UNCHANGED',
+  failed: 'FAILED',
+  rolled_back: 'ROLLED BACK',
+  waiting: 'WAITING',
+  superseded: 'SUPERSEDED',
+}
+
+function headlineOfDeployment({ outcome, stack, revision }: DeploymentNews): string {
+  return `${outcomeWords[outcome]} stack ${stack}${revision === undefined ? '' : `, revision ${revision}`}`
 }
 
 function paragraphOf(raw: AlertContent): string {

@@ -1,7 +1,7 @@
 import { rfc3339 } from '#base/clock.js'
 import type { AlertOverview } from '#model/monitoring/alert.js'
 import type { AlertChannelSpecJson, AlertSilenceSpecJson, AlertsJson } from '#model/monitoring/alert-json.js'
-import { complete, count, flag, maybe, text } from '#model/schema/json-check.js'
+import { complete, count, flag, listOf, maybe, text } from '#model/schema/json-check.js'
 import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
 
@@ -10,6 +10,7 @@ const channelSpec = complete<AlertChannelSpecJson>({
   URL: text,
   Heartbeat: maybe(flag),
   PeriodSeconds: maybe(count),
+  Deployments: maybe(listOf(text)),
 })
 const silenceSpec = complete<AlertSilenceSpecJson>({ Target: text, Seconds: count })
 
@@ -20,9 +21,11 @@ export function alertRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
   }
 
   const add: Handler = async (exchange) => {
-    const { Name: name, URL: url, Heartbeat: isHeartbeat = false, PeriodSeconds } = await exchange.readJson(channelSpec)
+    const given = await exchange.readJson(channelSpec)
+    const { Name: name, URL: url, Heartbeat: isHeartbeat = false, PeriodSeconds, Deployments: stacks = [] } = given
+    const deployments = stacks.length > 0 && { deployments: { stacks } }
     const period = PeriodSeconds !== undefined && { periodMs: PeriodSeconds * 1000 }
-    await swarm.control().addAlertChannel({ name, url, isHeartbeat, ...period })
+    await swarm.control().addAlertChannel({ name, url, isHeartbeat, ...period, ...deployments })
     exchange.empty(201)
   }
 
@@ -54,7 +57,7 @@ export function alertRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
 
 function encodeOverview({ channels, silences }: AlertOverview): AlertsJson {
   return {
-    Channels: channels.map(({ name, kind, origin, pending, error, periodMs }) => ({
+    Channels: channels.map(({ name, kind, origin, pending, error, periodMs, deployments }) => ({
       Name: name,
       Kind: kind,
       Origin: origin,
@@ -62,6 +65,7 @@ function encodeOverview({ channels, silences }: AlertOverview): AlertsJson {
       Pending: pending,
       Error: error ?? '',
       ...(periodMs !== undefined && { PeriodSeconds: periodMs / 1000 }),
+      ...(deployments && { Deployments: deployments.stacks }),
     })),
     Silences: silences.map(({ id, untilMs }) => ({ Target: id, Until: rfc3339(untilMs) })),
   }

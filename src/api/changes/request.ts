@@ -54,6 +54,8 @@ const firstTask: Check<FirstTask> = (value, path) => {
   return { service, slot, nodeId, isComplete }
 }
 
+const subjectLengthMax = 200
+
 /** `RegistryAuth` has the credentials for services by their names, as `X-Registry-Auth` has them. */
 export const sentChanges: Check<SentChanges> = (value, path) => {
   const given = fieldReader([
@@ -70,6 +72,7 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
     'Prune',
     'External',
     'Commit',
+    'Subject',
     'RollbackTo',
     'Lifetime',
     'FirstTasks',
@@ -81,6 +84,7 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
   const auth = read('RegistryAuth', mapOf(text), {})
   const stack = read('Stack', text, undefined)
   const commit = read('Commit', text, '')
+  const subject = read('Subject', text, '')
   const rollbackTo = read('RollbackTo', count, undefined)
   const lifetime = read('Lifetime', text, undefined)
   const images = list('Builds', text)
@@ -100,11 +104,17 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
     prune: read('Prune', flag, false),
     external: list('External', text),
     ...(commit !== '' && { commit }),
+    ...(commit !== '' && subject !== '' && { subject: firstLineOf(subject) }),
     ...(rollbackTo !== undefined && { rollbackTo }),
     ...(lifetime !== undefined && { lifetime: parseLifetime(lifetime) }),
     ...(firstTasks.length > 0 && { firstTasks }),
     ...(images.length > 0 && { builds: { images } }),
   }
+}
+
+/** Each revision stores it. The copy through UTF-8 replaces half a surrogate pair. */
+function firstLineOf(subject: string): string {
+  return Buffer.from(subject.slice(0, subjectLengthMax).replace(/\n.*/s, '')).toString()
 }
 
 interface CompletedRequest {

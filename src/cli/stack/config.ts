@@ -26,6 +26,7 @@ export async function configText(file: StackFile, interpolated: boolean): Promis
     commit: _commit,
     relativePaths: _relativePaths,
     warnings: _warnings,
+    subject: _subject,
     inactive: ___,
     disabled: _disabled,
     locations: ____,

@@ -93,7 +93,8 @@ async function deployWith(
   if (options.plan && made?.Changes.length && made.Errors.length === 0) await builds.keepForPlan(made.Id)
   if (typeof shown === 'number') return shown
   await builds.approve()
-  const request = { ...changes, ...(file.commit !== undefined && { Commit: file.commit }) }
+  const { commit, subject } = file
+  const request = { ...changes, ...(commit !== undefined && { Commit: commit }), ...(subject && { Subject: subject }) }
   if (takeover) return takeover.run(request, { ...options, ...options.takeover }).then(() => 0)
   // Requests for single objects cannot carry a lifetime.
   const needsApply = options.decide !== undefined || options.lifetime !== undefined

@@ -20,3 +20,12 @@ export async function readGitCommit(folder: string, environment: NodeJS.ProcessE
   // Each line but the headers names a file (git-status(1)).
   return commit !== undefined && /^[^#\n]/m.test(result.stdout) ? `${commit}-dirty` : commit
 }
+
+/** The first line of the message of a commit that `readGitCommit` has found. Empty if git cannot tell. */
+export async function readGitSubject(folder: string, commit: string, environment: NodeJS.ProcessEnv): Promise<string> {
+  // Unlike "git log", it runs no program that the repository's settings name.
+  const args = ['-C', folder, 'rev-list', '--max-count=1', '--format=%s', commit.replace(/-dirty$/, ''), '--']
+  const options = { env: environment, signal: AbortSignal.timeout(gitTimeoutMs), outputBytesMax: 4 * 1024 }
+  const result = await exec('git', args, options).catch(() => undefined)
+  return (result?.code === 0 && result.stdout.split('\n')[1]) || ''
+}

@@ -22,6 +22,8 @@ export interface StackFile extends ComposeFile {
   folder: string
   /** The git commit that the files come from, with `-dirty` for a work tree that has changes. */
   commit?: string
+  /** The first line of that commit's message. */
+  subject?: string
   /** As they were written, by the absolute paths that they have become. */
   relativePaths: ReadonlyMap<string, string>
   /** About the files that were read. */

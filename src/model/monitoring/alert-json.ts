@@ -5,6 +5,8 @@ export interface AlertChannelSpecJson {
   Heartbeat?: boolean
   /** The time between two heartbeats: from 10 seconds to a day, and a minute by default. */
   PeriodSeconds?: number
+  /** Names of stacks, or patterns with `*`. The channel also gets a message for each of their deployments. */
+  Deployments?: string[]
 }
 
 export interface AlertChannelJson {
@@ -13,12 +15,14 @@ export interface AlertChannelJson {
   /** The scheme and host of the URL. The rest is secret. */
   Origin: string
   State: 'untested' | 'ok' | 'failing'
-  /** How many alerts wait for their delivery. */
+  /** How many alerts and deployments wait for their delivery. */
   Pending: number
   /** Empty unless it is failing. */
   Error: string
   /** Only for a heartbeat that was added with it. */
   PeriodSeconds?: number
+  /** The stacks whose deployments it gets, if there are any. */
+  Deployments?: string[]
 }
 
 /** The body of `POST /skep/v1/alerts/silences`. */

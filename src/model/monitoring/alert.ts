@@ -10,6 +10,8 @@ export interface AlertChannelSpec {
   isHeartbeat: boolean
   /** The time between two heartbeats. Absent for the default of a minute. */
   periodMs?: number
+  /** It also gets a message for each deployment of the stacks with these names or patterns. */
+  deployments?: { stacks: string[] }
 }
 
 export interface AlertChannel extends AlertChannelSpec {
@@ -59,6 +61,7 @@ export interface AlertOverview {
     pending: number
     error?: string
     periodMs?: number
+    deployments?: { stacks: string[] }
   }[]
   silences: AlertSilence[]
 }

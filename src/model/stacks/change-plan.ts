@@ -28,6 +28,8 @@ export interface ChangeRequest {
   external?: string[]
   /** The git commit that the stack is deployed from, for its history. */
   commit?: string
+  /** The first line of that commit's message. */
+  subject?: string
   /**
    * In place of any objects: gives the stack the state of this revision again. 0 stands for the last earlier one that has
    * worked.

@@ -36,7 +36,7 @@ export interface Revision {
   rollbackTo?: number
   /** The git commit that the client has named. */
   commit?: string
-  /** The first line of the message of a followed commit. */
+  /** The first line of that commit's message, if it is known. */
   subject?: string
   outcome: RevisionOutcome
   /** What has failed, what a running revision waits for, or what is still wrong after a completed one. May be empty. */

@@ -38,6 +38,9 @@ export namespace skep {
             /** AlertChannelSpec periodMs. */
             periodMs?: (number|null);
 
+            /** AlertChannelSpec deployments. */
+            deployments?: (skep.v1.ChannelDeployments.$Properties|null);
+
             /**
              * Creates a new AlertChannelSpec instance using the specified properties.
              * @param [properties] Properties to set
@@ -81,6 +84,9 @@ export namespace skep {
 
                 /** AlertChannelSpec periodMs */
                 periodMs?: (number|null);
+
+                /** AlertChannelSpec deployments */
+                deployments?: (skep.v1.ChannelDeployments.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -198,6 +204,9 @@ export namespace skep {
             /** AlertChannelStatus periodMs. */
             periodMs?: (number|null);
 
+            /** AlertChannelStatus deployments. */
+            deployments?: (skep.v1.ChannelDeployments.$Properties|null);
+
             /**
              * Creates a new AlertChannelStatus instance using the specified properties.
              * @param [properties] Properties to set
@@ -247,6 +256,9 @@ export namespace skep {
 
                 /** AlertChannelStatus periodMs */
                 periodMs?: (number|null);
+
+                /** AlertChannelStatus deployments */
+                deployments?: (skep.v1.ChannelDeployments.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -8271,6 +8283,9 @@ export namespace skep {
             /** AlertChannel periodMs. */
             periodMs?: (number|null);
 
+            /** AlertChannel deployments. */
+            deployments?: (skep.v1.ChannelDeployments.$Properties|null);
+
             /**
              * Creates a new AlertChannel instance using the specified properties.
              * @param [properties] Properties to set
@@ -8324,12 +8339,282 @@ export namespace skep {
                 /** AlertChannel periodMs */
                 periodMs?: (number|null);
 
+                /** AlertChannel deployments */
+                deployments?: (skep.v1.ChannelDeployments.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of an AlertChannel. */
             type $Shape = skep.v1.AlertChannel.$Properties;
+        }
+
+        /**
+         * Properties of a ChannelDeployments.
+         * @deprecated Use skep.v1.ChannelDeployments.$Properties instead.
+         */
+        interface IChannelDeployments extends skep.v1.ChannelDeployments.$Properties {
+        }
+
+        /** Represents a ChannelDeployments. */
+        class ChannelDeployments {
+
+            /**
+             * Constructs a new ChannelDeployments.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ChannelDeployments.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ChannelDeployments stacks. */
+            stacks: string[];
+
+            /**
+             * Creates a new ChannelDeployments instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ChannelDeployments instance
+             */
+            static create(properties: skep.v1.ChannelDeployments.$Shape): skep.v1.ChannelDeployments & skep.v1.ChannelDeployments.$Shape;
+            static create(properties?: skep.v1.ChannelDeployments.$Properties): skep.v1.ChannelDeployments;
+
+            /**
+             * Encodes the specified ChannelDeployments message. Does not implicitly {@link skep.v1.ChannelDeployments.verify|verify} messages.
+             * @param message ChannelDeployments message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ChannelDeployments.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ChannelDeployments message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ChannelDeployments & skep.v1.ChannelDeployments.$Shape} ChannelDeployments
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ChannelDeployments & skep.v1.ChannelDeployments.$Shape;
+        }
+
+        namespace ChannelDeployments {
+
+            /** Properties of a ChannelDeployments. */
+            interface $Properties {
+
+                /** ChannelDeployments stacks */
+                stacks?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ChannelDeployments. */
+            type $Shape = skep.v1.ChannelDeployments.$Properties;
+        }
+
+        /**
+         * Properties of a DeploymentReport.
+         * @deprecated Use skep.v1.DeploymentReport.$Properties instead.
+         */
+        interface IDeploymentReport extends skep.v1.DeploymentReport.$Properties {
+        }
+
+        /** Represents a DeploymentReport. */
+        class DeploymentReport {
+
+            /**
+             * Constructs a new DeploymentReport.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.DeploymentReport.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** DeploymentReport id. */
+            id: string;
+
+            /** DeploymentReport meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** DeploymentReport stack. */
+            stack: string;
+
+            /** DeploymentReport revision. */
+            revision?: (number|null);
+
+            /** DeploymentReport commit. */
+            commit: string;
+
+            /** DeploymentReport subject. */
+            subject: string;
+
+            /** DeploymentReport actor. */
+            actor: string;
+
+            /** DeploymentReport reason. */
+            reason: string;
+
+            /** DeploymentReport end. */
+            end?: (skep.v1.DeploymentEnd.$Properties|null);
+
+            /** DeploymentReport failedAtMs. */
+            failedAtMs?: (number|null);
+
+            /** DeploymentReport rollback. */
+            rollback?: (number|null);
+
+            /** DeploymentReport channelIds. */
+            channelIds: string[];
+
+            /**
+             * Creates a new DeploymentReport instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns DeploymentReport instance
+             */
+            static create(properties: skep.v1.DeploymentReport.$Shape): skep.v1.DeploymentReport & skep.v1.DeploymentReport.$Shape;
+            static create(properties?: skep.v1.DeploymentReport.$Properties): skep.v1.DeploymentReport;
+
+            /**
+             * Encodes the specified DeploymentReport message. Does not implicitly {@link skep.v1.DeploymentReport.verify|verify} messages.
+             * @param message DeploymentReport message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.DeploymentReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DeploymentReport message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.DeploymentReport & skep.v1.DeploymentReport.$Shape} DeploymentReport
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.DeploymentReport & skep.v1.DeploymentReport.$Shape;
+        }
+
+        namespace DeploymentReport {
+
+            /** Properties of a DeploymentReport. */
+            interface $Properties {
+
+                /** DeploymentReport id */
+                id?: (string|null);
+
+                /** DeploymentReport meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** DeploymentReport stack */
+                stack?: (string|null);
+
+                /** DeploymentReport revision */
+                revision?: (number|null);
+
+                /** DeploymentReport commit */
+                commit?: (string|null);
+
+                /** DeploymentReport subject */
+                subject?: (string|null);
+
+                /** DeploymentReport actor */
+                actor?: (string|null);
+
+                /** DeploymentReport reason */
+                reason?: (string|null);
+
+                /** DeploymentReport end */
+                end?: (skep.v1.DeploymentEnd.$Properties|null);
+
+                /** DeploymentReport failedAtMs */
+                failedAtMs?: (number|null);
+
+                /** DeploymentReport rollback */
+                rollback?: (number|null);
+
+                /** DeploymentReport channelIds */
+                channelIds?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a DeploymentReport. */
+            type $Shape = skep.v1.DeploymentReport.$Properties;
+        }
+
+        /**
+         * Properties of a DeploymentEnd.
+         * @deprecated Use skep.v1.DeploymentEnd.$Properties instead.
+         */
+        interface IDeploymentEnd extends skep.v1.DeploymentEnd.$Properties {
+        }
+
+        /** Represents a DeploymentEnd. */
+        class DeploymentEnd {
+
+            /**
+             * Constructs a new DeploymentEnd.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.DeploymentEnd.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** DeploymentEnd outcome. */
+            outcome: string;
+
+            /** DeploymentEnd endedAtMs. */
+            endedAtMs: number;
+
+            /**
+             * Creates a new DeploymentEnd instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns DeploymentEnd instance
+             */
+            static create(properties: skep.v1.DeploymentEnd.$Shape): skep.v1.DeploymentEnd & skep.v1.DeploymentEnd.$Shape;
+            static create(properties?: skep.v1.DeploymentEnd.$Properties): skep.v1.DeploymentEnd;
+
+            /**
+             * Encodes the specified DeploymentEnd message. Does not implicitly {@link skep.v1.DeploymentEnd.verify|verify} messages.
+             * @param message DeploymentEnd message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.DeploymentEnd.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DeploymentEnd message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.DeploymentEnd & skep.v1.DeploymentEnd.$Shape} DeploymentEnd
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.DeploymentEnd & skep.v1.DeploymentEnd.$Shape;
+        }
+
+        namespace DeploymentEnd {
+
+            /** Properties of a DeploymentEnd. */
+            interface $Properties {
+
+                /** DeploymentEnd outcome */
+                outcome?: (string|null);
+
+                /** DeploymentEnd endedAtMs */
+                endedAtMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a DeploymentEnd. */
+            type $Shape = skep.v1.DeploymentEnd.$Properties;
         }
 
         /**
@@ -10247,6 +10532,9 @@ export namespace skep {
             /** StoreAction alert. */
             alert?: (skep.v1.Alert.$Properties|null);
 
+            /** StoreAction deploymentReport. */
+            deploymentReport?: (skep.v1.DeploymentReport.$Properties|null);
+
             /** StoreAction event. */
             event?: (skep.v1.StoredEvent.$Properties|null);
 
@@ -10263,7 +10551,7 @@ export namespace skep {
             usedToken?: (skep.v1.UsedToken.$Properties|null);
 
             /** StoreAction object. */
-            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"stackSource"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"event"|"directoryLocation"|"user"|"issuer"|"usedToken");
+            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"stackSource"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"deploymentReport"|"event"|"directoryLocation"|"user"|"issuer"|"usedToken");
 
             /**
              * Creates a new StoreAction instance using the specified properties.
@@ -10381,6 +10669,9 @@ export namespace skep {
                 /** StoreAction alert */
                 alert?: (skep.v1.Alert.$Properties|null);
 
+                /** StoreAction deploymentReport */
+                deploymentReport?: (skep.v1.DeploymentReport.$Properties|null);
+
                 /** StoreAction event */
                 event?: (skep.v1.StoredEvent.$Properties|null);
 
@@ -10397,7 +10688,7 @@ export namespace skep {
                 usedToken?: (skep.v1.UsedToken.$Properties|null);
 
                 /** StoreAction object */
-                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"stackSource"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"event"|"directoryLocation"|"user"|"issuer"|"usedToken");
+                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"stackSource"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"deploymentReport"|"event"|"directoryLocation"|"user"|"issuer"|"usedToken");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -10433,6 +10724,7 @@ export namespace skep {
               alertChannel?: skep.v1.AlertChannel.$Shape|null;
               alertSilence?: skep.v1.AlertSilence.$Shape|null;
               alert?: skep.v1.Alert.$Shape|null;
+              deploymentReport?: skep.v1.DeploymentReport.$Shape|null;
               event?: skep.v1.StoredEvent.$Shape|null;
               directoryLocation?: skep.v1.DirectoryLocation.$Shape|null;
               user?: skep.v1.User.$Shape|null;
@@ -10440,7 +10732,7 @@ export namespace skep {
               usedToken?: skep.v1.UsedToken.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "volumeStandby"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby: skep.v1.VolumeStandby.$Shape; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "httpCertificate"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate: skep.v1.HttpCertificate.$Shape; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "acmeAccount"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount: skep.v1.AcmeAccount.$Shape; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "httpAuthority"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority: skep.v1.HttpAuthority.$Shape; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "progress"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress: skep.v1.TaskProgress.$Shape; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "stack"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack: skep.v1.Stack.$Shape; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "stackEntry"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry: skep.v1.StackEntry.$Shape; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "stackGrants"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants: skep.v1.StackGrants.$Shape; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "stackSource"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource: skep.v1.StackSource.$Shape; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "problem"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem: skep.v1.Problem.$Shape; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "serviceRestarts"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts: skep.v1.ServiceRestarts.$Shape; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "alertChannel"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel: skep.v1.AlertChannel.$Shape; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "alertSilence"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence: skep.v1.AlertSilence.$Shape; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "alert"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert: skep.v1.Alert.$Shape; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "event"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event: skep.v1.StoredEvent.$Shape; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "directoryLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation: skep.v1.DirectoryLocation.$Shape; user?: null; issuer?: null; usedToken?: null }|{ object?: "user"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user: skep.v1.User.$Shape; issuer?: null; usedToken?: null }|{ object?: "issuer"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer: skep.v1.Issuer.$Shape; usedToken?: null }|{ object?: "usedToken"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken: skep.v1.UsedToken.$Shape })
+              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "volumeStandby"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby: skep.v1.VolumeStandby.$Shape; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "httpCertificate"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate: skep.v1.HttpCertificate.$Shape; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "acmeAccount"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount: skep.v1.AcmeAccount.$Shape; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "httpAuthority"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority: skep.v1.HttpAuthority.$Shape; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "progress"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress: skep.v1.TaskProgress.$Shape; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "stack"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack: skep.v1.Stack.$Shape; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "stackEntry"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry: skep.v1.StackEntry.$Shape; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "stackGrants"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants: skep.v1.StackGrants.$Shape; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "stackSource"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource: skep.v1.StackSource.$Shape; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "problem"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem: skep.v1.Problem.$Shape; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "serviceRestarts"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts: skep.v1.ServiceRestarts.$Shape; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "alertChannel"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel: skep.v1.AlertChannel.$Shape; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "alertSilence"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence: skep.v1.AlertSilence.$Shape; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "alert"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert: skep.v1.Alert.$Shape; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "deploymentReport"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport: skep.v1.DeploymentReport.$Shape; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "event"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event: skep.v1.StoredEvent.$Shape; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "directoryLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation: skep.v1.DirectoryLocation.$Shape; user?: null; issuer?: null; usedToken?: null }|{ object?: "user"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user: skep.v1.User.$Shape; issuer?: null; usedToken?: null }|{ object?: "issuer"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer: skep.v1.Issuer.$Shape; usedToken?: null }|{ object?: "usedToken"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken: skep.v1.UsedToken.$Shape })
             );
         }
 
@@ -23440,6 +23732,9 @@ export namespace skep {
             /** ChangeRequest commit. */
             commit?: (string|null);
 
+            /** ChangeRequest subject. */
+            subject?: (string|null);
+
             /** ChangeRequest rollbackTo. */
             rollbackTo?: (number|null);
 
@@ -23513,6 +23808,9 @@ export namespace skep {
 
                 /** ChangeRequest commit */
                 commit?: (string|null);
+
+                /** ChangeRequest subject */
+                subject?: (string|null);
 
                 /** ChangeRequest rollbackTo */
                 rollbackTo?: (number|null);

@@ -29,6 +29,7 @@ export const skep = $root.skep = (() => {
             AlertChannelSpec.prototype.url = "";
             AlertChannelSpec.prototype.isHeartbeat = false;
             AlertChannelSpec.prototype.periodMs = null;
+            AlertChannelSpec.prototype.deployments = null;
 
             let $oneOfFields;
 
@@ -57,6 +58,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(24).bool(message.isHeartbeat);
                 if (message.periodMs != null)
                     writer.uint32(33).double(message.periodMs);
+                if (message.deployments != null)
+                    $root.skep.v1.ChannelDeployments.encode(message.deployments, writer.uint32(42).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -122,6 +125,12 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.periodMs = reader.double();
                             message._periodMs = "periodMs";
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            message.deployments = $root.skep.v1.ChannelDeployments.decode(reader, reader.size(), $undefined, _depth + 1, message.deployments);
                             continue;
                         }
                     }
@@ -259,6 +268,7 @@ export const skep = $root.skep = (() => {
             AlertChannelStatus.prototype.pending = 0;
             AlertChannelStatus.prototype.error = null;
             AlertChannelStatus.prototype.periodMs = null;
+            AlertChannelStatus.prototype.deployments = null;
 
             let $oneOfFields;
 
@@ -297,6 +307,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(42).string(message.error);
                 if (message.periodMs != null)
                     writer.uint32(49).double(message.periodMs);
+                if (message.deployments != null)
+                    $root.skep.v1.ChannelDeployments.encode(message.deployments, writer.uint32(58).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -378,6 +390,12 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.periodMs = reader.double();
                             message._periodMs = "periodMs";
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            message.deployments = $root.skep.v1.ChannelDeployments.decode(reader, reader.size(), $undefined, _depth + 1, message.deployments);
                             continue;
                         }
                     }
@@ -12602,6 +12620,7 @@ export const skep = $root.skep = (() => {
             AlertChannel.prototype.isHeartbeat = false;
             AlertChannel.prototype.error = null;
             AlertChannel.prototype.periodMs = null;
+            AlertChannel.prototype.deployments = null;
 
             let $oneOfFields;
 
@@ -12642,6 +12661,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(50).string(message.error);
                 if (message.periodMs != null)
                     writer.uint32(57).double(message.periodMs);
+                if (message.deployments != null)
+                    $root.skep.v1.ChannelDeployments.encode(message.deployments, writer.uint32(66).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -12731,6 +12752,12 @@ export const skep = $root.skep = (() => {
                             message._periodMs = "periodMs";
                             continue;
                         }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            message.deployments = $root.skep.v1.ChannelDeployments.decode(reader, reader.size(), $undefined, _depth + 1, message.deployments);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -12749,6 +12776,418 @@ export const skep = $root.skep = (() => {
             };
 
             return AlertChannel;
+        })();
+
+        v1.ChannelDeployments = (function() {
+
+            const ChannelDeployments = function (properties) {
+                this.stacks = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ChannelDeployments.prototype.stacks = $util.emptyArray;
+
+            ChannelDeployments.create = function(properties) {
+                return new ChannelDeployments(properties);
+            };
+
+            ChannelDeployments.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.stacks != null && message.stacks.length)
+                    for (let i = 0; i < message.stacks.length; ++i)
+                        writer.uint32(10).string(message.stacks[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ChannelDeployments.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.ChannelDeployments();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.stacks && message.stacks.length))
+                                message.stacks = [];
+                            message.stacks.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ChannelDeployments;
+        })();
+
+        v1.DeploymentReport = (function() {
+
+            const DeploymentReport = function (properties) {
+                this.channelIds = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            DeploymentReport.prototype.id = "";
+            DeploymentReport.prototype.meta = null;
+            DeploymentReport.prototype.stack = "";
+            DeploymentReport.prototype.revision = null;
+            DeploymentReport.prototype.commit = "";
+            DeploymentReport.prototype.subject = "";
+            DeploymentReport.prototype.actor = "";
+            DeploymentReport.prototype.reason = "";
+            DeploymentReport.prototype.end = null;
+            DeploymentReport.prototype.failedAtMs = null;
+            DeploymentReport.prototype.rollback = null;
+            DeploymentReport.prototype.channelIds = $util.emptyArray;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(DeploymentReport.prototype, "_revision", {
+                get: $util.oneOfGetter($oneOfFields = ["revision"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(DeploymentReport.prototype, "_failedAtMs", {
+                get: $util.oneOfGetter($oneOfFields = ["failedAtMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(DeploymentReport.prototype, "_rollback", {
+                get: $util.oneOfGetter($oneOfFields = ["rollback"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            DeploymentReport.create = function(properties) {
+                return new DeploymentReport(properties);
+            };
+
+            DeploymentReport.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && message.id !== "")
+                    writer.uint32(10).string(message.id);
+                if (message.meta != null)
+                    $root.skep.v1.Meta.encode(message.meta, writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.stack != null && message.stack !== "")
+                    writer.uint32(26).string(message.stack);
+                if (message.revision != null)
+                    writer.uint32(32).uint32(message.revision);
+                if (message.commit != null && message.commit !== "")
+                    writer.uint32(42).string(message.commit);
+                if (message.subject != null && message.subject !== "")
+                    writer.uint32(50).string(message.subject);
+                if (message.actor != null && message.actor !== "")
+                    writer.uint32(58).string(message.actor);
+                if (message.reason != null && message.reason !== "")
+                    writer.uint32(66).string(message.reason);
+                if (message.end != null)
+                    $root.skep.v1.DeploymentEnd.encode(message.end, writer.uint32(74).fork(), _depth + 1).ldelim();
+                if (message.failedAtMs != null)
+                    writer.uint32(81).double(message.failedAtMs);
+                if (message.rollback != null)
+                    writer.uint32(88).uint32(message.rollback);
+                if (message.channelIds != null && message.channelIds.length)
+                    for (let i = 0; i < message.channelIds.length; ++i)
+                        writer.uint32(98).string(message.channelIds[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            DeploymentReport.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.DeploymentReport();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.meta = $root.skep.v1.Meta.decode(reader, reader.size(), $undefined, _depth + 1, message.meta);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.stack = value;
+                            else
+                                delete message.stack;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            message.revision = reader.uint32();
+                            message._revision = "revision";
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.commit = value;
+                            else
+                                delete message.commit;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.subject = value;
+                            else
+                                delete message.subject;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.actor = value;
+                            else
+                                delete message.actor;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reason = value;
+                            else
+                                delete message.reason;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            message.end = $root.skep.v1.DeploymentEnd.decode(reader, reader.size(), $undefined, _depth + 1, message.end);
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 1)
+                                break;
+                            message.failedAtMs = reader.double();
+                            message._failedAtMs = "failedAtMs";
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 0)
+                                break;
+                            message.rollback = reader.uint32();
+                            message._rollback = "rollback";
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.channelIds && message.channelIds.length))
+                                message.channelIds = [];
+                            message.channelIds.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return DeploymentReport;
+        })();
+
+        v1.DeploymentEnd = (function() {
+
+            const DeploymentEnd = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            DeploymentEnd.prototype.outcome = "";
+            DeploymentEnd.prototype.endedAtMs = 0;
+
+            DeploymentEnd.create = function(properties) {
+                return new DeploymentEnd(properties);
+            };
+
+            DeploymentEnd.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.outcome != null && message.outcome !== "")
+                    writer.uint32(10).string(message.outcome);
+                if (message.endedAtMs != null && !$Object.is(message.endedAtMs, 0))
+                    writer.uint32(17).double(message.endedAtMs);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            DeploymentEnd.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.DeploymentEnd();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.outcome = value;
+                            else
+                                delete message.outcome;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.endedAtMs = value;
+                            else
+                                delete message.endedAtMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return DeploymentEnd;
         })();
 
         v1.AlertSilence = (function() {
@@ -15734,6 +16173,7 @@ export const skep = $root.skep = (() => {
             StoreAction.prototype.alertChannel = null;
             StoreAction.prototype.alertSilence = null;
             StoreAction.prototype.alert = null;
+            StoreAction.prototype.deploymentReport = null;
             StoreAction.prototype.event = null;
             StoreAction.prototype.directoryLocation = null;
             StoreAction.prototype.user = null;
@@ -15743,7 +16183,7 @@ export const skep = $root.skep = (() => {
             let $oneOfFields;
 
             $Object.defineProperty(StoreAction.prototype, "object", {
-                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "secret", "config", "volume", "cluster", "volumeLocation", "volumeMove", "volumeBackup", "volumeStandby", "httpCertificate", "acmeAccount", "httpAuthority", "progress", "stack", "stackEntry", "stackGrants", "stackSource", "problem", "serviceRestarts", "alertChannel", "alertSilence", "alert", "event", "directoryLocation", "user", "issuer", "usedToken"]),
+                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "secret", "config", "volume", "cluster", "volumeLocation", "volumeMove", "volumeBackup", "volumeStandby", "httpCertificate", "acmeAccount", "httpAuthority", "progress", "stack", "stackEntry", "stackGrants", "stackSource", "problem", "serviceRestarts", "alertChannel", "alertSilence", "alert", "deploymentReport", "event", "directoryLocation", "user", "issuer", "usedToken"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -15824,6 +16264,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Issuer.encode(message.issuer, writer.uint32(402).fork(), _depth + 1).ldelim();
                 if (message.usedToken != null)
                     $root.skep.v1.UsedToken.encode(message.usedToken, writer.uint32(410).fork(), _depth + 1).ldelim();
+                if (message.deploymentReport != null)
+                    $root.skep.v1.DeploymentReport.encode(message.deploymentReport, writer.uint32(482).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -16057,6 +16499,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.alert = $root.skep.v1.Alert.decode(reader, reader.size(), $undefined, _depth + 1, message.alert);
                             message.object = "alert";
+                            continue;
+                        }
+                    case 60: {
+                            if (wireType !== 2)
+                                break;
+                            message.deploymentReport = $root.skep.v1.DeploymentReport.decode(reader, reader.size(), $undefined, _depth + 1, message.deploymentReport);
+                            message.object = "deploymentReport";
                             continue;
                         }
                     case 27: {
@@ -36058,6 +36507,7 @@ export const skep = $root.skep = (() => {
             ChangeRequest.prototype.prune = null;
             ChangeRequest.prototype.external = $util.emptyArray;
             ChangeRequest.prototype.commit = null;
+            ChangeRequest.prototype.subject = null;
             ChangeRequest.prototype.rollbackTo = null;
             ChangeRequest.prototype.firstTasks = $util.emptyArray;
             ChangeRequest.prototype.builds = null;
@@ -36080,6 +36530,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(ChangeRequest.prototype, "_commit", {
                 get: $util.oneOfGetter($oneOfFields = ["commit"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(ChangeRequest.prototype, "_subject", {
+                get: $util.oneOfGetter($oneOfFields = ["subject"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -36136,6 +36592,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Builds.encode(message.builds, writer.uint32(162).fork(), _depth + 1).ldelim();
                 if (message.lifetime != null)
                     $root.skep.v1.Lifetime.encode(message.lifetime, writer.uint32(242).fork(), _depth + 1).ldelim();
+                if (message.subject != null)
+                    writer.uint32(482).string(message.subject);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -36244,6 +36702,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.commit = reader.stringVerify();
                             message._commit = "commit";
+                            continue;
+                        }
+                    case 60: {
+                            if (wireType !== 2)
+                                break;
+                            message.subject = reader.stringVerify();
+                            message._subject = "subject";
                             continue;
                         }
                     case 11: {

@@ -1,7 +1,12 @@
 import { strict as assert } from 'node:assert'
+import { once } from 'node:events'
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
 import { join } from 'node:path'
+import { json } from 'node:stream/consumers'
+import { inNetns } from '#engine/kernel/netns.js'
 import type { StackJson } from '#model/stacks/stack-history.js'
+import { limitContainers } from '../../lab/container-limits.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { converged, printLogs, startSwarm } from '../../lab/swarm.js'
@@ -148,6 +153,32 @@ describe('the main path of following a git repository', function () {
     assert.deepEqual([await inWeb('cat /fixed'), isSleeping()], ['two', false])
     assert.ok((await readLog()).endsWith(cancelled))
     assert.match(await host.skep('stack', 'build-log', '--list', 'shop'), /cancelled +Hang\n.* succeeded +Fix$/)
+  })
+
+  it('fails a build that needs the memory of the tasks, and tells a channel once', async () => {
+    const received: { text: string; status: string }[] = []
+    const server = createServer(async (request, response) => {
+      received.push((await json(request)) as (typeof received)[number])
+      response.end()
+    })
+    using _server = { [Symbol.dispose]: () => void server.close().closeAllConnections() }
+    await once(
+      inNetns(host.netns, () => server.listen(8099)),
+      'listening',
+    )
+    await host.skep('alert', 'add', '--deployments=sh*', 'team', `http://${host.ipv4}:8099`)
+    using _limit = { [Symbol.dispose]: limitContainers(host, 'memory', 300 * 1024 ** 2) }
+    const dockerfile = 'FROM busybox\nRUN dd if=/dev/zero of=/dev/null bs=320M count=1\n'
+    const commit = await forge.push('team', { 'shop/web/Dockerfile': dockerfile }, 'Use <all> memory')
+    await assert.rejects(sync(), /137: it has run out of memory\. All builds on this node may use 2\d\dMiB together/)
+    assert.equal(await inWeb('cat /fixed'), 'two')
+    const listTexts = (): string[] => received.flatMap(({ status, text }) => (status === 'deployment' ? text : []))
+    await eventually('the channel has a message', () => listTexts().length > 0)
+    await host.skep('alert', 'rm', 'team')
+    assert.match(
+      listTexts().join(),
+      new RegExp(`^FAILED stack shop\nCommit ${commit.slice(0, 7)} \\(Use ‹all> memory\\)\n.*build.*\nBy .*$`),
+    )
   })
 
   it('shows no credential, keeps no checkout, and ends with the stack', async () => {

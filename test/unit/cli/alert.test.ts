@@ -50,6 +50,15 @@ describe('skep alert', () => {
     assert.equal((await run('ls -q')).stdout, 'beat\nops\n')
   })
 
+  it('shows the stacks whose deployments a channel gets, and keeps no channel whose stacks were dropped', async () => {
+    await run('add --deployments shop --deployments pr-* team https://chat.test')
+    assert.match((await run('ls')).stdout, /^team +webhook \(deployments of shop, pr-\*\) /m)
+    const add = swarm.control.addAlertChannel.bind(swarm.control)
+    swarm.control.addAlertChannel = ({ deployments: _, ...known }) => add(known)
+    assert.match((await run('add --deployments shop old https://chat.test')).stderr, /needs skep 0.5.0/)
+    assert.equal((await run('ls -q')).stdout, 'ops\nteam\n')
+  })
+
   it('shows silences until they are ended or expire', async () => {
     assert.equal((await run('silence')).stdout, 'swarm is silenced for 1h\n')
     await run('silence --for 2h node/H2 service/web')
@@ -91,6 +100,9 @@ describe('skep alert', () => {
     'add --heartbeat --every 10 x https://example.test': 'use a duration such as 10m',
     'add --heartbeat --every 1s x https://example.test': 'from 10s to 24h',
     'add --heartbeat --every 2d x https://example.test': 'from 10s to 24h',
+    'add --deployments shop x https://example.test/api/v2/alerts': 'Alertmanager takes only problems',
+    'add --deployments shop --heartbeat x https://example.test': 'a heartbeat gets no messages',
+    'add --deployments a,b x https://example.test': 'repeat the flag for several stacks',
     'rm x': 'alert channel x not found',
     'test x': 'alert channel x not found',
     'silence web': 'give node/NAME, service/NAME',

@@ -76,6 +76,7 @@ describe("the commands for a stack's history", () => {
       const commit = git('rev-parse', 'HEAD').trim()
       assert.equal((await run('stack history --format {{.Commit}} shop')).stdout, `${commit}-dirty\n`)
       assert.match((await run('stack history shop')).stdout, new RegExp(` ${commit.slice(0, 7)}-dirty `))
+      assert.equal(daemon.manager.store.view().get('stack', 'shop')?.revisions.at(-1)?.subject, 'one')
     } finally {
       rmSync(folder, { recursive: true })
     }

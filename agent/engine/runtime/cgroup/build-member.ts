@@ -27,8 +27,11 @@ export interface Shortage {
   isFatal: boolean
 }
 
-/** The kernel kills these processes first when memory runs out: see proc_pid_oom_score_adj(5). */
-const oomScoreAdj = 1000
+/**
+ * The kernel kills these processes first when memory runs out: see proc_pid_oom_score_adj(5). A step of many small
+ * processes has to go before the program that runs its build, which can then report the failure.
+ */
+const oomScores = { step: 1000, program: 800 }
 const sigkill = 9
 const controllers = ['cpu', 'memory', 'pids', 'blkio']
 const elsewhere = 'build the image on another host and push it to a registry'
@@ -38,6 +41,7 @@ export class BuildMember implements AsyncDisposable {
   /** What it has run out of, as far as that was noted. */
   lacked: BuildResource | undefined
   isStopped = false
+  private oomScoreAdj = oomScores.step
   private readonly countsAtStart: Record<BuildResource, number>
 
   constructor(
@@ -62,13 +66,14 @@ export class BuildMember implements AsyncDisposable {
         return []
       }
     })
-    if (isGuarded) writes.push(`echo ${oomScoreAdj} >/proc/self/oom_score_adj`)
+    this.oomScoreAdj = oomScores.program
+    if (isGuarded) writes.push(`echo ${this.oomScoreAdj} >/proc/self/oom_score_adj`)
     return writes.map((write) => `{ ${write}; } 2>/dev/null || :\n`).join('')
   }
 
   /** Makes the processes and their future children the first victims of the OOM killer, if the node has tasks. */
   offerToOomKiller(processes = this.listProcesses()): void {
-    if (this.group.isGuarded) for (const process of processes) setOomScoreAdj(process, oomScoreAdj)
+    if (this.group.isGuarded) for (const process of processes) setOomScoreAdj(process, this.oomScoreAdj)
   }
 
   usageOf(resource: BuildResource): number {

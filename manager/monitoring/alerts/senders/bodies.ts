@@ -1,6 +1,7 @@
 import type { AlertChannelKind } from '#model/monitoring/alert.js'
+import type { DeploymentNews } from '#model/monitoring/deployment-report.js'
 import type { Notification, OutgoingAlert } from '../notification.js'
-import { chatText, detailedAlertsMax, plainAlert, titleOf } from '../text.js'
+import { chatText, detailedAlertsMax, plainAlert, plainDeployment, titleOf } from '../text.js'
 
 /** The JSON that is posted to each kind of channel. A mail is plain text. */
 export const jsonBodies: Record<Exclude<AlertChannelKind, 'smtp'>, (notification: Notification) => object> = {
@@ -16,7 +17,7 @@ const isoTime = (ms: number): string => new Date(ms).toISOString()
  * ntfy picks fields with the templates in its URL.
  */
 function webhookBody(notification: Notification): object {
-  const { swarmId, alerts } = notification
+  const { swarmId, alerts, deployment } = notification
   const isFiring = alerts.some(({ status }) => status === 'firing')
   const listed = alerts.slice(0, detailedAlertsMax).map(plainAlert)
   const text = chatText(notification)
@@ -24,7 +25,7 @@ function webhookBody(notification: Notification): object {
     title: titleOf(notification),
     text,
     message: text,
-    status: alerts.length === 0 ? 'heartbeat' : isFiring ? 'firing' : 'resolved',
+    status: deployment ? 'deployment' : alerts.length === 0 ? 'heartbeat' : isFiring ? 'firing' : 'resolved',
     swarm: swarmId,
     alerts: listed.map(({ id, status, code, subject, message, remedy, affected, sinceMs, endedMs }) => ({
       id,
@@ -39,7 +40,22 @@ function webhookBody(notification: Notification): object {
       ...(status === 'resolved' && endedMs !== undefined && { endsAt: isoTime(endedMs) }),
     })),
     truncatedAlerts: alerts.length - listed.length,
+    ...(deployment && { deployment: deploymentJson(plainDeployment(deployment)) }),
   }
+}
+
+function deploymentJson({
+  id,
+  stack,
+  revision,
+  outcome,
+  commit,
+  subject,
+  actor,
+  reason,
+  endedAtMs,
+}: DeploymentNews): object {
+  return { id, stack, revision, outcome, commit, subject, actor, reason, endedAt: isoTime(endedAtMs) }
 }
 
 /** The body of `POST /api/v2/alerts`: `postableAlerts` in Alertmanager's api/v2/openapi.yaml. */

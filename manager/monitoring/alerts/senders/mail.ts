@@ -34,7 +34,7 @@ export async function sendMail(
     })
     // The header keeps out-of-office replies away (RFC 3834).
     const headers = { 'Auto-Submitted': 'auto-generated' }
-    const mail = { from, to, headers, subject: titleOf(notification), text: fullText(notification.alerts) }
+    const mail = { from, to, headers, subject: titleOf(notification), text: fullText(notification) }
     await transport.sendMail(mail)
   }
   await unlessAborted(send(), signal)

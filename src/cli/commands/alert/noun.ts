@@ -23,13 +23,17 @@ const add = verb({
   usage: 'NAME URL|-',
   minArgs: 2,
   flags: {
+    deployments: flag.list('Also send the result of each deployment of this stack, or of a pattern such as "pr-*"', {
+      valueName: 'stack',
+    }),
     every: flag.string('Time between two heartbeats, from 10s to 24h (default 1m)', { valueName: 'duration' }),
     heartbeat: flag.bool('Call the URL regularly while the swarm is up, instead of sending alerts'),
   },
   async run({ context, args: [name = '', given = ''], flags }) {
     const period = flags.every !== undefined && { PeriodSeconds: parsePeriodSeconds(flags.every) }
+    const deployments = flags.deployments.length > 0 && { Deployments: flags.deployments }
     const url = given === '-' ? await readTextStream(context.stdin, 'standard input') : given
-    await context.api.alerts.add({ Name: name, URL: url.trim(), Heartbeat: flags.heartbeat, ...period })
+    await context.api.alerts.add({ Name: name, URL: url.trim(), Heartbeat: flags.heartbeat, ...period, ...deployments })
     context.stdout.write(`${name}\n`)
   },
 })
@@ -40,7 +44,8 @@ function parsePeriodSeconds(text: string): number {
   return Math.round(periodNs / 1e9)
 }
 
-function describeKind({ Kind, PeriodSeconds }: AlertChannelJson): string {
+function describeKind({ Kind, PeriodSeconds, Deployments }: AlertChannelJson): string {
+  if (Deployments) return `${Kind} (deployments of ${Deployments.join(', ')})`
   return PeriodSeconds === undefined ? Kind : `${Kind} (${shortDuration(PeriodSeconds * 1e9)})`
 }
 

@@ -12,7 +12,7 @@ import { applyFlags, followStack, isDetached } from '../../stack/apply.js'
 import { deployStack } from '../../stack/deploy.js'
 import { configText } from '../../stack/config.js'
 import { warnOfFile } from '../../stack/file-warnings.js'
-import { readGitCommit } from '../../stack/git-commit.js'
+import { readGitCommit, readGitSubject } from '../../stack/git-commit.js'
 import { loadStackFile, type StackFile } from '../../stack/load.js'
 
 const composeFile = flag.list(
@@ -125,7 +125,8 @@ async function load(
   // An override is often meant for development, and the file of a directory above for another application.
   if (files.length === 0 && (file.files.length > 1 || file.folder !== process.cwd()))
     context.stderr.write(`Using ${file.files.map((path) => relative(process.cwd(), path)).join(' and ')}\n`)
-  return file
+  const subject = file.commit && (await readGitSubject(file.folder, file.commit, context.environment))
+  return subject ? { ...file, subject } : file
 }
 
 function warn({ stderr }: Context, sentences: readonly string[]): void {

@@ -8,6 +8,7 @@ import { json } from 'node:stream/consumers'
 import type { OutgoingAlert } from '#manager/monitoring/alerts/notification.js'
 import { HostAlertSender } from '#manager/monitoring/alerts/senders/host-sender.js'
 import { greetingName } from '#manager/monitoring/alerts/senders/mail.js'
+import type { DeploymentNews } from '#model/monitoring/deployment-report.js'
 import { execOk } from '#sys/exec.js'
 import { ReceiverServers, startAlertReceivers, type AlertReceivers } from '#test/support/alerts/alert-receivers.js'
 import { eventually } from '#test/support/eventually.js'
@@ -31,16 +32,16 @@ describe('the senders of alerts', function () {
   async function send(
     url: string,
     alerts: OutgoingAlert[],
-    { ca = '', aborter = new AbortController() } = {},
+    { ca = '', aborter = new AbortController(), deployment = undefined as DeploymentNews | undefined } = {},
   ): Promise<void> {
     using sender = new HostAlertSender(
       noProxies,
       ca ? { of: async () => ({ id: '', insecure: false, ca: [ca] }) } : undefined,
     )
-    const channel = { name: 'ops', url, isHeartbeat: alerts.length === 0 }
+    const channel = { name: 'ops', url, isHeartbeat: alerts.length === 0 && !deployment }
     await sender.send(
       channel,
-      { swarmId: 'swarm1', swarmName: 'swarm of h1', timeMs: Date.now(), alerts },
+      { swarmId: 'swarm1', swarmName: 'swarm of h1', timeMs: Date.now(), alerts, deployment },
       aborter.signal,
     )
   }
@@ -121,6 +122,32 @@ describe('the senders of alerts', function () {
       ['host1', 'host1.localdomain', '10.0.0.1', 'host1.example.org'].map((name) => greetingName(name, 'a@b.test')),
       ['b.test', 'b.test', 'b.test', 'host1.example.org'],
     )
+  })
+
+  it("keeps the subject of a deployment's commit as text in ntfy, mail and JSON", async () => {
+    const subject = '<!channel> @everyone {{.swarm}} "x"\r\nBcc: c@d.test'
+    const plain = '‹!channel> @\u200beveryone {{.swarm}} "x" Bcc: c@\u200bd.test'
+    const texts = { id: '1', stack: 'shop', commit: 'a'.repeat(40), actor: 'user anna', reason: 'It broke.' }
+    const deployment: DeploymentNews = { ...texts, subject, revision: 4, outcome: 'failed', endedAtMs: 0 }
+    for (const name of ['ntfy', 'mail'] as const) {
+      await send(receivers[name].url, [], { deployment })
+      await waitFor(name, `FAILED stack shop, revision 4\nCommit aaaaaaa (${plain})\nIt broke.\nBy user anna`)
+    }
+    let body: Record<string, unknown> = {}
+    const server = createHttpServer(async (request, response) => {
+      body = (await json(request)) as typeof body
+      response.end()
+    })
+    await send(`http://${await listen(server)}`, [], { deployment })
+    const { title, status, deployment: sent } = body
+    assert.deepEqual([title, status], ['skep swarm of h1: FAILED stack shop, revision 4', 'deployment'])
+    assert.deepEqual(sent, {
+      ...texts,
+      subject: plain,
+      revision: 4,
+      outcome: 'failed',
+      endedAt: '1970-01-01T00:00:00.000Z',
+    })
   })
 
   it('gives Gotify the title and the message that it requires', async () => {

@@ -1,0 +1,92 @@
+/* What has become of a deployment that has a revision, in sentences without private output. */
+import { listSome } from '#base/list-some.js'
+import { asSentence } from '#base/sentence.js'
+import { isImageFollower } from '#model/images/followed-image.js'
+import { endReport, joinSentences, type DeploymentReport } from '#model/monitoring/deployment-report.js'
+import { withoutOutput } from '#model/monitoring/failure.js'
+import { failureOfRevision } from '#model/monitoring/failure-of.js'
+import { describeRevisionFailure } from '#model/monitoring/failure-text.js'
+import { publicText } from '#model/monitoring/public-text.js'
+import { isJobMode } from '#model/service.js'
+import type { StackEntry, StoredRevision } from '#model/stacks/stack-record.js'
+import { isSameRevision } from './members.js'
+import { entriesOf } from './rules/stack-entries.js'
+import { awaitsRollback } from './rules/undo.js'
+import type { ReadTx, WriteTx } from '../store/store.js'
+
+const namedMax = 5
+
+/** Says what a new revision brings, if its commit does not. */
+export function describePurpose(
+  tx: ReadTx,
+  stack: string,
+  { number, actor, cause, rollbackTo }: StoredRevision,
+): string {
+  if (rollbackTo !== undefined) return `It is a rollback to revision ${rollbackTo}.`
+  const changes = listChanges(tx, stack, number)
+  const image = changes[0]?.service?.task.container?.image
+  if (isImageFollower(actor) && image !== undefined) return `It brings the new image ${image}.`
+  // Docker's client goes on with further services.
+  return cause === 'requests' && changes[0] ? `It began with a change of ${changes[0].name}.` : ''
+}
+
+/** The report after the transaction's change of its stack. It is the same object if there is no news. */
+export function advanceReport(tx: WriteTx & { nowMs: number }, report: DeploymentReport): DeploymentReport {
+  const { nowMs } = tx
+  const stack = tx.get('stack', report.stack)
+  const find = (number: number | undefined): StoredRevision | undefined =>
+    stack?.revisions.find((one) => one.number === number)
+  const own = find(report.revision)
+  const overtaken = stack ? `Revision ${stack.revisions.at(-1)?.number} has followed.` : 'The stack was removed.'
+  if (report.failedAtMs === undefined) {
+    if (own?.outcome === 'running') return report
+    if (own?.outcome === 'completed') return endReport(report, 'completed', asSentence(publicText(own.message)), nowMs)
+    if (!own || own.outcome === 'superseded') return endReport(report, 'superseded', overtaken, nowMs)
+    return advanceReport(tx, { ...report, failedAtMs: nowMs, reason: joinSentences(report.reason, explain(own)) })
+  }
+  const isNewest = own !== undefined && own === stack?.revisions.at(-1)
+  if (isNewest && awaitsRollback(tx, report.stack)) return report
+  const rollback = find(report.rollback)
+  if (rollback?.outcome === 'running') return report
+  // A later deployment has replaced the services in this very transaction.
+  const isOvertaken = (rollback ?? own) === undefined || (rollback ?? own) !== stack?.revisions.at(-1)
+  const stayed = listStayed(isOvertaken ? tx.base : tx, report)
+  const isUndone = rollback ? rollback.outcome === 'completed' : own?.outcome === 'rolled_back'
+  const reason = joinSentences(
+    rollback && describeRollback(rollback),
+    stayed.length > 0 && `The changes to ${listSome(stayed, namedMax)} ${isOvertaken ? 'were' : 'are'} still in place.`,
+    own?.whyNotRolledBack,
+    own?.hasWorked && 'Its tasks run nevertheless.',
+    isOvertaken && overtaken,
+  )
+  return endReport(report, isUndone && stayed.length === 0 ? 'rolled_back' : 'failed', reason, nowMs)
+}
+
+function explain(revision: StoredRevision): string {
+  const failure = failureOfRevision(revision)
+  return asSentence(publicText(failure ? describeRevisionFailure(withoutOutput(failure)) : revision.message))
+}
+
+function describeRollback(rollback: StoredRevision): string {
+  const { outcome, rollbackTo } = rollback
+  if (outcome === 'superseded') return 'Its rollback had begun.'
+  if (outcome !== 'completed') return `Its rollback has failed too. ${explain(rollback)}`
+  return rollbackTo === undefined
+    ? 'The failed updates were rolled back.'
+    : `It was rolled back to revision ${rollbackTo}.`
+}
+
+function listChanges(tx: ReadTx, stack: string, revision: number | undefined): StackEntry[] {
+  return entriesOf(tx, stack).filter(
+    (entry) => entry.kind === 'service' && entry.revision === revision && entry.action !== 'unchanged',
+  )
+}
+
+/** The services that are as the report's revision has made them. Nothing runs of a job without a schedule. */
+function listStayed(tx: ReadTx, { stack, revision }: DeploymentReport): string[] {
+  return listChanges(tx, stack, revision).flatMap(({ name, service: recorded }) => {
+    const present = tx.byName('service', name)
+    if (!present) return recorded ? [] : name
+    return isSameRevision(recorded, present.spec) && (!isJobMode(present.spec.mode) || present.runs) ? name : []
+  })
+}
