@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { sourceLoop } from '#manager/sources/source-loop.js'
+import { defaultUpdateConfig } from '#model/defaults.js'
 import { withImage } from '#model/images/followed-image.js'
 import type { ServiceSpec } from '#model/service.js'
 import { startManagerDaemon } from '#test/support/api/manager-daemon.js'
@@ -8,10 +9,11 @@ import { member } from '../manager/stacks/fixture.js'
 import { runLine } from './support/run-line.js'
 
 const url = 'https://git.example.com/shop.git'
+const slowly = { ...defaultUpdateConfig, monitorNs: 30e9 }
 const admin = { kind: 'socket' } as const
 
 /** The stack `shop` runs the commit c1, with `web` and `api`. Tasks of the images in `failing` fail. */
-async function startShop() {
+async function startShop(web: Partial<ServiceSpec> = {}) {
   const daemon = await startManagerDaemon(1)
   const { host, manager, control } = daemon
   const failing = new Set(['bad'])
@@ -25,7 +27,7 @@ async function startShop() {
     return `${code} ${stdout}${stderr}`
   }
   const push = (commit: string, ...services: ServiceSpec[]): void => git.push(url, commit, () => services)
-  push('c1', member('web', 'web:1'), member('api', 'api:1'))
+  push('c1', member('web', 'web:1', web), member('api', 'api:1'))
   assert.match(await skep(`stack follow -q shop ${url}`), /^0 [^]*up to date with commit c1 \(Subject of c1\)/)
   return {
     ...daemon,
@@ -44,8 +46,8 @@ describe('skep stack sync, source and ls', function () {
   this.timeout(60_000)
 
   it('wait for the rollback of a commit, name the commit that runs, and advise nothing that holds the stack', async () => {
-    await using shop = await startShop()
-    shop.push('c2', member('web', 'bad'), member('api', 'api:2'))
+    await using shop = await startShop({ update: slowly, rollback: slowly })
+    shop.push('c2', member('web', 'bad'), member('api', 'api:1'))
     const report = await shop.skep('stack sync -q shop')
     assert.match(report, /^1 [^]*Commit c2 \(Subject of c2\) was rolled back\.\nweb /)
     assert.match(report, /\nStack shop runs commit c1 \(Subject of c1\)\.\nPush a fix, or try it again/)
