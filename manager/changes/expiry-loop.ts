@@ -11,7 +11,7 @@ import { lifetimeMinMs, type StackLifetime } from '#model/stacks/stack-lifetime.
 import type { VolumeRemoval } from '#model/stacks/stack.js'
 import type { ChangeDeps } from '../control/deps.js'
 import { expiryOf, isExpirySuspended, listLifetimeChanges } from '../stacks/lifetime.js'
-import { membersOf } from '../stacks/members.js'
+import { membersOf } from '../stacks/rules/members.js'
 import { changeBytesMax } from '../stacks/record.js'
 import { sourceOf } from '../stacks/rules/source.js'
 import { updateStackRow } from '../stacks/rules/stack-row.js'

@@ -24,7 +24,7 @@ import { volumeHomeFilter } from '../scheduler/filters/volume-home.js'
 import { NodeSet } from '../scheduler/node-set.js'
 import { defaultFilters, Pipeline } from '../scheduler/pipeline.js'
 import { confirm, place } from '../scheduler/place.js'
-import { routeDifferences, specDifferences } from '../specs/spec-differences.js'
+import { routeDifferences, specDifferences } from '#model/services/spec-differences.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
 

@@ -6,7 +6,7 @@ import { FailureAction, type Service, type ServiceSpec } from '#model/service.js
 import type { ChangePlan, PlannedChange } from '#model/stacks/change-plan.js'
 import { buildInputsLabel } from '#model/stacks/stack-source.js'
 import { isMigration } from '../orchestrator/rules/migrations.js'
-import { membersOf } from '../stacks/members.js'
+import { membersOf } from '../stacks/rules/members.js'
 import { objectsAt } from '../stacks/rules/stack-entries.js'
 import type { FailedRevision } from '../stacks/rules/undo.js'
 import type { ReadTx } from '../store/store.js'

@@ -21,7 +21,7 @@ import { planRebalance, requestRebalance } from '../activities/balance/requests.
 import { createOneOff, renewOneOff } from '../activities/one-offs/requests.js'
 import { holdsSchedules, setScheduleHold } from '../activities/rules/schedule-hold.js'
 import { planDrain } from '../data/moves/plan.js'
-import { withOutages } from '../sources/outages.js'
+import { withOutages } from './outages.js'
 import { changeSource, getSource, removeSource, syncSource } from '../sources/requests.js'
 import { describeRevision, describeStack, listStacks } from '../stacks/history.js'
 import { setHold } from '../stacks/holds.js'

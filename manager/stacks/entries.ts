@@ -1,8 +1,8 @@
 import type { Service, ServiceSpec } from '#model/service.js'
 import type { StackEntry } from '#model/stacks/stack-record.js'
-import { isSameRevision, membersOf, toComparable } from './members.js'
+import { isSameRevision, membersOf, toComparable } from './rules/members.js'
 import { entryId, objectsAt } from './rules/stack-entries.js'
-import { routeDifferences, specDifferences } from '../specs/spec-differences.js'
+import { routeDifferences, specDifferences } from '#model/services/spec-differences.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 

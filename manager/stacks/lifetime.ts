@@ -1,7 +1,5 @@
 import { StatusError } from '#base/errors.js'
-import { listSome } from '#base/list-some.js'
 import type { Actor } from '#model/access/actor.js'
-import { grantCommand } from '#model/access/grant.js'
 import { matchesStack } from '#model/access/user.js'
 import {
   formatLifetime,
@@ -10,7 +8,7 @@ import {
   type Lifetime,
   type StackLifetime,
 } from '#model/stacks/stack-lifetime.js'
-import { stackOf } from './members.js'
+import { listStacksWithServices } from './rules/members.js'
 import { updateStackRow } from './rules/stack-row.js'
 import { holdsSchedules } from '../activities/rules/schedule-hold.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
@@ -70,10 +68,6 @@ export function listLifetimeChanges(tx: ReadTx, nowMs: number): [stack: string, 
   })
 }
 
-function listStacksWithServices(tx: ReadTx): Set<string> {
-  return new Set(tx.list('service').flatMap((service) => stackOf(service) ?? []))
-}
-
 /** After a suspension, the stack gets its whole lifetime again. Volumes that an expiry had yet to remove then stay. */
 export function restartLifetime(tx: WriteTx, stack: string, nowMs: number): void {
   const old = tx.get('stackGrants', stack)?.lifetime
@@ -96,25 +90,6 @@ export function relaxLifetimes(tx: WriteTx): void {
     if (durationMs !== old.durationMs || removesVolumes !== old.removesVolumes)
       updateStackRow(tx, id, { lifetime: { ...old, durationMs, removesVolumes, expiresAtMs } })
   }
-}
-
-/**
- * Why a grant `--max-stacks` leaves no room for this stack. Undefined if there is room, or the stack has services. A stack
- * takes its place when it begins to follow a repository, even if it never gets a commit.
- */
-export function explainStackLimit(tx: ReadTx, stack: string): string | undefined {
-  for (const { id: pattern, grants } of tx.list('stackGrants')) {
-    const limit = grants.find(({ kind }) => kind === 'max-stacks')
-    if (!limit || !matchesStack(pattern, stack)) continue
-    const stacks = listStacksWithServices(tx)
-    // 0.4.0 let any number of stacks follow. Those that are still waiting must not block each other.
-    const following = tx.get('stackSource', stack) ? [] : tx.list('stackSource').map(({ id }) => id)
-    const present = [...new Set([...stacks, ...following])].filter((name) => matchesStack(pattern, name)).sort()
-    if (stacks.has(stack) || present.length < Number(limit.value)) continue
-    const raise = grantCommand(pattern, [{ kind: 'max-stacks', value: String(present.length + 1) }])
-    return `stack ${stack} cannot be created, because ${pattern} has reached its limit of ${limit.value} (${listSome(present)}). Remove one with "skep stack rm", or have an admin run: ${raise}`
-  }
-  return undefined
 }
 
 /** Undefined if the grants let the stack live for ever. Its name beats all patterns, and the longer pattern the shorter. */

@@ -1,6 +1,6 @@
 import { protectedError } from '#model/access/protection.js'
 import type { KeptObjectJson } from '#model/stacks/stack.js'
-import { membersOf } from './members.js'
+import { membersOf } from './rules/members.js'
 import { fileObjectKinds, isFromStackFile } from './rules/file-objects.js'
 import { findBackupOpenedBy } from '../data/rules/recorded-backups.js'
 import type { ReadTx } from '../store/store.js'

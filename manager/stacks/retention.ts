@@ -6,7 +6,7 @@ import { isUnschedulable } from '#model/monitoring/failure.js'
 import { failureOfRevision } from '#model/monitoring/failure-of.js'
 import { listFailedDigests, sourceOf } from './rules/source.js'
 import { entriesOf } from './rules/stack-entries.js'
-import { findBase, listKnownRevisions } from './running.js'
+import { findBase, listKnownRevisions } from './rules/running.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 
 export function historyLimitOf(tx: ReadTx): number {

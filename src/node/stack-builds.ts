@@ -1,5 +1,5 @@
 /** Rules for the images that deployments of stacks build. Several stacks may build the same name. */
-import { membersOf } from '#manager/stacks/members.js'
+import { membersOf } from '#manager/stacks/rules/members.js'
 import type { ReadTx } from '#manager/store/store.js'
 import {
   isSameImageName,

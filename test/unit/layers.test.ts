@@ -148,6 +148,7 @@ const layers: Record<string, readonly string[]> = {
     'manager/activities/balance',
     'manager/data',
     'manager/monitoring/alerts',
+    'manager/monitoring/problems',
     'manager/history',
     'manager/users',
   ],

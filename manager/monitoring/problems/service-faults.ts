@@ -29,7 +29,7 @@ import {
 } from '#model/monitoring/failure-of.js'
 import { isHelperJob } from '#model/jobs/helper-job.js'
 import { sourceOf } from '../../stacks/rules/source.js'
-import { explainRevision } from '../../stacks/source-summary.js'
+import { explainRevision } from '../../stacks/rules/source-summary.js'
 import type { ReadTx } from '../../store/store.js'
 import { searchRemedy, taskFaults, turnWaitMaxMs, type ServiceFacts, type ServiceFault } from './task-faults.js'
 

@@ -4,7 +4,7 @@ import { describeCommit, retryRemedy } from '#model/stacks/source-text.js'
 import { isGitFollower, type StackSource } from '#model/stacks/stack-source.js'
 import { holdOf } from '../../stacks/rules/hold.js'
 import { judgeApplied } from '../../stacks/rules/source.js'
-import { explainHead } from '../../stacks/source-summary.js'
+import { explainHead } from '../../stacks/rules/source-summary.js'
 import type { ReadTx } from '../../store/store.js'
 import { deploymentFault } from './service-faults.js'
 

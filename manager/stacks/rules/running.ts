@@ -5,10 +5,10 @@ import type { RunningCommit, ServiceDifference } from '#model/stacks/running-com
 import type { StackEntry, StoredRevision } from '#model/stacks/stack-record.js'
 import { isGitFollower, type StackSource } from '#model/stacks/stack-source.js'
 import { isSameRevision, membersOf, toComparable } from './members.js'
-import { isFromStackFile } from './rules/file-objects.js'
-import { objectsAt } from './rules/stack-entries.js'
-import { specDifferences } from '../specs/spec-differences.js'
-import type { ReadTx } from '../store/store.js'
+import { isFromStackFile } from './file-objects.js'
+import { objectsAt } from './stack-entries.js'
+import { specDifferences } from '#model/services/spec-differences.js'
+import type { ReadTx } from '../../store/store.js'
 
 /** Undefined until a deployment of the stack has worked. */
 export function findRunning(tx: ReadTx, source: StackSource): RunningCommit | undefined {

@@ -10,10 +10,10 @@ import { runningBuildOf } from '#model/stacks/source-build.js'
 import type { StoredRevision } from '#model/stacks/stack-record.js'
 import type { SourceHead, SourceState, SourceSummary, StackSource } from '#model/stacks/stack-source.js'
 import { membersOf } from './members.js'
-import { judgeApplied } from './rules/source.js'
-import { awaitsRollback } from './rules/undo.js'
+import { judgeApplied } from './source.js'
+import { awaitsRollback } from './undo.js'
 import { findRunning } from './running.js'
-import type { ReadTx } from '../store/store.js'
+import type { ReadTx } from '../../store/store.js'
 
 const namedMax = 10
 

@@ -1,9 +1,9 @@
 import { own } from '#base/own.js'
-import { deepEqual } from '#model/schema/equality.js'
-import { httpLabel, httpRoutesOf, routeAddress, type HttpRoute } from '#model/http/http-route.js'
-import { buildInputsLabel } from '#model/stacks/stack-source.js'
-import { pinnedIdsOf, withPinnedImage } from '#model/images/pinned-image.js'
-import { serviceSpec, type PortConfig, type ServiceSpec } from '#model/service.js'
+import { deepEqual } from '../schema/equality.js'
+import { httpLabel, httpRoutesOf, routeAddress, type HttpRoute } from '../http/http-route.js'
+import { buildInputsLabel } from '../stacks/stack-source.js'
+import { pinnedIdsOf, withPinnedImage } from '../images/pinned-image.js'
+import { serviceSpec, type PortConfig, type ServiceSpec } from '../service.js'
 
 type Fields = Record<string, unknown>
 

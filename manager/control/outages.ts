@@ -2,7 +2,7 @@ import type { SourceDetails } from '#model/stacks/source-requests.js'
 import { problemKindOf, type ProblemCode } from '#model/monitoring/problem-codes.js'
 import { publicText } from '#model/monitoring/public-text.js'
 import { judgeService } from '../monitoring/problems/judge.js'
-import { membersOf } from '../stacks/members.js'
+import { membersOf } from '../stacks/rules/members.js'
 import type { ReadTx } from '../store/store.js'
 
 const outageCodes: readonly ProblemCode[] = ['service-down', 'service-restarting']

@@ -2,9 +2,9 @@ import { isEarlierVersion } from '#model/services/file-version.js'
 import { isHelperJob } from '#model/jobs/helper-job.js'
 import type { StackEntry } from '#model/stacks/stack-record.js'
 import { stackLabel } from '#model/stacks/stack.js'
-import type { ReadTx, Tables } from '../store/store.js'
+import type { ReadTx, Tables } from '../../store/store.js'
 
-export { isSameRevision, toComparable } from './rules/same-revision.js'
+export { isSameRevision, toComparable } from './same-revision.js'
 
 export type MemberKind = StackEntry['kind']
 export type Member = Tables[MemberKind]
@@ -24,4 +24,8 @@ export function stackOf(object: Member | undefined): string | undefined {
 /** The objects of one kind that a stack owns now. */
 export function membersOf<K extends MemberKind>(tx: ReadTx, stack: string, kind: K): Tables[K][] {
   return tx.list(kind).filter((object) => stackOf(object) === stack)
+}
+
+export function listStacksWithServices(tx: ReadTx): Set<string> {
+  return new Set(tx.list('service').flatMap((service) => stackOf(service) ?? []))
 }
