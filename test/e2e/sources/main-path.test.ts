@@ -161,7 +161,7 @@ describe('the main path of following a git repository', function () {
       received.push((await json(request)) as (typeof received)[number])
       response.end()
     })
-    using _server = { [Symbol.dispose]: () => void server.close().closeAllConnections() }
+    using _server = { [Symbol.dispose]: () => server.close().closeAllConnections() }
     await once(
       inNetns(host.netns, () => server.listen(8099)),
       'listening',
