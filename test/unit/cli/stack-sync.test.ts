@@ -1,6 +1,5 @@
 import { strict as assert } from 'node:assert'
 import { sourceLoop } from '#manager/sources/source-loop.js'
-import { defaultUpdateConfig } from '#model/defaults.js'
 import { withImage } from '#model/images/followed-image.js'
 import type { ServiceSpec } from '#model/service.js'
 import { startManagerDaemon } from '#test/support/api/manager-daemon.js'
@@ -9,11 +8,10 @@ import { member } from '../manager/stacks/fixture.js'
 import { runLine } from './support/run-line.js'
 
 const url = 'https://git.example.com/shop.git'
-const slowly = { ...defaultUpdateConfig, monitorNs: 30e9 }
 const admin = { kind: 'socket' } as const
 
 /** The stack `shop` runs the commit c1, with `web` and `api`. Tasks of the images in `failing` fail. */
-async function startShop(web: Partial<ServiceSpec> = {}) {
+async function startShop() {
   const daemon = await startManagerDaemon(1)
   const { host, manager, control } = daemon
   const failing = new Set(['bad'])
@@ -27,7 +25,7 @@ async function startShop(web: Partial<ServiceSpec> = {}) {
     return `${code} ${stdout}${stderr}`
   }
   const push = (commit: string, ...services: ServiceSpec[]): void => git.push(url, commit, () => services)
-  push('c1', member('web', 'web:1', web), member('api', 'api:1'))
+  push('c1', member('web', 'web:1'), member('api', 'api:1'))
   assert.match(await skep(`stack follow -q shop ${url}`), /^0 [^]*up to date with commit c1 \(Subject of c1\)/)
   return {
     ...daemon,
@@ -46,13 +44,20 @@ describe('skep stack sync, source and ls', function () {
   this.timeout(60_000)
 
   it('wait for the rollback of a commit, name the commit that runs, and advise nothing that holds the stack', async () => {
-    await using shop = await startShop({ update: slowly, rollback: slowly })
+    await using shop = await startShop()
     shop.push('c2', member('web', 'bad'), member('api', 'api:1'))
     const report = await shop.skep('stack sync -q shop')
     assert.match(report, /^1 [^]*Commit c2 \(Subject of c2\) was rolled back\.\nweb /)
     assert.match(report, /\nStack shop runs commit c1 \(Subject of c1\)\.\nPush a fix, or try it again/)
     assert.doesNotMatch(report, /service (rollback|update)/)
-    assert.equal((await shop.control.getStack('shop')).revisions.at(-1)?.outcome, 'completed')
+    // The swarm's time passes too fast under a command to catch a real rollback halfway.
+    const { getSource } = shop.control
+    let reads = 0
+    shop.control.getSource = async (...args) => {
+      const source = await getSource(...args)
+      return { ...source, summary: { ...source.summary, isRollingBack: ++reads < 5 } }
+    }
+    assert.deepEqual([(await shop.skep('stack sync -q shop')).slice(0, 11), reads], ['1 Commit c2', 5])
     assert.match(await shop.skep('stack source shop'), /Running: +c1 .*\nNewest: +c2 .*\nState: +rolled back\n/)
     assert.equal(await shop.skep('stack ls --format {{.Commit}}'), '0 c1\n')
   })

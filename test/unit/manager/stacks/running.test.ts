@@ -106,6 +106,20 @@ describe('what a followed stack runs', function () {
     assert.deepEqual(await shop.whatRuns(), ['Subject of c1'])
   })
 
+  it('is said to be rolling back until the rollback has its verdict', async () => {
+    await using shop = await startShop()
+    await shop.deployCommit('c1', [member('web', 'web:1')])
+    await shop.commit('c2', [member('web', 'bad')])
+    await shop.control.syncSource({ stack: 'shop', force: false }, admin)
+    const seen = new Set<string>()
+    for (let second = 0; second < 30; second++) {
+      await shop.manager.pass(1_000, 1_000)
+      const { state, isRollingBack = false } = (await shop.control.getSource('shop', admin)).summary
+      if (state === 'rolled back') seen.add(`${shop.outcomes()?.at(-1)} ${isRollingBack}`)
+    }
+    assert.deepEqual([...seen], ['3 rollback running true', '3 rollback completed false'])
+  })
+
   it('has parts of a failed commit after a partial rollback, which its problem names', async () => {
     await using shop = await startShop()
     const db = (image: string): ServiceSpec => member('db', image, {}, { mounts })
@@ -127,7 +141,10 @@ describe('what a followed stack runs', function () {
     shop.git.before = (step) => (step === 'build' ? Promise.reject(invalid('line 3: PASSWORD=private')) : undefined)
     await shop.deployCommit('c1', [member('web', 'web:1')])
     const shown = JSON.stringify([await shop.control.getStack('shop'), shop.sourceFaults()])
-    assert.match(shop.sourceFaults(), /Commit c1 \(Subject of c1\) of stack shop cannot be deployed\. The swarm has refused/)
+    assert.match(
+      shop.sourceFaults(),
+      /Commit c1 \(Subject of c1\) of stack shop cannot be deployed\. The swarm has refused/,
+    )
     assert.deepEqual([await shop.whatRuns(), shown.includes('private')], [[], false])
   })
 })
