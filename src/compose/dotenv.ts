@@ -27,7 +27,8 @@ const escaped: Readonly<Record<string, string>> = {
  * `NAME=value` or `NAME: value`, quotes over several lines, `$` for variables except in single quotes. A name alone takes
  * its value from `lookup`. Throws `invalid` with the file and the line.
  */
-export function parseEnvFile(text: string, file: string, lookup: Lookup, into: Map<string, string>): void {
+export function parseEnvFile(saved: string, file: string, lookup: Lookup, into: Map<string, string>): void {
+  const text = withLineFeeds(saved)
   const valueOf = limitedLookup((name) => lookup(name) ?? into.get(name))
   let at = 0
   const take = (pattern: RegExp): RegExpExecArray | null => {
@@ -83,16 +84,19 @@ export function parseEnvFile(text: string, file: string, lookup: Lookup, into: M
   }
 }
 
-/** Compose ends a line only at LF, so a first comment or value takes in all of such a file. */
-export function checkLineEnds(text: string, file: string, warn: ((sentence: string) => void) | undefined): string {
-  if (/\r[^\r\n]/.test(text) && !text.trimEnd().includes('\n'))
-    warn?.(`${file} ends its lines with CR alone, so its variables are not read. Save it with LF or CRLF`)
-  return text
+/** Converts a file whose first line ends with CR alone. In any other file, a CR within a value is a part of it. */
+export function withLineFeeds(text: string): string {
+  const [opening = '', quote] = /^[^\r\n#=:]*[=:][ \t]*(["'])/.exec(text) ?? []
+  const afterQuotes = quote === undefined ? 0 : closingQuote(text, opening.length, quote) + 1
+  const [lineEnd] = /\r*\n|\r/.exec(text.slice(afterQuotes)) ?? []
+  return lineEnd === '\r' ? text.replace(/\r\n?/g, '\n') : text
 }
 
 /** Adds `NAME=value` lines as they are: the format `raw`. */
 export function parseRawEnvFile(text: string, lookup: Lookup, into: Map<string, string>): void {
-  for (const line of text.split(/\r?\n/).map((one) => one.trimStart())) {
+  for (const line of withLineFeeds(text)
+    .split(/\r?\n/)
+    .map((one) => one.trimStart())) {
     if (line === '' || line.startsWith('#')) continue
     const at = line.indexOf('=')
     const value = at < 0 ? lookup(line) : line.slice(at + 1)

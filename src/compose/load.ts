@@ -3,7 +3,7 @@ import { own } from '#base/own.js'
 import { readTextFile } from '#sys/read-text.js'
 import { dirname, relative, resolve } from 'node:path'
 import { errnoOf, invalid, messageOf } from '#base/errors.js'
-import { checkLineEnds, parseEnvFile } from './dotenv.js'
+import { parseEnvFile } from './dotenv.js'
 import type { Lookup } from './interpolate.js'
 import { Reader } from './reader.js'
 import { composeFile, service as serviceShape, type ComposeFile, type Service } from './specification.js'
@@ -30,8 +30,6 @@ export interface LoadSettings {
   remote?: (path: string) => Promise<string | undefined>
   /** Called once for each variable that is used and not set. */
   onMissing: (name: string) => void
-  /** May get the same sentence several times. */
-  warn?: ((sentence: string) => void) | undefined
   /** Called for each relative path, with the absolute one that it becomes. */
   onRelativePath?: (written: string, absolute: string) => void
 }
@@ -145,7 +143,6 @@ export class ComposeLoader {
       envFiles === undefined
         ? defaultEnvFile(folder)
         : envFiles.filter((one) => one !== '/dev/null').map((one) => resolve(where.folder, one)),
-      this.settings.warn,
     )
     for (const [name, value] of environment) this.included.set(name, value)
     return this.merge(files, { folder, environment }, includedBy)
@@ -240,13 +237,9 @@ export function defaultEnvFile(folder: string): string[] {
 }
 
 /** The environment with the variables of files. Variables that are set already have priority. */
-export function withEnvFiles(
-  environment: Environment,
-  files: readonly string[],
-  warn: LoadSettings['warn'],
-): Environment {
+export function withEnvFiles(environment: Environment, files: readonly string[]): Environment {
   const found = new Map<string, string>()
   const lookup: Lookup = (name) => environment.get(name)
-  for (const file of files) parseEnvFile(checkLineEnds(readText(file), file, warn), file, lookup, found)
+  for (const file of files) parseEnvFile(readText(file), file, lookup, found)
   return new Map([...found, ...environment])
 }

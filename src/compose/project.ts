@@ -89,7 +89,7 @@ export async function loadProject(options: ProjectOptions): Promise<Project> {
   const runnable = options.runsJobs === true ? withJobs(project, options.services ?? []) : project
   const chosen = options.services?.length ? selectServices(runnable, options.services) : project
   const selected = options.allResources === true ? chosen : withUsedResources(chosen)
-  return options.resolveFiles === false ? selected : resolveServiceFiles(selected, options.warn)
+  return options.resolveFiles === false ? selected : resolveServiceFiles(selected)
 }
 
 /** The Compose files, their directory, and the variables they are read with. */
@@ -99,8 +99,7 @@ export function findComposeFiles({
   files,
   folder,
   envFiles,
-  warn,
-}: Pick<ProjectOptions, 'cwd' | 'environment' | 'files' | 'folder' | 'envFiles' | 'warn'>): Found {
+}: Pick<ProjectOptions, 'cwd' | 'environment' | 'files' | 'folder' | 'envFiles'>): Found {
   const own: Environment = new Map(
     Object.entries(given).flatMap(([name, value]): [string, string][] => (value === undefined ? [] : [[name, value]])),
   )
@@ -116,7 +115,6 @@ export function findComposeFiles({
         : parseBool(own.get('COMPOSE_DISABLE_ENV_FILE') ?? '') === true
           ? []
           : defaultEnvFile(base),
-      warn,
     )
   const asked = absolute(files)
   // COMPOSE_FILE may stand in the .env file of the current directory.

@@ -1,19 +1,16 @@
 import { existsSync } from 'node:fs'
 import { invalid } from '#base/errors.js'
-import { checkLineEnds, parseEnvFile, parseRawEnvFile } from './dotenv.js'
-import { readText, type Environment, type LoadSettings } from './load.js'
+import { parseEnvFile, parseRawEnvFile } from './dotenv.js'
+import { readText, type Environment } from './load.js'
 import type { Project } from './project.js'
 import type { Service } from './specification.js'
 
 /** The project with the contents of each service's `env_file` and `label_file`. Its own keys have priority. */
-export function resolveServiceFiles(project: Project, warn?: LoadSettings['warn']): Project {
+export function resolveServiceFiles(project: Project): Project {
   return {
     ...project,
     services: Object.fromEntries(
-      Object.entries(project.services).map(([name, service]) => [
-        name,
-        withServiceFiles(service, project.environment, warn),
-      ]),
+      Object.entries(project.services).map(([name, service]) => [name, withServiceFiles(service, project.environment)]),
     ),
   }
 }
@@ -30,7 +27,6 @@ const refuseIfRequired: MissingEnvFile = (path, isRequired) => {
 export function withServiceFiles(
   { env_file: envFiles = [], label_file: labelFiles = [], ...service }: Service,
   environment: Environment,
-  warn?: LoadSettings['warn'],
   missingEnvFile = refuseIfRequired,
 ): Service {
   const own = service.environment ?? {}
@@ -41,7 +37,7 @@ export function withServiceFiles(
       continue
     }
     const lookup = (name: string): string | undefined => environment.get(name) ?? own[name] ?? undefined
-    const text = checkLineEnds(readText(path), path, warn)
+    const text = readText(path)
     if (format === 'raw') parseRawEnvFile(text, lookup, found)
     else if (format === undefined || format === '') parseEnvFile(text, path, lookup, found)
     else throw invalid(`unsupported env_file format ${JSON.stringify(format)} for ${path}: use raw, or none`)

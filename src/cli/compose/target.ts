@@ -26,7 +26,6 @@ export async function projectOf(
   const folder = flags['project-directory']
   const name = flags['project-name']
   const remote = remoteFiles(context)
-  const warnings = new Set<string>()
   const project = await loadProject({
     cwd: process.cwd(),
     environment,
@@ -43,10 +42,8 @@ export async function projectOf(
     resolvePaths: true,
     stdin: () => readTextStream(stdin, 'standard input'),
     onMissing: (variable) => stderr.write(`The "${variable}" variable is not set. Defaulting to a blank string.\n`),
-    warn: (sentence) => warnings.add(sentence),
     ...options,
   })
-  for (const sentence of warnings) stderr.write(`WARNING: ${sentence}\n`)
   if (warnsOfClusterKeys) for (const sentence of clusterOnlyKeys(project)) stderr.write(`WARNING: ${sentence}\n`)
   const isCompatible = flags.compatibility || isOn(environment, 'COMPOSE_COMPATIBILITY')
   return isCompatible ? { ...project, separator: '_' } : project

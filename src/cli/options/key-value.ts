@@ -1,4 +1,5 @@
 import { errnoOf, invalid, messageOf } from '#base/errors.js'
+import { withLineFeeds } from '#compose/dotenv.js'
 import { readTextFile } from '#sys/read-text.js'
 
 /** Parses `a=b`, and `a` with an empty value. */
@@ -45,7 +46,7 @@ export function linesOfFiles(paths: readonly string[]): string[] {
         thrown,
       )
     }
-    return text
+    return withLineFeeds(text)
       .split(/\r?\n/)
       .map((line) => line.trimStart())
       .filter((line) => line !== '' && !line.startsWith('#'))

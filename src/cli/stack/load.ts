@@ -26,7 +26,7 @@ export interface StackFile extends ComposeFile {
   subject?: string
   /** As they were written, by the absolute paths that they have become. */
   relativePaths: ReadonlyMap<string, string>
-  /** About the files that were read. */
+  /** About the files of a repository's checkout. */
   warnings: readonly string[]
   /** Services that are left out, because their profiles are not active. */
   inactive: readonly string[]
@@ -34,7 +34,7 @@ export interface StackFile extends ComposeFile {
   disabled: Record<string, Service>
 }
 
-export interface StackOptions extends Omit<LoadSettings, 'warn' | 'onRelativePath'> {
+export interface StackOptions extends Omit<LoadSettings, 'onRelativePath'> {
   environment: Readonly<Record<string, string | undefined>>
   /** The name of the stack, if it is known before the files are read. They see it as the name of a project. */
   stack?: string | undefined
@@ -51,9 +51,8 @@ export interface StackOptions extends Omit<LoadSettings, 'warn' | 'onRelativePat
  * `invalid` with the file and line of each mistake.
  */
 export async function loadStackFile(files: readonly string[], options: StackOptions): Promise<StackFile> {
-  const [warnings, relativePaths] = [new Set<string>(), new Map<string, string>()]
-  const warn = (sentence: string): void => void warnings.add(sentence)
-  const { folder, files: absolute, environment: found } = findComposeFiles({ envFiles: [], ...options, files, warn })
+  const relativePaths = new Map<string, string>()
+  const { folder, files: absolute, environment: found } = findComposeFiles({ envFiles: [], ...options, files })
   if (absolute.length === 0) throw invalid('specify a Compose file (with --compose-file)')
   const { stack } = options
   // A file from standard input may come from anywhere.
@@ -63,7 +62,6 @@ export async function loadStackFile(files: readonly string[], options: StackOpti
     if (value !== undefined && !environment.has(name)) environment.set(name, value)
   const loader = new ComposeLoader({
     ...options,
-    warn,
     onRelativePath: (written, path) => relativePaths.set(path, written),
   })
   const { services = {}, jobs, ...file } = await loader.load(absolute, { folder, environment })
@@ -82,10 +80,7 @@ export async function loadStackFile(files: readonly string[], options: StackOpti
     services: Object.fromEntries(
       all
         .filter(([, service]) => hasProfile(service, active))
-        .map(([name, service]) => [
-          name,
-          withServiceFiles(service, environment, warn, options.missingEnvFile?.(folder)),
-        ]),
+        .map(([name, service]) => [name, withServiceFiles(service, environment, options.missingEnvFile?.(folder))]),
     ),
     environment,
     locations: loader.locations,
@@ -93,7 +88,7 @@ export async function loadStackFile(files: readonly string[], options: StackOpti
     folder,
     ...(commit !== undefined && { commit }),
     relativePaths,
-    warnings: [...warnings],
+    warnings: [],
     inactive: all.flatMap(([name, service]) => (hasProfile(service, active) ? [] : [name])),
     disabled: Object.fromEntries(all.filter(([, service]) => !hasProfile(service, active))),
   }

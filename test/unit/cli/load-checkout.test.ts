@@ -98,13 +98,22 @@ describe('the Compose file of a checkout', () => {
       writeWeb(web)
       return (await load({ KEY: 'stored' })).warnings.join()
     }
-    write({ 'old.env': '# comment\rA=1\r', 'windows.env': '# comment\r\nA=1\r\n' })
-    assert.match(await warningsOf({ env_file: 'old.env' }), /old\.env ends its lines with CR alone/)
     assert.match(await warningsOf({ env_file: [{ path: '.env', required: false }] }), /for an optional \.env/)
     assert.match(await warningsOf({ volumes: ['../data:/data'] }), /mounts \.\.\/data, which leads out/)
-    assert.equal(await warningsOf({ env_file: 'windows.env', volumes: ['/data:/data'] }), '')
-    write({ '.env': '# comment\rA=1' })
-    assert.match(await warningsOf({}), /\.env ends its lines with CR alone/)
+    assert.equal(await warningsOf({ volumes: ['/data:/data'] }), '')
+  })
+
+  it('reads an env file with any line ending, and keeps a quoted CR in a file with LF', async () => {
+    const read = async (text: string, format = ''): Promise<unknown> => {
+      write({ 'web.env': text })
+      writeWeb({ env_file: [{ path: 'web.env', format }] })
+      return { ...(await load({})).services['web']?.environment }
+    }
+    for (const end of ['\n', '\r\n', '\r'])
+      for (const format of ['', 'raw'])
+        assert.deepEqual(await read(["# Ann's", 'A=1', '', 'B=2'].join(end), format), { A: '1', B: '2' })
+    assert.deepEqual(await read('A="x\ry"\rB=2\rC=3\nD=4\n'), { A: 'x\ny', B: '2', C: '3', D: '4' })
+    assert.deepEqual(await read('A="x\rB=y"\n'), { A: 'x\rB=y' })
   })
 
   it('makes a secret of a stored variable', async () => {

@@ -1,6 +1,6 @@
 import { conflict, invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
-import { checkLineEnds, parseEnvFile } from '#compose/dotenv.js'
+import { parseEnvFile } from '#compose/dotenv.js'
 import { checkoutVerb, type CheckoutOrder } from '#model/stacks/checkout.js'
 import { findHostKeys } from '#model/stacks/host-keys.js'
 import { parseRepositoryAddress } from '#model/stacks/repository-address.js'
@@ -176,12 +176,14 @@ function readVariables(
   items: readonly string[],
 ): Record<string, string> {
   const variables = new Map<string, string>()
-  const warn = (sentence: string): void => void stderr.write(`WARNING: ${sentence}\n`)
   const lookup = (name: string): string | undefined => {
-    if (name === commitVariable) warn(`a stored value does not follow ${name}. Use that in the Compose file instead`)
+    if (name === commitVariable)
+      stderr.write(
+        `WARNING: a stored value cannot use ${name}, because it is read now. Use ${name} in the Compose file\n`,
+      )
     return environment[name]
   }
-  for (const file of files) parseEnvFile(checkLineEnds(readTextFile(file), file, warn), file, lookup, variables)
+  for (const file of files) parseEnvFile(readTextFile(file), file, lookup, variables)
   for (const item of items) {
     const [name = ''] = item.split('=', 1)
     const value = name === item ? environment[name] : item.slice(name.length + 1)
