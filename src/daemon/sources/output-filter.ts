@@ -23,7 +23,7 @@ export class OutputFilter {
     private readonly request: Pick<CheckoutRequest, 'stack' | 'settings'>,
     private readonly root: string,
   ) {
-    this.secrets = listSecrets(request)
+    this.secrets = listSecrets(request.settings)
     this.secretLengthMax = this.secrets.reduce((longest, { text }) => Math.max(longest, text.length), 0)
   }
 
@@ -67,13 +67,24 @@ export class OutputFilter {
   /** Positions count from `origin`. */
   private findSpans(line: string, { text, shown, isWord }: Secret, origin: number) {
     const spans: { start: number; end: number; shown: string }[] = []
-    for (let at = line.indexOf(text); at >= 0; at = line.indexOf(text, at + text.length))
+    for (let at = line.indexOf(text); at >= 0; at = line.indexOf(text, at + text.length)) {
+      if (this.isInStackName(line, at, text)) continue
       if (!isWord || this.standsAlone(line.slice(0, at), text, line.slice(at + text.length)))
         spans.push({ start: at - origin, end: at - origin + text.length, shown })
+    }
     return spans
   }
 
-  /** `1` does not in `x1`, `[1/3]` or `1.5`, `-` does not in `---`, and `web` does not in the image name `STACK-web`. */
+  /** The reader knows the stack's name, and needs it in the commands that messages suggest. */
+  private isInStackName(line: string, at: number, text: string): boolean {
+    const { stack } = this.request
+    return (
+      stack.includes(text) &&
+      line.slice(Math.max(0, at + text.length - stack.length), at + stack.length).includes(stack)
+    )
+  }
+
+  /** False for `1` in `x1`, `[1/3]` or `1.5`, for `-` in `---`, and for `web` in the image name `STACK-web`. */
   private standsAlone(before: string, word: string, after: string): boolean {
     const [left, right] = [before.slice(-2), after.slice(0, 2)]
     if (/[\p{L}\p{N}_]$/u.test(left) || /^[\p{L}\p{N}_]/u.test(right)) return false

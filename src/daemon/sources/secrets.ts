@@ -1,34 +1,45 @@
 /** The texts that the output of a checkout must not show. */
+import { unescape } from 'node:querystring'
 import { plainLine } from '#base/plain-line.js'
-import type { CheckoutRequest } from '#manager/sources/git-host.js'
+import type { SourceSettings } from '#model/stacks/stack-source.js'
 
 export interface Secret {
   /** A part of one line. */
   text: string
   /** What is shown in its place. */
   shown: string
-  /** It is hidden only as a whole word. As a part of others it would give itself away, as `test` does in `la***`. */
+  /** It is hidden only as a whole word, because up to three characters are a part of too many others. */
   isWord: boolean
 }
 
 const hidden = '***'
 
-export function listSecrets({ stack, settings }: Pick<CheckoutRequest, 'stack' | 'settings'>): Secret[] {
-  const { variables, repository } = settings
-  const credentials = [repository.password, ...listLogins(variables['DOCKER_AUTH_CONFIG'])]
+export function listSecrets({ variables, repository }: SourceSettings): Secret[] {
+  const credentials = [
+    repository.password,
+    ...listLogins(variables['DOCKER_AUTH_CONFIG']),
+    ...Object.values(variables).flatMap(listUrlPasswords),
+  ]
   const values = [
     ...Object.entries(variables).map(([name, value]) => ({ value, shown: `\${${name}}` })),
     ...credentials.map((value) => ({ value, shown: hidden })),
   ]
-  const secrets = values.flatMap(({ value, shown }) =>
+  return values.flatMap(({ value, shown }) =>
     listForms(value).map((text) => {
-      const isWord = text.length < 4 || /^(\p{L}{1,7}|\d{1,7})$/u.test(text)
-      // A short value also occurs by chance, as in an exit code, where a name would tell the variable's value.
-      return { text, isWord, shown: isWord ? hidden : shown }
+      const isWord = text.length < 4
+      // A short word or number also occurs by chance, where the variable's name would give its value away.
+      const isCommon = isWord || /^(\p{L}{1,7}|\d{1,7})$/u.test(text)
+      return { text, isWord, shown: isCommon ? hidden : shown }
     }),
   )
-  // The reader knows the stack's name, and needs it in the commands that messages suggest.
-  return secrets.filter(({ text }) => text !== stack)
+}
+
+/** A client that cannot connect may print the parts of `postgres://USER:PASSWORD@HOST` one by one. */
+function listUrlPasswords(value: string): string[] {
+  return [...value.matchAll(/:\/\/[^\s:/@]*:([^\s/@]+)@/g)].flatMap(([, password = '']) => [
+    password,
+    unescape(password),
+  ])
 }
 
 /** The lines of a value as programs print them: unchanged, split into words by a shell, quoted, or within a URL. */

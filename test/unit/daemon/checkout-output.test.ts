@@ -6,9 +6,9 @@ import { OutputFilter } from '#daemon/sources/output-filter.js'
 import type { SourceSettings } from '#model/stacks/stack-source.js'
 import { bufferedText } from '#test/support/buffered-text.js'
 
-function createFilter(variables: Record<string, string>, password = ''): OutputFilter {
+function createFilter(variables: Record<string, string>, password = '', stack = 'shop'): OutputFilter {
   const settings = { variables, repository: { password } } as SourceSettings
-  return new OutputFilter({ stack: 'shop', settings }, '/checkout')
+  return new OutputFilter({ stack, settings }, '/checkout')
 }
 
 describe("the output of a followed stack's build", () => {
@@ -16,7 +16,8 @@ describe("the output of a followed stack's build", () => {
     ['a long value within a word', { KEY: 'long-secret' }, 'xlong-secretx', 'x${KEY}x'],
     ['a short password within a word', { KEY: 'ab12' }, 'xab12x', 'x${KEY}x'],
     ['two letters only as a word', { KEY: 'ab' }, 'about u:ab@h "ab" tab', 'about u:***@h "***" tab'],
-    ['a usual word only as a word', { MODE: 'test' }, 'MODE=test node:latest', 'MODE=*** node:latest'],
+    ['a short word or number within a word', { A: 'hunter', B: '4711' }, '-phunter pin4711x', '-p*** pin***x'],
+    ['the password of a URL', { DB: 'postgres://ann:p%40ssword@db/shop' }, 'password=p@ssword', 'password=***'],
     ['a digit, but not in numbers', { DEBUG: '1' }, '#1 1.500 [1/3] v1 1.2 DEBUG=1', '#1 1.500 [1/3] v1 1.2 DEBUG=***'],
     ["no digit of the builder's", { DEBUG: '1' }, '1 warning found, exit code: 1', '1 warning found, exit code: 1'],
     ['a sign, but not in a rule', { SEP: '-' }, '------ a-b SEP=-', '------ a-b SEP=***'],
@@ -40,6 +41,11 @@ describe("the output of a followed stack's build", () => {
   ]
   for (const [name, variables, output, shown] of rows)
     it(`hides ${name}`, () => assert.equal(createFilter(variables).cleanMessage(output), shown))
+
+  it("leaves the stack's name whole, although a value is a part of it", () => {
+    const filter = createFilter({ MODE: 'prod' }, '', 'shop-prod')
+    assert.equal(filter.cleanMessage('skep stack sync shop-prod prod'), 'skep stack sync shop-prod ***')
+  })
 
   it('hides the token and the logins for registries', () => {
     const auth = btoa('ann:pass:word')
