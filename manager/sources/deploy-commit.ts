@@ -5,7 +5,7 @@ import { runningBuildOf } from '#model/stacks/source-build.js'
 import { shortCommit, type SourceHead, type StackSource } from '#model/stacks/stack-source.js'
 import type { BuildLogs, BuildLogWriter } from './build-logs.js'
 import { addBuild, endBuild } from './builds.js'
-import { BuildFailure, type Checkout, type GitHost } from './git-host.js'
+import { BuildFailure, type Checkout, type CheckoutRequest, type GitHost } from './git-host.js'
 import type { Answer } from './poller.js'
 import { mayDownload } from './requests.js'
 import { holdOf } from '../stacks/rules/hold.js'
@@ -40,18 +40,20 @@ export interface Deployment extends Pick<Answer, 'source' | 'commit'> {
   passedCommit?: string
 }
 
-export function checkOutNewest(
-  { store, git }: DeployDeps,
-  { source: { id: stack, settings }, commit: polledCommit }: Deployment,
-  signal: AbortSignal,
-): Promise<Checkout> {
-  return git.checkOut(
-    { stack, settings, polledCommit, mayDownload: (host) => mayDownload(store.view(), stack, host) },
-    signal,
-  )
+export function checkoutRequestOf({ store }: DeployDeps, source: StackSource, polledCommit: string): CheckoutRequest {
+  const { id: stack, settings } = source
+  return { stack, settings, polledCommit, mayDownload: (host) => mayDownload(store.view(), stack, host) }
 }
 
-/** Fetches and renders the newest commit, deploys it if it changes the stack, and records the result. Throws what may pass. */
+export function checkOutNewest(
+  deps: DeployDeps,
+  { source, commit }: Deployment,
+  signal: AbortSignal,
+): Promise<Checkout> {
+  return deps.git.checkOut(checkoutRequestOf(deps, source, commit), signal)
+}
+
+/** Fetches and renders the newest commit, deploys it if it changes the stack, and records the result. Throws temporary errors. */
 export async function deployCommit(deps: DeployDeps, job: Deployment, signal: AbortSignal): Promise<void> {
   const { store, clock, buildLogs } = deps
   const { id: stack, settings, request } = job.source

@@ -21,12 +21,13 @@ export function changeRepository(old: Repository | undefined, change: SourceChan
   const address = parseRepositoryAddress(url)
   const kept = old?.url === address.url ? old : undefined
   const credentials = address.isSsh ? changeSsh(kept, change, address) : changeHttps(kept, change, address)
-  // Whoever gives a token names its repositories anew.
-  const earlier = change.password ? undefined : kept
+  // Whoever gives another token names its repositories anew.
+  const earlier = change.password && change.password !== kept?.password ? undefined : kept
   const named = earlier?.submodules ?? []
   const submodules = change.submodules?.length ? listSubmodules(address, change.submodules) : named
-  const next = { url: address.url, ...blank, ...credentials, submodules }
-  if (isAdmin || !(earlier?.password || earlier?.privateKey)) return next
+  const isNamed = !earlier || earlier.hasNamedSubmodules || submodules !== named
+  const next = { url: address.url, ...blank, ...credentials, submodules, ...(isNamed && { hasNamedSubmodules: true }) }
+  if (isAdmin || change.password || !(earlier?.password || earlier?.privateKey)) return next
   if (submodules.some((one) => !named.includes(one))) throw refuseWithStored(address, 'name further repositories for')
   // With a certificate of one's own, any server could pass for the repository's.
   if (next.caCertificate !== earlier.caCertificate) throw refuseWithStored(address, 'change the CA certificate for')

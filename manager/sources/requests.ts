@@ -37,7 +37,7 @@ export function changeSource(tx: WriteTx, change: SourceChange, actor: Actor): S
   if (!deepEqual(old?.settings, settings)) checkNotHeld(tx, stack, actor)
   if (change.removedVariables.length > 0 && isProtected(tx, stack))
     throw protectedError(stack, 'its stored variables cannot be deleted')
-  if (settings.repository.submodules?.length) useRelease(tx, namedSubmodulesSince, '--submodule')
+  if (change.submodules?.some(Boolean)) useRelease(tx, namedSubmodulesSince, '--submodule')
   const { host } = parseRepositoryAddress(settings.repository.url)
   // As for a build, or a deployer could make a manager connect to any address.
   if (settings.repository.url !== old?.settings.repository.url && deployerRights(tx, actor))

@@ -5,6 +5,7 @@ import { runningBuildOf } from '#model/stacks/source-build.js'
 import type { StackSource } from '#model/stacks/stack-source.js'
 import { cancelBuild, endAbandonedBuild, openBuildOf } from './builds.js'
 import { deployCommit, needsWork, type DeployDeps, type Deployment } from './deploy-commit.js'
+import { inheritSubmodules, needsInheritedSubmodules } from './inherit-submodules.js'
 import { NewerCommits } from './newer-commits.js'
 import { lookPeriodMs, Poller } from './poller.js'
 import { Turns } from './turns.js'
@@ -38,7 +39,14 @@ class SourceFollower implements LoopHandler {
     this.poller = new Poller(deps, loop)
     const turns = new Turns(deps.clock)
     this.deployments = loop.jobs({
-      run: (job, signal) => turns.run(() => deployCommit(deps, job, signal), signal),
+      run: (job, signal) =>
+        turns.run(
+          () =>
+            needsInheritedSubmodules(job.source)
+              ? inheritSubmodules(deps, job.source, signal)
+              : deployCommit(deps, job, signal),
+          signal,
+        ),
       onFailure: ({ source }, thrown) => this.recordError(source, messageOf(thrown)),
       pauseMs: (failures) => Math.min(pauseMaxMs, lookPeriodMs * 2 ** (failures - 1)),
     })
@@ -70,11 +78,13 @@ class SourceFollower implements LoopHandler {
       }
       if (job && answer?.error === '' && !this.isObsolete(tx, job, true)) this.newerCommits.check(job, answer)
       if (!answer || this.deployments.has(source.id)) continue
-      if (answer.error === '' && needsWork(tx, source, answer.commit)) {
+      const start = (): void =>
+        void this.deployments.start(source.id, { source: answer.source, commit: answer.commit, polled: answer })
+      if (answer.error === '' && needsInheritedSubmodules(source)) start()
+      else if (answer.error === '' && needsWork(tx, source, answer.commit)) {
         if (holdsSchedules(tx)) {
           if (!isRecorded(source, restoredError)) writes.push(this.recordError(source, restoredError))
-        } else if (!awaitsImageVerdict(tx, source.id, this.deps.clock.nowMs()))
-          this.deployments.start(source.id, { source: answer.source, commit: answer.commit, polled: answer })
+        } else if (!awaitsImageVerdict(tx, source.id, this.deps.clock.nowMs())) start()
       }
       // One failed poll is no problem, unless a user waits for it.
       else if (answer.error === '' || answer.failedBefore || source.request > source.answered)

@@ -59,6 +59,25 @@ export class TreeFetcher {
     return { commit, subject: text.slice(commit.length, 1_000).trim(), gaps: await this.closeLeftOut() }
   }
 
+  /** As `GitHost.listSubmodules`. It writes no files of the commit. */
+  async listSubmodules(): Promise<string[]> {
+    const visit = async (address: RepositoryAddress, commit: string): Promise<void> => {
+      const gitDir = await this.createRepository()
+      const end = await this.download(gitDir, address, ['--depth=1'], [commit])
+      if (end.code !== 0) await this.downloadHistory(gitDir, address, commit)
+      for (const { url, pinned } of await this.readTree(gitDir, commit)) {
+        this.access.name(address, url)
+        const inner = this.access.locate(address, url)
+        if ('refusal' in inner) continue
+        this.countSubmodule()
+        // A submodule that is gone must not hold up the commit that removes it.
+        await visit(inner, pinned).catch(() => this.signal.throwIfAborted())
+      }
+    }
+    await visit(parseRepositoryAddress(this.access.repository.url), this.request.polledCommit)
+    return this.access.repository.submodules ?? []
+  }
+
   /** Returns the option that names its git directory. Submodules have ids of the same kind as their parent. */
   private async createRepository(): Promise<string> {
     const gitDir = `--git-dir=/work/git-${this.left.submodules}`
@@ -75,23 +94,42 @@ export class TreeFetcher {
   ): Promise<SandboxEnd> {
     const args = [gitDir, 'fetch', '-q', ...options, '--no-tags', '--', address.url, ...refs]
     const call = { args, url: address.url, folder: this.folder, fileBytesMax: this.left.downloadBytes }
-    return this.checkSize(await runGit(this.deps, this.request.settings.repository, call, this.signal))
+    return this.checkSize(await runGit(this.deps, this.access.repository, call, this.signal))
   }
 
-  /** Writes the files of a commit that was downloaded, and those of its submodules. */
-  private async unpack(gitDir: string, commit: string, path: string, address: RepositoryAddress): Promise<void> {
+  /** In protocol 0, a server gives only the commits at the ends of its refs. `git submodule` then fetches all refs too. */
+  private async downloadHistory(gitDir: string, address: RepositoryAddress, commit: string): Promise<void> {
+    const refs = ['heads', 'tags'].map((kind) => `+refs/${kind}/*:refs/${kind}/*`)
+    this.outputOf(await this.download(gitDir, address, [], refs))
+    if ((await this.run([gitDir, 'cat-file', '-e', commit])).code !== 0)
+      throw invalid(`${address.url} has no commit ${commit}. Push it there`)
+  }
+
+  /** Takes a commit that was downloaded from the limits, and returns its submodules. */
+  private async readTree(gitDir: string, commit: string): Promise<{ path: string; url: string; pinned: string }[]> {
     const [, packKiB] = /^size-pack: (\d+)/m.exec(await this.git([gitDir, 'count-objects', '-v'])) ?? []
     if ((this.left.downloadBytes -= Number(packKiB) * 1024) < 0) throw this.tooLarge()
     const list = await this.git([gitDir, 'ls-tree', '-r', '-t', '-l', '-z', commit])
     const submodules = this.measure(list)
-    await this.git([gitDir, `--work-tree=${posix.join('/work/tree', path)}`, 'read-tree', '--reset', '-u', commit])
     // A repository that was committed by accident has no URL, and git leaves its directory empty.
-    if (submodules.size === 0 || !list.includes('\t.gitmodules\0')) return
+    if (submodules.size === 0 || !list.includes('\t.gitmodules\0')) return []
     const urls = await this.readSubmoduleUrls(gitDir, commit)
-    for (const [inner, pinned] of submodules) {
-      const url = urls.get(inner)
-      if (url === undefined) continue
-      if (--this.left.submodules < 0) throw invalid(`the commit has more than ${this.limits.submodules} submodules`)
+    return [...submodules].flatMap(([path, pinned]) => {
+      const url = urls.get(path)
+      return url === undefined ? [] : { path, url, pinned }
+    })
+  }
+
+  private countSubmodule(): void {
+    if (--this.left.submodules < 0) throw invalid(`the commit has more than ${this.limits.submodules} submodules`)
+  }
+
+  /** Writes the files of a commit that was downloaded, and those of its submodules. */
+  private async unpack(gitDir: string, commit: string, path: string, address: RepositoryAddress): Promise<void> {
+    const submodules = await this.readTree(gitDir, commit)
+    await this.git([gitDir, `--work-tree=${posix.join('/work/tree', path)}`, 'read-tree', '--reset', '-u', commit])
+    for (const { path: inner, url, pinned } of submodules) {
+      this.countSubmodule()
       const whole = posix.join(path, inner)
       try {
         await this.fetchSubmodule(whole, address, url, pinned)
@@ -108,13 +146,7 @@ export class TreeFetcher {
     const end = await this.download(gitDir, address, ['--depth=1'], [commit])
     if (isAccessRefused(end) && this.access.lacksCredentials(address))
       return void this.leftOut.set(path, this.access.refuseUnnamed(address))
-    if (end.code !== 0) {
-      // In protocol 0, a server gives only the commits at the ends of its refs. `git submodule` fetches those too.
-      const refs = ['heads', 'tags'].map((kind) => `+refs/${kind}/*:refs/${kind}/*`)
-      this.outputOf(await this.download(gitDir, address, [], refs))
-      if ((await this.run([gitDir, 'cat-file', '-e', commit])).code !== 0)
-        throw invalid(`${address.url} has no commit ${commit}. Push it there`)
-    }
+    if (end.code !== 0) await this.downloadHistory(gitDir, address, commit)
     await this.unpack(gitDir, commit, path, address)
   }
 

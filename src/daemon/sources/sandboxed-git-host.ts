@@ -54,6 +54,18 @@ export class SandboxedGitHost implements GitHost {
     )
   }
 
+  async listSubmodules(request: CheckoutRequest, signal: AbortSignal): Promise<string[]> {
+    const folder = join(this.deps.checkouts, this.deps.ids.hexId().slice(0, 12))
+    const late = (): Error => invalid(`fetching the commit took more than ${fetchMinutesMax} minutes`)
+    using limit = new TimeLimit(this.deps.clock, fetchMinutesMax * 60_000, late, signal)
+    try {
+      await createSandboxFolder(folder)
+      return await new TreeFetcher(this.deps, request, folder, limit.signal).listSubmodules()
+    } finally {
+      await removeTree(folder)
+    }
+  }
+
   async checkOut(request: CheckoutRequest, signal: AbortSignal): Promise<Checkout> {
     const { clock, mountPoint, builds } = this.deps
     const id = this.deps.ids.hexId().slice(0, 12)
@@ -64,8 +76,7 @@ export class SandboxedGitHost implements GitHost {
       return await work(limit.signal)
     }
     try {
-      await mkdir(tree, { recursive: true })
-      for (const path of [folder, tree]) await chown(path, sandboxUid, sandboxUid)
+      for (const path of [folder, tree]) await createSandboxFolder(path)
       const { commit, subject, gaps } = await within(
         fetchMinutesMax,
         unavailable(`fetching the commit took more than ${fetchMinutesMax} minutes`),
@@ -102,4 +113,9 @@ export class SandboxedGitHost implements GitHost {
       throw thrown
     }
   }
+}
+
+async function createSandboxFolder(path: string): Promise<void> {
+  await mkdir(path, { recursive: true })
+  await chown(path, sandboxUid, sandboxUid)
 }

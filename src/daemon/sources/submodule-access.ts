@@ -6,27 +6,34 @@ import {
   parseRepositoryAddress,
   type RepositoryAddress,
 } from '#model/stacks/repository-address.js'
+import type { Repository } from '#model/stacks/stack-source.js'
 import { isNamed } from './git.js'
 
 /** Whoever can push chooses the URL of a submodule. It may not lead a manager, or the stack's credentials, just anywhere. */
 export class SubmoduleAccess {
+  /** With the submodules that `name` has added. */
+  repository: Repository
   private readonly own: RepositoryAddress
   /** The URLs that the credentials would have to be given for. */
   private readonly unnamed = new Set<string>()
 
   constructor(private readonly request: CheckoutRequest) {
+    this.repository = request.settings.repository
     this.own = parseRepositoryAddress(request.settings.repository.url)
+  }
+
+  /** Gives the credentials for a submodule, if it is on the repository's server. */
+  name(parent: RepositoryAddress, url: string): void {
+    const address = tryToLocate(parent, url)
+    if ('refusal' in address || !isSameServer(address, this.own) || !this.lacksCredentials(address)) return
+    this.repository = { ...this.repository, submodules: [...(this.repository.submodules ?? []), address.url] }
   }
 
   /** The address to fetch from, or the reason why there is none. */
   locate(parent: RepositoryAddress, url: string): RepositoryAddress | { refusal: string } {
     const { stack, mayDownload } = this.request
-    let address: RepositoryAddress
-    try {
-      address = locateSubmodule(parent, url)
-    } catch (thrown) {
-      return { refusal: messageOf(thrown) }
-    }
+    const address = tryToLocate(parent, url)
+    if ('refusal' in address) return address
     if (address.isSsh && !isSameServer(address, this.own))
       return { refusal: `the stack has no deploy key for ${address.host}. Use a relative URL, or HTTPS` }
     if (address.host !== this.own.host && !mayDownload(address.host))
@@ -38,12 +45,12 @@ export class SubmoduleAccess {
   }
 
   lacksCredentials({ url }: RepositoryAddress): boolean {
-    return !isNamed(this.request.settings.repository, url)
+    return !isNamed(this.repository, url)
   }
 
   /** The reason for leaving out a submodule that cannot be read without credentials. */
   refuseUnnamed(address: RepositoryAddress): string {
-    const { password, privateKey } = this.request.settings.repository
+    const { password, privateKey } = this.repository
     if (!isSameServer(address, this.own) || password + privateKey === '')
       return `${address.url} is private or has moved, and the stack has no token for ${address.host}`
     this.unnamed.add(address.url)
@@ -56,7 +63,15 @@ export class SubmoduleAccess {
     if (this.unnamed.size === 0) return []
     const flags = [...(settings.repository.submodules ?? []), ...this.unnamed].map((url) => `--submodule ${url}`)
     return [
-      `If all who can push may read that, an admin allows it with "skep stack follow ${stack} ${flags.join(' ')}".`,
+      `If everybody who can push may read these files, an admin allows it with "skep stack follow ${stack} ${flags.join(' ')}".`,
     ]
+  }
+}
+
+function tryToLocate(parent: RepositoryAddress, url: string): RepositoryAddress | { refusal: string } {
+  try {
+    return locateSubmodule(parent, url)
+  } catch (thrown) {
+    return { refusal: messageOf(thrown) }
   }
 }

@@ -62,6 +62,8 @@ export interface Repository {
   publicKey: string
   /** The URLs of the further repositories that the token or the deploy key may be used for. */
   submodules?: string[]
+  /** Absent if 0.4.0 has stored the credentials, until `inheritSubmodules` has filled the list. */
+  hasNamedSubmodules?: boolean
 }
 
 export interface SourceHead {

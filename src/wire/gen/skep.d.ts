@@ -9712,6 +9712,9 @@ export namespace skep {
             /** SourceRepository submodules. */
             submodules: string[];
 
+            /** SourceRepository hasNamedSubmodules. */
+            hasNamedSubmodules?: (boolean|null);
+
             /**
              * Creates a new SourceRepository instance using the specified properties.
              * @param [properties] Properties to set
@@ -9767,6 +9770,9 @@ export namespace skep {
 
                 /** SourceRepository submodules */
                 submodules?: (string[]|null);
+
+                /** SourceRepository hasNamedSubmodules */
+                hasNamedSubmodules?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -14974,6 +14974,15 @@ export const skep = $root.skep = (() => {
             SourceRepository.prototype.privateKey = "";
             SourceRepository.prototype.publicKey = "";
             SourceRepository.prototype.submodules = $util.emptyArray;
+            SourceRepository.prototype.hasNamedSubmodules = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SourceRepository.prototype, "_hasNamedSubmodules", {
+                get: $util.oneOfGetter($oneOfFields = ["hasNamedSubmodules"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             SourceRepository.create = function(properties) {
                 return new SourceRepository(properties);
@@ -15004,6 +15013,8 @@ export const skep = $root.skep = (() => {
                 if (message.submodules != null && message.submodules.length)
                     for (let i = 0; i < message.submodules.length; ++i)
                         writer.uint32(66).string(message.submodules[i]);
+                if (message.hasNamedSubmodules != null)
+                    writer.uint32(72).bool(message.hasNamedSubmodules);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -15105,6 +15116,13 @@ export const skep = $root.skep = (() => {
                             if (!(message.submodules && message.submodules.length))
                                 message.submodules = [];
                             message.submodules.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            message.hasNamedSubmodules = reader.bool();
+                            message._hasNamedSubmodules = "hasNamedSubmodules";
                             continue;
                         }
                     }
