@@ -45,6 +45,8 @@ from_conda_forge docker-29 docker docker-cli=29.5.2
 from_conda_forge compose-5 docker-compose docker-compose=5.5.1
 # For the test of a deployer's build.
 from_conda_forge buildx docker-buildx docker-buildx=0.34.1
+# A forge, to which a test pushes the commits of an application.
+from_conda_forge gitea gitea gitea=1.25.5
 # The proxy that skep's is measured beside, and that moves from Docker in a test.
 from_conda_forge traefik traefik traefik=3.7.1
 for orchestrator in "$@"; do

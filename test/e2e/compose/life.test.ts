@@ -5,6 +5,7 @@ import { must } from '#base/assert.js'
 import { seededRng, shuffled } from '#base/rng.js'
 import { printLogs } from '../../lab/swarm.js'
 import { skipWithoutApplicationImages } from '../../support/images/application-images.js'
+import { skipWithoutGitea } from '../../support/sources/lab-gitea.js'
 import { checkRows, checkUploads, checkVersions } from './life/judge.js'
 import { Life } from './life/life.js'
 import { Servers } from './life/servers.js'
@@ -28,7 +29,8 @@ function chooseSteps(wanted = fixedSeed): StepName[] {
 /**
  * examples/shop and examples/wordpress live through a row of steps, each under a visitor and a writer. After each step,
  * every process must report the right version, every acknowledged row and upload must be there, no request may have
- * failed unless the step accounts for it, and doctor must agree. life/known-faults.ts lists what skep still gets wrong.
+ * failed unless the step accounts for it, and doctor must agree. Each commit of the shop is deployed in two ways, which
+ * must agree too (life/ways.ts). life/known-faults.ts lists what skep still gets wrong.
  */
 describe('the life of a Django shop and a WordPress blog', function () {
   this.timeout(900_000)
@@ -40,6 +42,7 @@ describe('the life of a Django shop and a WordPress blog', function () {
 
   before(async function () {
     skipWithoutApplicationImages(this)
+    skipWithoutGitea(this)
     servers = await Servers.create()
     life = new Life(servers)
     await servers.start()
@@ -51,7 +54,7 @@ describe('the life of a Django shop and a WordPress blog', function () {
     console.log(`${servers.transcript.join('\n')}\nTo repeat it: LIFE=${chosen.join()}`)
   })
   after(async () => {
-    await life?.stopTraffic()
+    await life?.stop()
     await servers?.lab.close()
   })
 

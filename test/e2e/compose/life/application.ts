@@ -11,6 +11,15 @@ export interface Version {
   /** How many schema changes it needs. */
   schema: number
   flaw?: 'crashes' | 'migration fails'
+  /** The shop migrates with `pre_start`, instead of a service that the others await. */
+  usesPreStart?: boolean
+  /** The shop has one more service with its image. */
+  hasReports?: boolean
+}
+
+/** How a version differs from the usual next one. */
+export interface Change extends Omit<Version, 'number' | 'schema'> {
+  changesSchema?: boolean
 }
 
 /** A file that was uploaded, and the path at which the site serves it. */
@@ -62,16 +71,29 @@ export abstract class Application {
   }
 
   /** Writes the next version. It keeps the schema changes of all earlier ones, as a project's history does. */
-  writeNextVersion({ changesSchema = false, flaw }: { changesSchema?: boolean; flaw?: Version['flaw'] } = {}): Version {
-    this.newest = { number: this.newest.number + 1, schema: this.newest.schema + Number(changesSchema), flaw }
+  writeNextVersion({ changesSchema = false, ...traits }: Change = {}): Version {
+    this.newest = { number: this.newest.number + 1, schema: this.newest.schema + Number(changesSchema), ...traits }
     this.writeFiles(this.newest)
     return this.newest
+  }
+
+  /** Notes a good deployment or rollback. */
+  switchTo(version: Version): void {
+    ;[this.previous, this.serving] = [this.serving, version]
+  }
+
+  servesNewest(): boolean {
+    return this.serving === this.newest
+  }
+
+  async isDown(): Promise<boolean> {
+    return (await this.browser.send('/')).status === 503
   }
 
   /** Deploys the files as they are, and waits for the verdict. */
   deploy(): Promise<Outcome> {
     const files = this.composeFiles().flatMap((file) => ['-c', join(this.directory, file)])
-    return this.servers.trySkep('stack', 'deploy', '--build', '--detach=false', ...files, this.name)
+    return this.servers.trySkep('stack', 'deploy', '--build', '--prune', '--detach=false', ...files, this.name)
   }
 
   protected composeFiles(): string[] {

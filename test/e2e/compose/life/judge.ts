@@ -1,11 +1,16 @@
-/** The checks after a step. All but the last ask only the sites, as their visitors could. */
+/** The checks after a step. Those of versions, data and requests ask only the sites, as their visitors could. */
 import { strict as assert } from 'node:assert'
 import type { DoctorReport, Finding } from '#model/monitoring/doctor-report.js'
 import type { ProblemCode } from '#model/monitoring/problem-codes.js'
+import type { Outcome } from '../../../lab/lab-host.js'
 import { eventually } from '../../../support/eventually.js'
 import type { Application } from './application.js'
 import type { Servers } from './servers.js'
 import type { Traffic } from './traffic.js'
+
+export function assertExit({ code, stdout, stderr }: Outcome, expected: number): void {
+  assert.equal(code, expected, `the exit code is ${code}, not ${expected}:\n${stdout}${stderr}`)
+}
 
 /** The first answer counts: a command that has ended must not leave old code running for a while. */
 export async function checkVersions(application: Application): Promise<void> {

@@ -5,25 +5,36 @@ import { checkDoctor, checkRequests, checkRows, checkUploads, checkVersions } fr
 import type { Servers } from './servers.js'
 import { Shop } from './shop.js'
 import { Traffic } from './traffic.js'
+import { Ways } from './ways.js'
 
 /** The two applications on their servers, with their visitors and writers. */
 export class Life {
   readonly shop: Shop
+  /** The same shop in a stack that follows its repository. */
+  readonly pushed: Shop
   readonly blog: Blog
+  readonly ways: Ways
   private readonly traffic = new Map<Application, Traffic>()
 
   constructor(readonly servers: Servers) {
-    this.shop = new Shop(servers)
+    this.shop = new Shop(servers, 'shop')
+    this.pushed = new Shop(servers, 'pushed')
+    this.ways = new Ways(servers, this.shop)
     this.blog = new Blog(servers)
   }
 
   get applications(): Application[] {
-    return [this.shop, this.blog]
+    return [...this.shops, this.blog]
+  }
+
+  get shops(): Shop[] {
+    return [this.shop, this.pushed]
   }
 
   /** A request costs WordPress ten times as much CPU time as the shop. */
   startTraffic(): void {
     this.traffic.set(this.shop, new Traffic(this.shop, { visitEveryMs: 250, writeEveryMs: 500 }))
+    this.traffic.set(this.pushed, new Traffic(this.pushed, { visitEveryMs: 1_000, writeEveryMs: 1_500 }))
     this.traffic.set(this.blog, new Traffic(this.blog, { visitEveryMs: 1_500, writeEveryMs: 2_000 }))
   }
 
@@ -42,10 +53,12 @@ export class Life {
         await checkRequests(application, traffic)
       }),
     )
+    await this.ways.checkCode()
     await checkDoctor(this.servers, [])
   }
 
-  async stopTraffic(): Promise<void> {
+  async stop(): Promise<void> {
+    this.ways[Symbol.dispose]()
     await Promise.all([...this.traffic.values()].map((traffic) => traffic.stop()))
   }
 }

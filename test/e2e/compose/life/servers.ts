@@ -73,9 +73,14 @@ export class Servers {
     this.rootCertificate = await eventually('the swarm has its authority', () => this.first.skep('http', 'ca'))
   }
 
-  async trySkep(...args: string[]): Promise<Outcome> {
+  trySkep(...args: string[]): Promise<Outcome> {
+    return this.trySkepWithInput('', ...args)
+  }
+
+  async trySkepWithInput(input: string, ...args: string[]): Promise<Outcome> {
     const { first, transcript } = this
     const outcome = await first.runSkep(['-H', `unix://${first.socketPath}`, ...args], {
+      input,
       timeoutMs: stretchByLoad(300_000),
     })
     transcript.push(`# skep ${args.join(' ')}\n${outcome.stdout}${outcome.stderr}(exit code ${outcome.code})`)

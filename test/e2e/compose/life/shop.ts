@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { parseDocument } from 'yaml'
 import { eventually } from '../../../support/eventually.js'
 import { Application, type Upload, type Version } from './application.js'
 import type { Servers } from './servers.js'
@@ -24,8 +25,11 @@ class Migration(migrations.Migration):
 
 /** examples/shop. */
 export class Shop extends Application {
-  constructor(servers: Servers) {
-    super(servers, 'shop', 'shop')
+  /** A setting of the worker alone, which the Compose file has from 1 on. */
+  batchSize = 0
+
+  constructor(servers: Servers, name: 'shop' | 'pushed') {
+    super(servers, name, 'shop')
   }
 
   writeFiles(version: Version): void {
@@ -35,6 +39,7 @@ export class Shop extends Application {
     this.editFile('shop/__init__.py', () => `VERSION = ${number}\n`)
     this.editFile('shop/wsgi.py', (text) => (flaw === 'crashes' ? `import missing_module\n${text}` : text))
     this.editFile('shop/models.py', (text) => text + columns.map((name) => `    ${name} = ${columnType}\n`).join(''))
+    this.editFile('compose.yml', (text) => this.editComposeFile(text, version))
     let last = '0001_initial'
     for (const name of columns) {
       writeFileSync(migrationPath(name), migration(last, `AddField("order", "${name}", ${columnType})`))
@@ -43,6 +48,11 @@ export class Shop extends Application {
     if (flaw === 'migration fails')
       writeFileSync(migrationPath('flawed'), migration(last, 'RunSQL("ALTER TABLE missing_table ADD note text")'))
     else rmSync(migrationPath('flawed'), { force: true })
+  }
+
+  /** The keys of the services that keep running the shop's image. */
+  listProcesses(): string[] {
+    return [...(this.serving.hasReports ? ['reports'] : []), 'web', 'worker']
   }
 
   /** The first page gives the browser its CSRF cookie. */
@@ -86,6 +96,20 @@ export class Shop extends Application {
 
   expectedReport(): Record<string, unknown> {
     return { web: this.serving.number, worker: this.serving.number, columns: columnsOf(this.serving) }
+  }
+
+  private editComposeFile(original: string, { usesPreStart, hasReports }: Version): string {
+    const file = parseDocument(original)
+    const set = (path: string, value: unknown): void => file.setIn(['services', ...path.split('.')], value)
+    if (this.batchSize > 0) set('worker.environment', { BATCH_SIZE: this.batchSize })
+    if (hasReports) set('reports', { image: 'shop-app', command: 'sleep 1d', stop_signal: 'KILL' })
+    if (usesPreStart) {
+      file.deleteIn(['services', 'migrate'])
+      set('web.pre_start', [{ command: 'python manage.py migrate' }])
+      set('web.depends_on', { db: { condition: 'service_healthy' } })
+      set('worker.depends_on', ['web'])
+    }
+    return String(file)
   }
 
   private async fetchOrders(): Promise<Orders> {

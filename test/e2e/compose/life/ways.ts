@@ -1,0 +1,164 @@
+import { strict as assert } from 'node:assert'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { must } from '#base/assert.js'
+import type { Service, Task } from '#model/engine-api/swarm.js'
+import type { Outcome } from '../../../lab/lab-host.js'
+import { running } from '../../../lab/swarm.js'
+import { LabGitea } from '../../../support/sources/lab-gitea.js'
+import type { Servers } from './servers.js'
+import type { Shop } from './shop.js'
+
+/** The followed stack has a site of its own, and leaves the port to the other one. */
+const pushedFile = `services:
+  web: {ports: !reset [], x-http: pushed.localhost=8000}
+`
+
+/** Staging builds the image name of production from another branch. It needs no database for that. */
+const stagingFile = `services:
+  web: {build: ., image: shop-app, command: sleep 1d, stop_signal: KILL, deploy: {update_config: {monitor: 1ms}}}
+  worker: {image: shop-app, command: sleep 1d, stop_signal: KILL, deploy: {update_config: {monitor: 1ms}}}
+`
+
+/** What one way has made of a commit. */
+export interface Deployment extends Outcome {
+  /** The keys of the services that have new tasks, once for each task. */
+  started: string[]
+}
+
+/**
+ * Deploys each commit of the shop in two ways, which must agree: to the stack `shop` with `stack deploy --build`, and to the
+ * stack `pushed` by a push to Gitea. At the same time, the stack `staging` builds the same image name from other code.
+ */
+export class Ways implements Disposable {
+  /** The owner has rolled the followed stack back, and resumes it with the next commit. */
+  isHeld = false
+  private startedGitea: LabGitea | undefined
+  private readonly stagingDirectory: string
+  private stagingVersion = 1_000
+
+  constructor(
+    private readonly servers: Servers,
+    private readonly shop: Shop,
+  ) {
+    this.stagingDirectory = join(servers.projects, 'staging')
+  }
+
+  /** Makes the shop a repository, and deploys its first commit. */
+  async start(): Promise<Outcome[]> {
+    const { servers, stagingDirectory } = this
+    const { directory } = this.shop
+    this.startedGitea = await LabGitea.start(servers.lab.outside)
+    const files = { '.gitignore': '.env\n', 'compose.pushed.yml': pushedFile, 'compose.staging.yml': stagingFile }
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text)
+    await this.gitea.git(directory, 'init', '--quiet', '--initial-branch', 'main')
+    await this.gitea.git(directory, 'remote', 'add', 'origin', this.gitea.urlOf('shop'))
+    await this.commit(directory, 'Open the shop')
+    await this.gitea.git(directory, 'worktree', 'add', '--quiet', '-b', 'staging', stagingDirectory)
+    await this.push()
+    await servers.skep('stack', 'grant', 'pushed', '--build', 'shop-app', '--route', 'pushed.localhost')
+    await servers.skep('stack', 'grant', 'staging', '--build', 'shop-app')
+    const variables = ['--env-file', join(directory, '.env'), '--env', 'ALLOWED_HOSTS=pushed.localhost']
+    return Promise.all([
+      this.shop.deploy(),
+      this.follow('pushed', '--compose-file', 'compose.yml,compose.pushed.yml', ...variables),
+      this.follow('staging', '--branch', 'staging', '--compose-file', 'compose.staging.yml'),
+    ])
+  }
+
+  /** Commits the shop's files as they are, and deploys the commit in both ways. */
+  async deploy(subject: string): Promise<{ byCommand: Deployment; byPush: Deployment }> {
+    const { servers, shop } = this
+    await this.commit(shop.directory, subject)
+    await this.push()
+    const [byCommand, byPush] = await Promise.all([
+      this.watch('shop', () => shop.deploy()),
+      this.watch('pushed', () => this.syncPushed()),
+      servers.skep('stack', 'sync', '--quiet', 'staging'),
+    ])
+    return { byCommand, byPush }
+  }
+
+  /** Reads the code in each container of the shop's image, also in those that no visitor can ask. */
+  async checkCode(): Promise<void> {
+    const { number } = this.shop.serving
+    const [byCommand, byPush, staging] = await Promise.all(['shop', 'pushed', 'staging'].map((one) => this.readCode(one)))
+    assert.deepEqual(byCommand, Object.fromEntries(this.shop.listProcesses().map((key) => [key, number])))
+    assert.deepEqual(byPush, byCommand, 'the push and the command have led to different code')
+    assert.deepEqual(staging, { web: this.stagingVersion, worker: this.stagingVersion })
+  }
+
+  [Symbol.dispose](): void {
+    this.startedGitea?.[Symbol.dispose]()
+  }
+
+  private get gitea(): LabGitea {
+    return must(this.startedGitea, 'Gitea runs')
+  }
+
+  private async commit(directory: string, subject: string): Promise<void> {
+    await this.gitea.git(directory, 'add', '--all')
+    await this.gitea.git(directory, 'commit', '--quiet', '--message', subject)
+  }
+
+  /** Pushes the shop's commit together with a new version of staging. */
+  private async push(): Promise<void> {
+    writeFileSync(join(this.stagingDirectory, 'shop/__init__.py'), `VERSION = ${++this.stagingVersion}\n`)
+    await this.commit(this.stagingDirectory, 'Try something')
+    await this.gitea.git(this.shop.directory, 'push', '--quiet', 'origin', 'main', 'staging')
+  }
+
+  private async syncPushed(): Promise<Outcome> {
+    const { servers } = this
+    if (this.isHeld) {
+      // Without this, the swarm might resume with the commit that it has seen last.
+      await servers.trySkep('stack', 'sync', 'pushed')
+      await servers.skep('stack', 'resume', 'pushed')
+      this.isHeld = false
+    }
+    return servers.trySkep('stack', 'sync', 'pushed')
+  }
+
+  private follow(stack: string, ...flags: string[]): Promise<Outcome> {
+    const { gitea } = this
+    const access = ['--cacert', gitea.certificatePath, '--password-stdin']
+    return this.servers.trySkepWithInput(gitea.token, 'stack', 'follow', stack, gitea.urlOf('shop'), ...access, ...flags)
+  }
+
+  private async watch(stack: string, deploy: () => Promise<Outcome>): Promise<Deployment> {
+    const before = new Set((await this.listTasks(stack)).map(({ id }) => id))
+    const outcome = await deploy()
+    const started = (await this.listTasks(stack)).filter(({ id }) => !before.has(id))
+    return { ...outcome, started: started.map(({ key }) => key).sort() }
+  }
+
+  /** The tasks that have got a container. */
+  private async listTasks(stack: string): Promise<{ id: string; key: string }[]> {
+    const [services, tasks] = await Promise.all([this.listServices(stack), this.servers.first.getJson<Task[]>('/tasks')])
+    return services.flatMap(({ id, key }) =>
+      tasks
+        .filter(({ ServiceID, Status }) => ServiceID === id && Status?.ContainerStatus?.ContainerID)
+        .map(({ ID = '' }) => ({ id: ID, key })),
+    )
+  }
+
+  private async listServices(stack: string): Promise<{ id: string; key: string; image: string }[]> {
+    const services = await this.servers.first.getJson<Service[]>('/services')
+    return services.flatMap(({ ID: id = '', Spec: { Name: name = '', TaskTemplate: task } = {} }) =>
+      name.startsWith(`${stack}_`)
+        ? [{ id, key: name.slice(stack.length + 1), image: task?.ContainerSpec?.Image ?? '' }]
+        : [],
+    )
+  }
+
+  private async readCode(stack: string): Promise<Record<string, number>> {
+    const { first } = this.servers
+    const versions: Record<string, number> = {}
+    for (const { id, key, image } of await this.listServices(stack)) {
+      if (!image.startsWith('shop-app') || (await running(first, id)).length === 0) continue
+      const code = await first.skep('service', 'exec', id, 'cat', 'shop/__init__.py')
+      versions[key] = Number(/^VERSION = (\d+)/m.exec(code)?.[1])
+    }
+    return versions
+  }
+}
