@@ -167,16 +167,22 @@ export function testLogsAndTerminals(shared: SharedSwarm): void {
     await lineWith('finished').waitFor()
     assert.ok((await readLines()).length <= 150)
     // A starved browser may still have work queued that holds lines. A leak would stay.
-    await waitUntil('the heap is as small as before', async () => {
+    const hasSmallHeap = async (): Promise<true> => {
       const grownBytes = (await measureHeap()) - earlyBytes
       assert.ok(grownBytes < 4_000_000, `the heap grew by ${grownBytes} bytes`)
       return true
-    })
-    // This comes last, because it draws up to 5,000 rows, which take more memory than the flood may.
+    }
+    await waitUntil('the heap is as small as before', hasSmallHeap)
     await page.getByRole('button', { name: 'Pause' }).click()
     await waitUntil('a note of the lines that are left out', async () => {
       await page.evaluate("document.querySelector('.log-rows').scrollTop = 0")
       return (await page.locator('.log-note', { hasText: 'omitted' }).count()) > 0
+    })
+    // Scrolling back has drawn up to 5,000 rows. They must be freed at the latest when new lines replace those on the screen.
+    await page.getByRole('button', { name: 'Follow ↓' }).click()
+    await waitUntil('the rows are freed', async () => {
+      await manager.skep('service', 'exec', 'flood', 'sh', '-c', 'seq 150 >/proc/1/fd/1')
+      return hasSmallHeap()
     })
     await manager.skep('service', 'rm', 'flood')
   })
