@@ -4,7 +4,7 @@ import type { Task, TaskStatus } from '#model/task.js'
 /** The names of the fields that may be absent. */
 type Optional<T> = { [K in keyof T]-?: undefined extends T[K] ? K : never }[keyof T]
 
-/** The compiler refuses these if the model has a field more, which the functions below would lose. */
+/** The functions below copy field by field. These types fail to compile when the model gets an optional field that they omit. */
 type Lists<T, Names extends Optional<T>> = Optional<T> extends Names ? T : never
 type CopiedTask = Lists<
   Task,
@@ -58,7 +58,7 @@ export function storedTask(task: Omit<Task, 'meta'>, meta: Meta, old: Task | und
 function storedStatus(status: TaskStatus): CopiedStatus {
   const { state, timestampMs, message, err, appliedBy, appliedAtMs, container } = status
   const ports = listOf(status.ports)
-  // Whoever clears the error clears its data too.
+  // A status without an error text has no failure either, so code that clears `err` need not clear `failure`.
   if (status.restarts !== undefined || status.traffic || status.mark) {
     const { failure, ...others } = status
     return { ...others, ports, ...(failure && err !== '' && { failure }) }
