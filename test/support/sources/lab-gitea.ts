@@ -85,10 +85,9 @@ export class LabGitea implements Disposable {
     const config = [
       'user.name=Test',
       'user.email=test@example.com',
-      `http.sslCAInfo=${this.certificatePath}`,
       `http.extraHeader=Authorization: Basic ${btoa(`${user}:${this.token}`)}`,
     ]
-    return this.host.runOk('git', ['-C', directory, ...config.flatMap((one) => ['-c', one]), ...args])
+    return this.host.runOk('git', ['-C', directory, ...config.flatMap((one) => ['-c', one]), ...args], { env: { GIT_SSL_CAINFO: this.certificatePath } })
   }
 
   [Symbol.dispose](): void {
