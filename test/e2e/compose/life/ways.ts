@@ -11,7 +11,7 @@ import type { Shop } from './shop.js'
 
 /** The followed stack has a site of its own, and leaves the port to the other one. */
 const pushedFile = `services:
-  web: {ports: !reset [], x-http: pushed.localhost=8000}
+  web: {ports: !reset [], x-http: !override pushed.localhost=8000}
 `
 
 /** Staging builds the image name of production from another branch. It needs no database for that. */
