@@ -87,7 +87,9 @@ export class LabGitea implements Disposable {
       'user.email=test@example.com',
       `http.extraHeader=Authorization: Basic ${btoa(`${user}:${this.token}`)}`,
     ]
-    return this.host.runOk('git', ['-C', directory, ...config.flatMap((one) => ['-c', one]), ...args], { env: { GIT_SSL_CAINFO: this.certificatePath } })
+    return this.host.runOk('git', ['-C', directory, ...config.flatMap((one) => ['-c', one]), ...args], {
+      env: { GIT_SSL_CAINFO: this.certificatePath },
+    })
   }
 
   [Symbol.dispose](): void {

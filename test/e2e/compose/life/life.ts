@@ -19,7 +19,7 @@ export class Life {
   constructor(readonly servers: Servers) {
     this.shop = new Shop(servers, 'shop')
     this.pushed = new Shop(servers, 'pushed')
-    this.ways = new Ways(servers, this.shop)
+    this.ways = new Ways(servers, this.shop, this.pushed)
     this.blog = new Blog(servers)
   }
 

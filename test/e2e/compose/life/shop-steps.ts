@@ -7,6 +7,7 @@ import type { Change } from './application.js'
 import { assertExit, checkDoctor, checkVersions } from './judge.js'
 import { expectFault } from './known-faults.js'
 import type { Life } from './life.js'
+import type { Deployment } from './ways.js'
 
 export const shopSteps = {
   'shop-update': (life) => update(life),
@@ -24,8 +25,10 @@ export const shopSteps = {
 async function update(life: Life, change: Change = {}): Promise<void> {
   const version = life.shop.writeNextVersion(change)
   for (const shop of life.shops) shop.switchTo(version)
-  const migration = version.usesPreStart ? 'web_pre-start' : 'migrate'
-  await deployGoodCommit(life, `Release version ${version.number}`, [migration, ...life.shop.listProcesses()])
+  await deployGoodCommit(life, `Release version ${version.number}`, {
+    started: life.shop.listProcesses(),
+    migrationRuns: 1,
+  })
 }
 
 async function changeSetting(life: Life): Promise<void> {
@@ -33,14 +36,14 @@ async function changeSetting(life: Life): Promise<void> {
   life.shop.batchSize++
   life.shop.writeFiles(life.shop.serving)
   for (const shop of life.shops) shop.previous = undefined
-  await deployGoodCommit(life, 'Confirm more orders at once', ['worker'])
+  await deployGoodCommit(life, 'Confirm more orders at once', { started: ['worker'], migrationRuns: 0 })
 }
 
 async function changeReadme(life: Life): Promise<void> {
   await catchUp(life)
   appendFileSync(join(life.shop.directory, 'README.md'), 'One more line.\n')
   for (const shop of life.shops) shop.previous = undefined
-  await deployGoodCommit(life, 'Explain more', [])
+  await deployGoodCommit(life, 'Explain more', { started: [], migrationRuns: 0 })
 }
 
 /** After a rollback, the owner's next commit is a new version. */
@@ -48,11 +51,15 @@ async function catchUp(life: Life): Promise<void> {
   if (!life.shop.servesNewest()) await update(life)
 }
 
-/** `started` has the services that must get a new task, and no other may. */
-async function deployGoodCommit({ ways }: Life, subject: string, started: string[]): Promise<void> {
+async function deployGoodCommit(
+  { ways }: Life,
+  subject: string,
+  expected: Pick<Deployment, 'started' | 'migrationRuns'>,
+): Promise<void> {
   for (const [way, deployment] of Object.entries(await ways.deploy(subject))) {
     assertExit(deployment, 0)
-    assert.deepEqual({ [way]: deployment.started }, { [way]: started.toSorted() })
+    const { started, migrationRuns } = deployment
+    assert.deepEqual({ way, started, migrationRuns }, { way, ...expected })
   }
 }
 

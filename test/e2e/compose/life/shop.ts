@@ -23,6 +23,17 @@ class Migration(migrations.Migration):
     operations = [migrations.${operation}]
 `
 
+/** It takes the place of Django's command, and notes each run in the database. */
+const countingMigrate = `from django.core.management.commands import migrate
+from django.db import connection
+
+
+class Command(migrate.Command):
+    def handle(self, *args, **options):
+        connection.cursor().execute("CREATE TABLE IF NOT EXISTS runs (); INSERT INTO runs DEFAULT VALUES")
+        super().handle(*args, **options)
+`
+
 /** examples/shop. */
 export class Shop extends Application {
   /** A setting of the worker alone, which the Compose file has from 1 on. */
@@ -40,6 +51,7 @@ export class Shop extends Application {
     this.editFile('shop/wsgi.py', (text) => (flaw === 'crashes' ? `import missing_module\n${text}` : text))
     this.editFile('shop/models.py', (text) => text + columns.map((name) => `    ${name} = ${columnType}\n`).join(''))
     this.editFile('compose.yml', (text) => this.editComposeFile(text, version))
+    writeFileSync(join(this.directory, 'shop/management/commands/migrate.py'), countingMigrate)
     let last = '0001_initial'
     for (const name of columns) {
       writeFileSync(migrationPath(name), migration(last, `AddField("order", "${name}", ${columnType})`))
@@ -48,6 +60,11 @@ export class Shop extends Application {
     if (flaw === 'migration fails')
       writeFileSync(migrationPath('flawed'), migration(last, 'RunSQL("ALTER TABLE missing_table ADD note text")'))
     else rmSync(migrationPath('flawed'), { force: true })
+  }
+
+  async countMigrationRuns(): Promise<number> {
+    const psql = ['psql', '-U', 'shop', '-Atc', 'SELECT count(*) FROM runs']
+    return Number(await this.servers.first.skep('service', 'exec', `${this.name}_db`, ...psql))
   }
 
   /** The keys of the services that keep running the shop's image. */

@@ -40,7 +40,8 @@ export async function deployFirst(life: Life): Promise<void> {
   await servers.trustRoot()
   for (const application of life.applications) application.openBrowser()
   // Without a health check, nothing tells skep when MariaDB has made its first database.
-  const isReady = (): Promise<unknown> => Promise.all([...life.shops.map((shop) => shop.visit()), blog.browser.expect(200, '/wp-admin/install.php')])
+  const isReady = (): Promise<unknown> =>
+    Promise.all([...life.shops.map((shop) => shop.visit()), blog.browser.expect(200, '/wp-admin/install.php')])
   await eventually('all sites answer', isReady, { timeoutMs: 60_000, everyMs: 1_000 })
   for (const application of life.applications) await application.setUp()
   life.startTraffic()

@@ -22,8 +22,9 @@ const stagingFile = `services:
 
 /** What one way has made of a commit. */
 export interface Deployment extends Outcome {
-  /** The keys of the services that have new tasks, once for each task. */
+  /** The keys of the services that have new tasks, once for each task, without the migration. */
   started: string[]
+  migrationRuns: number
 }
 
 /**
@@ -40,6 +41,7 @@ export class Ways implements Disposable {
   constructor(
     private readonly servers: Servers,
     private readonly shop: Shop,
+    private readonly pushed: Shop,
   ) {
     this.stagingDirectory = join(servers.projects, 'staging')
   }
@@ -51,6 +53,7 @@ export class Ways implements Disposable {
     this.startedGitea = await LabGitea.start(servers.lab.outside)
     const files = { '.gitignore': '.env\n', 'compose.pushed.yml': pushedFile, 'compose.staging.yml': stagingFile }
     for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text)
+    this.shop.writeFiles(this.shop.serving)
     await this.gitea.git(directory, 'init', '--quiet', '--initial-branch', 'main')
     await this.gitea.git(directory, 'remote', 'add', 'origin', this.gitea.urlOf('shop'))
     await this.commit(directory, 'Open the shop')
@@ -72,8 +75,8 @@ export class Ways implements Disposable {
     await this.commit(shop.directory, subject)
     await this.push()
     const [byCommand, byPush] = await Promise.all([
-      this.watch('shop', () => shop.deploy()),
-      this.watch('pushed', () => this.syncPushed()),
+      this.watch(shop, () => shop.deploy()),
+      this.watch(this.pushed, () => this.syncPushed()),
       servers.skep('stack', 'sync', '--quiet', 'staging'),
     ])
     return { byCommand, byPush }
@@ -82,7 +85,9 @@ export class Ways implements Disposable {
   /** Reads the code in each container of the shop's image, also in those that no visitor can ask. */
   async checkCode(): Promise<void> {
     const { number } = this.shop.serving
-    const [byCommand, byPush, staging] = await Promise.all(['shop', 'pushed', 'staging'].map((one) => this.readCode(one)))
+    const [byCommand, byPush, staging] = await Promise.all(
+      ['shop', 'pushed', 'staging'].map((one) => this.readCode(one)),
+    )
     assert.deepEqual(byCommand, Object.fromEntries(this.shop.listProcesses().map((key) => [key, number])))
     assert.deepEqual(byPush, byCommand, 'the push and the command have led to different code')
     assert.deepEqual(staging, { web: this.stagingVersion, worker: this.stagingVersion })
@@ -122,19 +127,34 @@ export class Ways implements Disposable {
   private follow(stack: string, ...flags: string[]): Promise<Outcome> {
     const { gitea } = this
     const access = ['--cacert', gitea.certificatePath, '--password-stdin']
-    return this.servers.trySkepWithInput(gitea.token, 'stack', 'follow', stack, gitea.urlOf('shop'), ...access, ...flags)
+    return this.servers.trySkepWithInput(
+      gitea.token,
+      'stack',
+      'follow',
+      stack,
+      gitea.urlOf('shop'),
+      ...access,
+      ...flags,
+    )
   }
 
-  private async watch(stack: string, deploy: () => Promise<Outcome>): Promise<Deployment> {
-    const before = new Set((await this.listTasks(stack)).map(({ id }) => id))
+  private async watch(shop: Shop, deploy: () => Promise<Outcome>): Promise<Deployment> {
+    const before = new Set((await this.listTasks(shop.name)).map(({ id }) => id))
+    const runsBefore = await shop.countMigrationRuns()
     const outcome = await deploy()
-    const started = (await this.listTasks(stack)).filter(({ id }) => !before.has(id))
-    return { ...outcome, started: started.map(({ key }) => key).sort() }
+    const started = (await this.listTasks(shop.name)).filter(
+      ({ id, key }) => !before.has(id) && !/^migrate$|pre-start$/.test(key),
+    )
+    const migrationRuns = (await shop.countMigrationRuns()) - runsBefore
+    return { ...outcome, started: started.map(({ key }) => key).sort(), migrationRuns }
   }
 
   /** The tasks that have got a container. */
   private async listTasks(stack: string): Promise<{ id: string; key: string }[]> {
-    const [services, tasks] = await Promise.all([this.listServices(stack), this.servers.first.getJson<Task[]>('/tasks')])
+    const [services, tasks] = await Promise.all([
+      this.listServices(stack),
+      this.servers.first.getJson<Task[]>('/tasks'),
+    ])
     return services.flatMap(({ id, key }) =>
       tasks
         .filter(({ ServiceID, Status }) => ServiceID === id && Status?.ContainerStatus?.ContainerID)
