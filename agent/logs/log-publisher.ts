@@ -244,11 +244,14 @@ export async function keepPublishing(
   const backoff = new Backoff(rng, retryFirstMs, retryMaxMs)
   while (!signal.aborted) {
     let begunMs = Infinity
-    try {
+    const publish = async (): Promise<void> => {
       const { transport, left } = await connect(signal)
       begunMs = clock.monotonicMs()
       using either = anySignal(signal, left)
       await publisher.run(clientOf(logBrokerService, transport), either)
+    }
+    try {
+      await publish()
     } catch (thrown) {
       if (signal.aborted) return
       log.debug('lost the connection for logs', { err: thrown })

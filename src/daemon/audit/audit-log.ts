@@ -214,8 +214,7 @@ export class AuditLog implements AuditBackend, AsyncDisposable {
     const timesMs = this.unsyncedTimesMs.splice(0)
     for (const path of paths) {
       try {
-        await using file = await open(path, 'r')
-        await file.datasync()
+        await syncData(path)
       } catch (thrown) {
         if (errnoOf(thrown) === 'ENOENT') continue
         this.noteFailure('changes', thrown)
@@ -277,4 +276,9 @@ async function* readSeries(segments: Segments, series: AuditSeries, sinceMs: num
 function ignoreMissing(thrown: unknown): never[] {
   if (errnoOf(thrown) !== 'ENOENT') throw thrown
   return []
+}
+
+async function syncData(path: string): Promise<void> {
+  await using file = await open(path, 'r')
+  await file.datasync()
 }
