@@ -33,13 +33,14 @@ describe('the guide for following a repository, over ssh', function () {
       return stdout
     }
 
-    await assert.rejects(runStep(0), /host key of .* is not known/)
+    await runStep(0)
+    await assert.rejects(runStep(1), /host key of .* is not known/)
     mkdirSync(join(host.folder, 'home/.ssh'))
     writeFileSync(join(host.folder, 'home/.ssh/known_hosts'), `${ssh.knownHostsName} ${ssh.hostKey}`)
-    const [key = ''] = /^ssh-.*/m.exec(await runStep(0)) ?? []
-    await assert.rejects(runStep(1), /refuses the deploy key/)
+    const [key = ''] = /^ssh-.*/m.exec(await runStep(1)) ?? []
+    await assert.rejects(runStep(2), /refuses the deploy key/)
     ssh.allow(key)
-    await runStep(1)
+    await runStep(2)
     await converged(host, 'shop_web', 1)
     await assert.rejects(host.skep('stack', 'follow', 'shop', '--host-key', key), /host key is not the pinned one/)
   })
