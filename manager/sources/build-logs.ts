@@ -6,7 +6,7 @@ import { Sequencer } from '#base/sequencer.js'
 import type { BuildLogPart } from '#model/stacks/source-build.js'
 import { writeFileAtomic } from '#sys/atomic-file.js'
 import { BoundedLog } from './bounded-log.js'
-import type { LoopDeps, LoopHandler, StoreChange } from '../store/store-loop.js'
+import type { LoopDeps } from '../store/store-loop.js'
 
 /** A crash loses the output of so long. */
 const saveDelayMs = 2_000
@@ -119,28 +119,5 @@ export class BuildLogs implements AsyncDisposable {
 
   private useDisk(work: () => Promise<void>): Promise<void> {
     return this.disk.run(work).catch((err: unknown) => this.deps.log.warn('cannot save or delete a build log', { err }))
-  }
-}
-
-/** Runs on every manager, because one that no longer leads still has logs. */
-export class BuildLogPruner implements LoopHandler {
-  readonly name = 'build-logs'
-  readonly ignoresTasks = true
-  private isDue = true
-
-  constructor(private readonly deps: LoopDeps & { buildLogs: BuildLogs }) {}
-
-  reset(): void {
-    this.isDue = true
-  }
-
-  observe({ table }: StoreChange): void {
-    if (table === 'stackSource') this.isDue = true
-  }
-
-  async run(): Promise<void> {
-    if (!this.isDue) return
-    this.isDue = false
-    await this.deps.buildLogs.prune()
   }
 }
