@@ -121,7 +121,8 @@ function describeSource(tx: ReadTx, source: StackSource): SourceDetails {
   const verdict = failure ? describeRevisionFailure(withoutOutput(failure)) : judged?.message
   return {
     summary,
-    files: head?.files?.length ? head.files : settings.files,
+    files: settings.files,
+    readFiles: head?.files ?? [],
     submodules: settings.repository.submodules ?? [],
     variables: Object.keys(settings.variables).sort(),
     deployKey: settings.repository.publicKey,

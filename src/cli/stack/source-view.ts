@@ -23,7 +23,7 @@ export function formatSource(stack: string, source: SourceJson, nowMs: number): 
     Submodules: source.Submodules?.join(', ') ?? '',
     Branch: source.Branch,
     Directory: source.Directory,
-    Files: source.Files.join(', '),
+    Files: (source.ReadFiles?.length ? source.ReadFiles : source.Files).join(', '),
     Variables: source.Variables.join(', '),
     'Deploy key': source.DeployKey,
     Running: running ? describeRunning(running) : '',

@@ -31,8 +31,9 @@ export interface SyncRequest {
 /** A source for the stack's deployers. It has no credential and no variable's value. */
 export interface SourceDetails {
   summary: SourceSummary
-  /** The Compose files that were read, or until then those that were asked for. */
+  /** The Compose files that were asked for, and those that were read for the newest commit. */
   files: string[]
+  readFiles?: string[]
   submodules?: string[]
   variables: string[]
   /** The public key. Empty for HTTPS. */
@@ -72,6 +73,8 @@ export interface SourceChangeJson {
 /** A `SourceDetails` in the API's JSON. */
 export interface SourceJson extends SourceSummaryJson {
   Files: string[]
+  /** The Compose files that were read for the newest commit. `Files` has those that were asked for. */
+  ReadFiles?: string[]
   Submodules?: string[]
   Variables: string[]
   DeployKey: string
@@ -93,6 +96,7 @@ export function encodeSource(source: SourceDetails): SourceJson {
   return {
     ...encodeSourceSummary(source.summary),
     Files: source.files,
+    ReadFiles: source.readFiles ?? [],
     Submodules: source.submodules ?? [],
     Variables: source.variables,
     DeployKey: source.deployKey,

@@ -25987,6 +25987,9 @@ export namespace skep {
             /** SourceDetails submodules. */
             submodules: string[];
 
+            /** SourceDetails readFiles. */
+            readFiles: string[];
+
             /** SourceDetails builds. */
             builds: skep.v1.SourceBuild.$Properties[];
 
@@ -26063,6 +26066,9 @@ export namespace skep {
 
                 /** SourceDetails submodules */
                 submodules?: (string[]|null);
+
+                /** SourceDetails readFiles */
+                readFiles?: (string[]|null);
 
                 /** SourceDetails builds */
                 builds?: (skep.v1.SourceBuild.$Properties[]|null);

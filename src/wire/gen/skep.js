@@ -40093,6 +40093,7 @@ export const skep = $root.skep = (() => {
                 this.files = [];
                 this.variables = [];
                 this.submodules = [];
+                this.readFiles = [];
                 this.builds = [];
                 this.outages = [];
                 if (properties)
@@ -40113,6 +40114,7 @@ export const skep = $root.skep = (() => {
             SourceDetails.prototype.planId = "";
             SourceDetails.prototype.revision = null;
             SourceDetails.prototype.submodules = $util.emptyArray;
+            SourceDetails.prototype.readFiles = $util.emptyArray;
             SourceDetails.prototype.builds = $util.emptyArray;
             SourceDetails.prototype.isHeld = null;
             SourceDetails.prototype.outages = $util.emptyArray;
@@ -40169,6 +40171,9 @@ export const skep = $root.skep = (() => {
                 if (message.submodules != null && message.submodules.length)
                     for (let i = 0; i < message.submodules.length; ++i)
                         writer.uint32(98).string(message.submodules[i]);
+                if (message.readFiles != null && message.readFiles.length)
+                    for (let i = 0; i < message.readFiles.length; ++i)
+                        writer.uint32(106).string(message.readFiles[i]);
                 if (message.builds != null && message.builds.length)
                     for (let i = 0; i < message.builds.length; ++i)
                         $root.skep.v1.SourceBuild.encode(message.builds[i], writer.uint32(122).fork(), _depth + 1).ldelim();
@@ -40308,6 +40313,14 @@ export const skep = $root.skep = (() => {
                             if (!(message.submodules && message.submodules.length))
                                 message.submodules = [];
                             message.submodules.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.readFiles && message.readFiles.length))
+                                message.readFiles = [];
+                            message.readFiles.push(reader.stringVerify());
                             continue;
                         }
                     case 15: {
