@@ -15,6 +15,8 @@ const afterNumber = /^([./:]\d| \|( |$)| warnings? found| tasks?\b)/
 export class OutputFilter {
   private readonly secrets: Secret[]
   private readonly secretLengthMax: number
+  /** Finds what stays visible: the stack's name, and a grant that a message asks the reader to copy. */
+  private readonly neededPattern: RegExp
   /** The end of each step's last line, if that was long. The builder breaks an endless line anywhere, also in a value. */
   private readonly lineEnds = new Map<string, string>()
 
@@ -24,6 +26,8 @@ export class OutputFilter {
     private readonly root: string,
   ) {
     this.secrets = listSecrets(request.settings)
+    const stack = request.stack.replace(/\W/g, '\\$&')
+    this.neededPattern = new RegExp(`skep stack grant ${stack}(?: --[a-z-]+ [^\\s"]+)+|${stack}`, 'g')
     this.secretLengthMax = this.secrets.reduce((longest, { text }) => Math.max(longest, text.length), 0)
   }
 
@@ -48,12 +52,14 @@ export class OutputFilter {
     if (line.length > lineLengthMax) this.lineEnds.set(step, line.slice(-this.secretLengthMax - 1))
     else this.lineEnds.delete(step)
     const body = line.slice(frame.length, frame.length + lineLengthMax + this.secretLengthMax + 1)
+    const needed = secrets.length === 0 ? [] : [...body.matchAll(this.neededPattern)]
     const spans = secrets
       .flatMap((secret) => [
         ...this.findSpans(body, secret, 0),
         ...(before === '' ? [] : this.findSpans(before + body, secret, before.length)),
       ])
       .filter(({ start, end }) => end > 0 && start < lineLengthMax)
+      .filter(({ start, end }) => !needed.some(({ index, 0: text }) => index <= start && end <= index + text.length))
       .sort((a, b) => a.start - b.start || b.end - a.end)
     let [clean, at] = [frame, 0]
     for (const { start, end, shown } of spans) {
@@ -67,21 +73,10 @@ export class OutputFilter {
   /** Positions count from `origin`. */
   private findSpans(line: string, { text, shown, isWord }: Secret, origin: number) {
     const spans: { start: number; end: number; shown: string }[] = []
-    for (let at = line.indexOf(text); at >= 0; at = line.indexOf(text, at + text.length)) {
-      if (this.isInStackName(line, at, text)) continue
+    for (let at = line.indexOf(text); at >= 0; at = line.indexOf(text, at + text.length))
       if (!isWord || this.standsAlone(line.slice(0, at), text, line.slice(at + text.length)))
         spans.push({ start: at - origin, end: at - origin + text.length, shown })
-    }
     return spans
-  }
-
-  /** The reader knows the stack's name, and needs it in the commands that messages suggest. */
-  private isInStackName(line: string, at: number, text: string): boolean {
-    const { stack } = this.request
-    return (
-      stack.includes(text) &&
-      line.slice(Math.max(0, at + text.length - stack.length), at + stack.length).includes(stack)
-    )
   }
 
   /** False for `1` in `x1`, `[1/3]` or `1.5`, for `-` in `---`, and for `web` in the image name `STACK-web`. */

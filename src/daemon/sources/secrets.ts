@@ -42,14 +42,31 @@ function listUrlPasswords(value: string): string[] {
   ])
 }
 
-/** The lines of a value as programs print them: unchanged, split into words by a shell, quoted, or within a URL. */
+/** The lines of a value as programs print them: unchanged, split into words by a shell, quoted, within a URL, or in base64. */
 function listForms(value: string): string[] {
   const lines = value.split(/[\r\n]/).map((line) => plainLine(line).trim())
   // A line such as `}` tells nothing, and is a part of many others.
   const telling = lines.length > 1 ? lines.filter((line) => /[\p{L}\p{N}]/u.test(line)) : lines
   const whole = value.trim()
-  const encoded = [JSON.stringify(whole).slice(1, -1), encodeURIComponent(Buffer.from(whole).toString())]
+  const encoded = [
+    JSON.stringify(whole).slice(1, -1),
+    encodeURIComponent(Buffer.from(whole).toString()),
+    ...listBase64Forms(whole),
+  ]
   return [...new Set([...telling, ...telling.map((line) => line.replace(/ +/g, ' ')), ...encoded])].filter(Boolean)
+}
+
+/**
+ * Three bytes make four characters, so a value has three forms, by its position in the encoded text. Each lacks the
+ * characters at its ends, which depend on the neighbours. The program base64 also breaks its lines after 76 characters.
+ */
+function listBase64Forms(value: string): string[] {
+  const bytes = Buffer.from(value)
+  const forms = [0, 1, 2].map((skipped) => {
+    const rest = bytes.subarray(skipped)
+    return rest.subarray(0, rest.length - (rest.length % 3)).toString('base64')
+  })
+  return [...forms, ...(forms[0]?.match(/.{1,76}/g) ?? [])].filter(({ length }) => length >= 8)
 }
 
 /** The secrets in `{"auths": …}` of Docker's config.json. `auth` is `USER:PASSWORD` in base64. */

@@ -17,6 +17,18 @@ describe("the output of a followed stack's build", () => {
     ['a short password within a word', { KEY: 'ab12' }, 'xab12x', 'x${KEY}x'],
     ['two letters only as a word', { KEY: 'ab' }, 'about u:ab@h "ab" tab', 'about u:***@h "***" tab'],
     ['a short word or number within a word', { A: 'hunter', B: '4711' }, '-phunter pin4711x', '-p*** pin***x'],
+    [
+      'a value in base64',
+      { KEY: 'long-secret' },
+      `${btoa('long-secret')} ${btoa('ann:long-secret')}`,
+      '${KEY}ZXQ= YW5uOmxv${KEY}',
+    ],
+    [
+      'nothing of a grant that the reader has to copy',
+      { HOST: 'redis', DOMAIN: 'example.com' },
+      'redis: "skep stack grant shop --image redis --route example.com" example.com',
+      '***: "skep stack grant shop --image redis --route example.com" ${DOMAIN}',
+    ],
     ['the password of a URL', { DB: 'postgres://ann:p%40ssword@db/shop' }, 'password=p@ssword', 'password=***'],
     ['a digit, but not in numbers', { DEBUG: '1' }, '#1 1.500 [1/3] v1 1.2 DEBUG=1', '#1 1.500 [1/3] v1 1.2 DEBUG=***'],
     ["no digit of the builder's", { DEBUG: '1' }, '1 warning found, exit code: 1', '1 warning found, exit code: 1'],
