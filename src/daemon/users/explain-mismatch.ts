@@ -1,4 +1,11 @@
-import { outsiderEventOf, readClaim, runsInOtherProject, showClaim, type TokenClaims } from '#model/access/claims.js'
+import {
+  listGroupClaims,
+  outsiderEventOf,
+  readClaim,
+  runsInOtherProject,
+  showClaim,
+  type TokenClaims,
+} from '#model/access/claims.js'
 import type { IssuerSpec } from '#model/access/issuer.js'
 
 /** The claims that a refusal shows, so that an admin can write a rule for the token. */
@@ -26,9 +33,10 @@ export function explainMismatch({ id, clientId }: IssuerSpec, claims: TokenClaim
   const event = outsiderEventOf(claims)
   if (event)
     return `anybody can start the event ${event}, so it needs a rule with its event_name and workflow_ref=${showClaim(claims['workflow_ref'])}`
-  const shown = [...shownClaims, `resource_access.${clientId}.roles`].flatMap((name) => {
+  const names = new Set([...shownClaims, `resource_access.${clientId}.roles`, ...listGroupClaims(claims)])
+  const shown = [...names].flatMap((name) => {
     const value = readClaim(claims, name)
-    return value === undefined ? [] : [`${name}=${showValue(value)}`]
+    return value === undefined ? [] : [`${showClaim(name)}=${showValue(value)}`]
   })
   if (hasEmail && !('email' in claims)) shown.push('an email address that the issuer has not verified')
   const mismatch = `no rule of issuer ${id} matches ${shown.join(', ')}`

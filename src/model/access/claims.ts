@@ -21,8 +21,8 @@ const repositoryClaims = [...gitHubOwnerClaims, 'project_id', 'namespace_id']
  * the tenant and the person at Microsoft.
  */
 const ownerClaims = [...repositoryClaims, 'organization_id', 'email', 'hd', 'tid', 'oid']
-/** Matches the claims with groups or roles, including `cognito:groups`, GitLab's `groups_direct`, and URLs. */
-const groupClaim = /(^|[:/])(groups|roles)(_direct|\/\w+)?$/
+/** Matches the claims with groups or roles, including `cognito:groups`, `app_roles`, GitLab's `groups_direct`, LDAP's `memberOf`, and URLs. */
+const groupClaim = /(^|[:/_-])(groups|roles)(_direct|\/\w+)?$|^member[Oo]f$/
 /** Matches Keycloak's `realm_access.roles` and `resource_access.CLIENT.roles`, and their like. */
 const nestedGroupClaim = /\.(groups|roles)$/
 /** Providers differ in the case in which they keep an address or a domain. */
@@ -79,6 +79,12 @@ function namesOwner(issuerUrl: string, { name, value }: Claim): boolean {
   if (gitHubIssuer.test(issuerUrl)) return gitHubOwnerClaims.includes(name)
   if (name === 'sub') return !jobSubject.test(value)
   return ownerClaims.includes(name) || groupClaim.test(name) || nestedGroupClaim.test(name)
+}
+
+export function listGroupClaims(claims: TokenClaims): string[] {
+  return Object.keys(claims)
+    .filter((name) => groupClaim.test(name))
+    .slice(0, claimsMax)
 }
 
 /** Whether only a nested claim ties the rule to its owner. Managers of 0.4.0 refuse such a rule, and never match it. */

@@ -19,6 +19,7 @@ import { askSignIn, exchangeToken } from '#client/config/contexts/token-exchange
 import { hashAccessToken } from '#daemon/users/access-token-hash.js'
 import { ApiPort } from '#daemon/users/api-port.js'
 import { keysMaxAgeMs, keysPauseMs } from '#daemon/users/issuer-client.js'
+import { explainMismatch } from '#daemon/users/explain-mismatch.js'
 import { TokenVerifier } from '#daemon/users/token-verifier.js'
 import { restoreSteps, type RestoreContext } from '#manager/swarm-backup/restore-steps.js'
 import { apiCaDigestIn } from '#manager/users/rules/api-addresses.js'
@@ -65,7 +66,14 @@ describe('the claims of a rule', () => {
     for (const claims of [...common, 'project_path=acme/shop', 'sub=project_path:acme/shop:ref_type:branch:ref:main'])
       assert.throws(() => check(gitlab, claims), /other customers.*project_id/, claims)
     check(github, 'repository_id=74')
-    for (const claims of ['project_id=20', 'groups_direct=acme', 'email=ada@example.com', 'sub=17'])
+    for (const claims of [
+      'project_id=20',
+      'groups_direct=acme',
+      'memberOf=cn=ops',
+      'app_groups=ops',
+      'email=ada@example.com',
+      'sub=17',
+    ])
       check(gitlab, claims)
   })
 
@@ -393,6 +401,12 @@ describe('signing in with a token', function () {
       assert.equal((await signInPerson('1', { ...ada, email: 'kim@example.COM' })).user, 'ci')
       await refused('unauthorized', 'no rule', signInPerson('2', { ...ada, email: '\u212aim@example.com' }))
       await refused('unauthorized', 'no rule', signInPerson('2', { groups: ['Ops'] }))
+    })
+
+    it('shows groups in a refusal under the name that the issuer has for them', () => {
+      const claims = { memberOf: ['cn=ops'], app_groups: 'dev', locale: 'en' }
+      const refusal = explainMismatch({ id: 'corp', clientId: 'skep' } as IssuerSpec, claims, false)
+      assert.match(refusal, /matches memberOf=\["cn=ops"\], app_groups=dev: /)
     })
 
     it('shows many groups in a refusal, and counts the rest', async () => {
