@@ -1,6 +1,7 @@
 import type { Control } from '#model/control.js'
 import { deploymentReportsFeature } from '#model/monitoring/deployment-report.js'
 import type { ServiceSpec } from '#model/service.js'
+import { namedSubmodulesSince } from '#model/stacks/stack-source.js'
 import { featuresOf } from '../specs/features.js'
 import { checkManagersHave } from '../store/releases.js'
 import type { Store } from '../store/store.js'
@@ -19,6 +20,10 @@ export function withFeatureChecks(control: Control, store: Store): Control {
       const { since, name } = deploymentReportsFeature
       if (spec.deployments) checkManagersHave(store.view(), since, name)
       return control.addAlertChannel(spec)
+    },
+    async changeSource(change, ...rest) {
+      if (change.submodules?.some(Boolean)) checkManagersHave(store.view(), namedSubmodulesSince, '--submodule')
+      return control.changeSource(change, ...rest)
     },
     async createService(spec, ...rest) {
       check(spec)

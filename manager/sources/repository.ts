@@ -88,6 +88,8 @@ function changeSsh(
 
 /** As whole URLs. An empty one names nothing, so that the list can be cleared. */
 function listSubmodules(own: RepositoryAddress, urls: readonly string[]): string[] {
+  if (urls.some((url) => /^(?!\.\.?\/)[^:]+$/.test(url)))
+    throw invalid('--submodule takes a URL, and not the path of the submodule. Give its "url" from .gitmodules')
   const addresses = urls.filter((url) => url !== '').map((url) => locateSubmodule(own, url))
   const foreign = addresses.find((address) => !isSameServer(address, own))
   if (foreign)

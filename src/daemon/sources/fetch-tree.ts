@@ -12,6 +12,7 @@ export const treeLimits = { bytes: 1024 ** 3, files: 100_000, submodules: 20 }
 
 /** The most that git's list has for a file, on average. */
 const listedBytesMax = 200
+const unneededRemedy = 'If a build does not need a submodule in its context, list it in .dockerignore.'
 const sha256Digits = 64
 
 export const refOf = (branch: string): string => (branch === '' ? 'HEAD' : `refs/heads/${branch}`)
@@ -184,7 +185,7 @@ export class TreeFetcher {
     const sandbox = { mountPoint: this.deps.mountPoint, command, mounts: { '/work': this.folder }, ...limits }
     const { code } = await runInSandbox(sandbox, this.signal)
     const lines = [...this.leftOut].map(([path, why]) => `Submodule ${quote(path)} was left out. ${asSentence(why)}`)
-    const gaps = [...lines, ...this.access.describeRemedy()].join('\n')
+    const gaps = [...lines, ...this.access.describeRemedy(), unneededRemedy].join('\n')
     if (code !== 0) throw invalid(gaps)
     return gaps
   }

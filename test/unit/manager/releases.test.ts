@@ -121,6 +121,12 @@ describe('a swarm with nodes of several releases', () => {
     const { control, store } = await swarmOf(['manager', currentRelease], ['manager', oldestRelease])
     const oldLeader = { ...control, createService: () => assert.fail('the leader was asked') }
     await refused('conflict', 'first upgrade n2', withFeatureChecks(oldLeader, store).createService(withFeature))
+    const change = { stack: 'shop', files: [], hostKeys: [], variables: {}, removedVariables: [], submodules: ['../a'] }
+    await refused(
+      'conflict',
+      'first upgrade n2',
+      withFeatureChecks(control, store).changeSource(change, { kind: 'socket' }),
+    )
   })
 
   it('promotes an older node only while the swarm uses nothing that it lacks', async () => {

@@ -24,6 +24,7 @@ describe('the repository of a followed stack', () => {
     const moved = byDeployer({ url: `${shop}/../pay` }, given)
     assert.deepEqual([moved.password, moved.submodules], ['', []])
     assert.throws(() => byAdmin({ submodules: ['https://other.example.com/lib'] }, given), /token is not for/)
+    assert.throws(() => byAdmin({ submodules: ['vendor/lib'] }, given), /not the path of the submodule/)
   })
 
   it('lets only an admin take stored credentials further', () => {
