@@ -8,7 +8,7 @@ import { writeFileAtomic } from '#sys/atomic-file.js'
 import { BoundedLog } from './bounded-log.js'
 import type { LoopDeps } from '../store/store-loop.js'
 
-/** A crash loses the output of so long. */
+/** A crash loses at most the output of this last period. */
 const saveDelayMs = 2_000
 const allBytesMax = 256 * 1024 ** 2
 
@@ -27,7 +27,7 @@ interface LogFile {
 
 /** The logs of the builds that this manager has run, a file for each. A disk that fails does not fail a build. */
 export class BuildLogs implements AsyncDisposable {
-  /** Those that are being written. */
+  /** The logs that are still being written, by the id of their build. */
   private readonly inMemory = new Map<string, BoundedLog>()
   private readonly disk = new Sequencer()
 

@@ -23,7 +23,7 @@ const headOutcomes: Record<Exclude<SourceHead['state'], 'deploying'>, Deployment
   skipped: 'failed',
 }
 
-/** A last step of every transaction. */
+/** Runs at the end of every transaction. */
 export function* recordDeployments(tx: Transaction): Steps {
   // A commit that is applied changes both tables, and has to get its revision first.
   for (const change of [...tx.changesIn(['stack']), ...tx.changesIn(['stackSource'])]) {
@@ -104,7 +104,7 @@ function createReport(tx: Transaction, report: Omit<DeploymentReport, 'id' | 'me
     .list('alertChannel')
     .flatMap(({ id, deployments }) => (deployments?.stacks.some((one) => matchesStack(one, report.stack)) ? id : []))
   if (channelIds.length === 0) return
-  // With the time in it, the number also grows after all earlier reports are gone.
+  // The id includes the time, so that ids keep growing after all earlier reports were removed.
   const number = Math.max(tx.nowMs * 1000, Number(tx.last('deploymentReport')?.id ?? 0) + 1)
   tx.create('deploymentReport', { ...report, id: String(number).padStart(16, '0'), channelIds })
 }

@@ -5,7 +5,7 @@ import type { ReadTx, WriteTx } from '../../store/store.js'
 
 /** How many deployments wait for a channel that fails. */
 export const dueReportsMax = 500
-/** The news of a failure waits no longer for the end of its automatic rollback. */
+/** How long the message about a failure waits for the end of its automatic rollback. */
 const rollbackWaitMaxMs = 5 * 60_000
 
 /** The deployments that have ended and wait for this channel, or for any. The first that has ended comes first. */
@@ -18,7 +18,7 @@ export function listDueReports(tx: ReadTx, channelId?: string): DeploymentNews[]
     .sort((a, b) => a.endedAtMs - b.endedAtMs)
 }
 
-/** Notes that the channel no longer waits for the report, which goes with its last channel. */
+/** Takes the channel off the report, and removes a report that has no channel left. */
 export function releaseReport(tx: WriteTx, id: string, channelId: string): void {
   const report = tx.get('deploymentReport', id)
   if (!report?.channelIds.includes(channelId)) return

@@ -5,7 +5,7 @@ import { BuildError } from '../build/build-error.js'
 import type { Context } from '../context.js'
 
 const warningsLengthMax = 64 * 1024
-/** Of a failed step's output, so many lines are shown of its end, and so many earlier ones that look like errors. */
+/** A failure shows this many of the step's last lines, and up to as many earlier lines that look like errors. */
 const shownLinesMax = 10
 const errorPattern = /\b(err|fatal|panic|fail(ed|ure)?|not found|no such|denied|cannot)\b|(error|exception)\b/i
 

@@ -19,7 +19,7 @@ import {
 import { BuildMember, type BuildResource, type MemberGroup } from './build-member.js'
 import { groupPath, type Cgroups } from './cgroup.js'
 
-/** A task that takes the whole reserve within this time wakes the OOM killer, which also picks a build. */
+/** How often the limits are set again. If a task uses up the reserve in between, the OOM killer picks a build. */
 const adjustPeriodMs = 500
 
 /** A tenth of the default. A host has those of its version of cgroups and its I/O scheduler, or none. */

@@ -32,7 +32,7 @@ export const follow = verb({
   details: [
     'The swarm looks for new commits each minute, and deploys as "stack deploy --build --prune" does, if the rendered stack or the input of a build has changed. It has the rights of a deployer of the stack. A change waits for "skep stack approve" if it removes a secret or a service with data, leaves data behind, or starts an empty volume after the first deployment.',
     'For a stack that follows already, it changes what is given and keeps the rest. A new URL drops the token, and gets a new deploy key.',
-    'The token or deploy key is used only for the URL and for each --submodule. A new token needs these named again. Only an admin can add one for a stored token or key. A submodule that cannot be fetched for lack of rights stops only a stack that reads it.',
+    'The token or deploy key is used only for the URL and for each --submodule. Another token needs these named again. Only an admin can add one for a stored token or key. A submodule that cannot be fetched for lack of rights stops only a stack that reads it.',
     'Stored variables replace those of .env in the Compose file. If the repository has no .env, "env_file: .env" gives a service all of them but DOCKER_AUTH_CONFIG. SKEP_COMMIT is the commit.',
     'The variable DOCKER_AUTH_CONFIG gives the logins for private images, as {"auths": …} in config.json.',
     'A commit may have 1 GiB, 100,000 files and 20 submodules, and its builds may take an hour. Submodules on other hosts, and a URL that a deployer gives, need the grant "--allow Download=HOST". Git LFS, git-crypt and build.ssh are not supported.',
