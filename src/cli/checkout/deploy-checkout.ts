@@ -13,7 +13,7 @@ import { ExitError } from '../errors.js'
 import { withImageNames } from '../stack/built-images.js'
 import { deployStack } from '../stack/deploy.js'
 import type { StackFile } from '../stack/load.js'
-import { ofStack } from '../stack/names.js'
+import { listStackServices } from '../stack/names.js'
 import { digestBuilds, digestStack, type BuildInputs } from './digests.js'
 import { listReadFiles, loadCheckout, loginVariable } from './load-checkout.js'
 import { CheckoutOutput } from './output.js'
@@ -46,7 +46,7 @@ async function deploy(
   file: StackFile,
   builds: ReadonlyMap<string, BuildInputs>,
 ): Promise<DeployResult> {
-  const present = order.buildsAll ? [] : await context.api.services.list({ filters: ofStack(stack) })
+  const present = order.buildsAll ? [] : await listStackServices(context.api, stack)
   const reused = findReusedBuilds(
     file,
     builds,

@@ -11,7 +11,7 @@ import { ignoredOptions } from './ignored.js'
 import { impliedNames } from './implied-names.js'
 import type { StackFile } from './load.js'
 import { Mistakes } from './mistakes.js'
-import { ofStack, scopedName } from './names.js'
+import { listStackServices, scopedName } from './names.js'
 import { dataOf, networksOf, type StackData, type StackNetworks } from './networks-and-data.js'
 import { checkPresentObjects } from './present-objects.js'
 import { checkGrantsBeforeBuilds } from './refusals.js'
@@ -64,7 +64,7 @@ export async function prepareStack(
   const names = services.map(([key]) => scopedName(stack, key))
   for (const warning of await checkPresentObjects(context, stack, converted.networks.own, names))
     context.stderr.write(warning)
-  const listPresent = () => context.api.services.list({ filters: ofStack(stack) })
+  const listPresent = () => listStackServices(context.api, stack)
   if (options.build && services.some(([, { build }]) => build)) {
     // A host that is no manager refuses now, and not after the builds.
     const before = await listPresent()

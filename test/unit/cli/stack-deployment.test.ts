@@ -35,6 +35,15 @@ describe('a deployment', () => {
   const running = (name: string) => daemon.manager.running(service(name).id)
   const images = (name: string) => running(name).map(({ spec }) => spec.container?.image)
 
+  it('plans no removal of a pre_start that is running', async () => {
+    const file = (tag: number): string => `services: {app: {image: "x:${tag}", pre_start: [{command: migrate}]}}`
+    daemon.manager.agent.behave = () => 'run'
+    await deploy(file(1))
+    const { stdout } = await deploy(file(2), '--resolve-image never --prune --plan')
+    assert.doesNotMatch(stdout, /removed/)
+    assert.equal((await deploy(file(2), `--resolve-image never --prune --if-plan ${planId({ stdout })}`)).code, 0)
+  })
+
   describe('while the registry is away', () => {
     const file = 'services: {app: {image: "reg.test/app:1"}}'
     let before: unknown[]
