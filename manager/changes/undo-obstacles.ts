@@ -1,10 +1,13 @@
 /* The reasons why the leader leaves a rollback, or a part of it, to a person. */
+import { isDatabaseDirectory } from '#model/data/data-writer.js'
+import { dataOf } from '#model/data/task-data.js'
 import { pinnedIdsOf } from '#model/images/pinned-image.js'
 import { hasKind } from '#model/monitoring/failure.js'
 import { failureOfStartOrder } from '#model/monitoring/failure-of.js'
-import { FailureAction, type Service, type ServiceSpec } from '#model/service.js'
+import { FailureAction, isJobMode, type Service, type ServiceSpec } from '#model/service.js'
 import type { ChangePlan, PlannedChange } from '#model/stacks/change-plan.js'
 import { buildInputsLabel } from '#model/stacks/stack-source.js'
+import { TaskState } from '#model/task-state.js'
 import { isMigration } from '../orchestrator/rules/migrations.js'
 import { membersOf } from '../stacks/rules/members.js'
 import { objectsAt } from '../stacks/rules/stack-entries.js'
@@ -23,8 +26,8 @@ export interface Obstacle {
 export function listObstacles(tx: ReadTx, failure: FailedRevision, { changes }: ChangePlan): Obstacle[] {
   const migrations = listFailedMigrations(tx, failure)
   return changes.flatMap((change) => {
-    const spec = change.kind === 'service' ? tx.byName('service', change.name)?.spec : undefined
-    const reason = findReason(change, spec, migrations)
+    const service = change.kind === 'service' ? tx.byName('service', change.name) : undefined
+    const reason = findReason(tx, change, service, migrations)
     return reason === undefined ? [] : { service: change.name, sentence: `${change.name} ${reason}.` }
   })
 }
@@ -41,17 +44,44 @@ export function describeObstacles(obstacles: readonly Obstacle[]): string {
 }
 
 function findReason(
+  tx: ReadTx,
   change: PlannedChange,
-  spec: ServiceSpec | undefined,
+  service: Service | undefined,
   failedMigrations: readonly ServiceSpec[],
 ): string | undefined {
   if (change.risksData)
     return change.action === 'remove' ? 'has data, and a rollback would remove it' : 'would leave data behind'
   if (change.startsEmpty) return 'would start with an empty volume'
-  if (spec?.update?.failureAction === FailureAction.continue) return 'has the failure action continue'
-  // The application's own code cannot work without its migration. A database may have converted its files.
-  if (!change.hasVolumes || (spec && failedMigrations.some((one) => hasSameCode(one, spec)))) return undefined
+  if (!service) return undefined
+  if (service.spec.update?.failureAction === FailureAction.continue) return 'has the failure action continue'
+  if (!startsOnData(tx, change, service) || failedMigrations.some((one) => isApplicationOf(one, service.spec)))
+    return undefined
   return 'has volumes, and the failed version may have changed their data'
+}
+
+/** The plan looks only at live tasks. After a crash, it takes those that have ended to tell what the service writes to. */
+function startsOnData(tx: ReadTx, { hasVolumes }: PlannedChange, service: Service): boolean {
+  if (hasVolumes) return true
+  if (isMigration(tx, service) || isJobMode(service.spec.mode)) return false
+  return tx
+    .tasksByService(service.id)
+    .some(
+      (task) =>
+        task.specVersion === service.specVersion &&
+        task.status.state >= TaskState.running &&
+        dataOf(task).some(({ kind }) => kind !== 'path'),
+    )
+}
+
+/**
+ * Whether the service runs the code that the migration is for, and so cannot work without it. A database may have the
+ * migration's image too, for its client program. It may have converted its files, which the earlier version would damage.
+ */
+function isApplicationOf(migration: ServiceSpec, spec: ServiceSpec): boolean {
+  const isDatabase =
+    migration.before?.dependsOn.some(({ service }) => service === spec.name) ||
+    spec.task.container?.mounts.some(({ target }) => isDatabaseDirectory(target))
+  return !isDatabase && hasSameCode(migration, spec)
 }
 
 function hasSameCode(a: ServiceSpec, b: ServiceSpec): boolean {

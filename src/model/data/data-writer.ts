@@ -57,6 +57,9 @@ export function mayHoldState({ place, target }: WrittenMount): boolean {
   return !isSystemPath(place) && !isSystemPath(target) && !harmlessTarget.test(target) && !isInside(place, '/var/log')
 }
 
+/** Whether a database server keeps its files at this path in a container. */
+export const isDatabaseDirectory = (target: string): boolean => databaseTarget.test(target)
+
 /** The place of a volume that is not a directory of its engine. Both engines reach the same data by it. */
 export function placeOfVolume({ Name = '', Driver = '', Options }: Partial<Volume>): string | undefined {
   if (!['', 'local'].includes(Driver)) return `${Driver.replace(/:latest$/, '')}:${Name}`
