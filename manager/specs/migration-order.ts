@@ -1,6 +1,13 @@
 /* What a new spec means for migrations. The loop of the start order does the rest. */
 import { failureMessage } from '#model/monitoring/failure-message.js'
-import { awaitedNamesOf, mayStart, type Service, type ServiceSpec, type StartOrder } from '#model/service.js'
+import {
+  awaitedNamesOf,
+  mayStart,
+  RestartCondition,
+  type Service,
+  type ServiceSpec,
+  type StartOrder,
+} from '#model/service.js'
 import { hasActivity } from '#model/services/activity.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
@@ -21,21 +28,21 @@ import { makesSameTasks } from './worked.js'
 
 type Written = Omit<Service, 'meta'>
 
-/** The services of a deployment are written one after the other, so the one that awaits this one may be in any state. */
+/** A deployment writes its services one by one, so a service that awaits this one may be written already, or not yet. */
 function isAwaited(tx: WriteTx, spec: ServiceSpec, alongside: CheckContext['alongside']): boolean {
   if (!runsToEnd(spec)) return false
   if ([tx.base, tx].some((state) => state.servicesAwaiting(spec.name).length > 0)) return true
   return [...(alongside?.values() ?? [])].some((other) => awaitedNamesOf(other).includes(spec.name))
 }
 
-/** Holds the new version back if a migration runs, in the transaction of the change, so that no rollout comes first. */
+/** Makes the new version wait if a migration is running. This happens in the change's own transaction, before any rollout can begin. */
 export function holdForMigration<T extends Written>(
   tx: WriteTx,
   old: Service | undefined,
   next: T,
   alongside: CheckContext['alongside'],
 ): T {
-  // As after the forced update that ends a migration for which a rollback waits.
+  // A rollback may be waiting for a migration that hangs. The forced update that ends it must not start another run.
   if (old?.startOrder?.skipsRun && isSameRevision(old.spec, next.spec)) return next
   const { skipsRun: _, skipsHooks: _old, ...kept } = next.startOrder ?? { waitsFor: '', followed: {} }
   const order = old && haveHooksRun(old, next.spec) ? { ...kept, skipsHooks: true } : kept
@@ -69,13 +76,27 @@ export function skipMigration<T extends Written>(
   return { ...next, startOrder: isRunningMigration(tx.base, old) ? waitingFor(order, old) : order }
 }
 
-/** Another attempt at a deployment runs a migration again that has failed, as `compose up` does. */
+/**
+ * 0.4.0 has given the restart condition `on-failure` to a migration whose file names none. It keeps that
+ * until something else changes, because the new condition alone would make it run again.
+ */
+export function withoutNeedlessRun(tx: ReadTx, old: Service, spec: ServiceSpec): ServiceSpec {
+  const { restart } = spec.task
+  if (restart?.condition !== RestartCondition.none || !isMigration(tx, old)) return spec
+  const kept = { ...spec, task: { ...spec.task, restart: { ...restart, condition: RestartCondition.onFailure } } }
+  return !hasFailed(old) && makesSameTasks(old.spec, kept) ? kept : spec
+}
+
+/** If a migration has failed, deploying the same file runs it again, as `compose up` does. */
 export function withRetry(tx: ReadTx, old: Service, spec: ServiceSpec): ServiceSpec {
   if (old.jobStatus || !isMigration(tx, old) || !makesSameTasks(old.spec, spec)) return spec
   const tasks = tx.tasksByService(old.id)
-  const hasFailed = hasActivity(old, 'failed') || old.rollouts?.recent.at(-1)?.outcome === 'failed'
-  if (tasks.some(isWanted) || !(hasFailed || wasOnlySkipped(old, tasks))) return spec
+  if (tasks.some(isWanted) || !(hasFailed(old) || wasOnlySkipped(old, tasks))) return spec
   return { ...spec, task: { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 } }
+}
+
+function hasFailed(service: Service): boolean {
+  return hasActivity(service, 'failed') || service.rollouts?.recent.at(-1)?.outcome === 'failed'
 }
 
 /** Whether a rollback has led to a version that is not known to have succeeded. A run that was skipped has no node. */

@@ -20,9 +20,9 @@ type Context = Pick<CheckContext, 'tx' | 'present' | 'takenOverNodes'>
 
 export interface SettledNames {
   spec: ServiceSpec
-  /** The names that the service asks for and does not get. */
+  /** Warnings about the names that the service asks for and does not get. */
   withheld: string[]
-  /** The container names that it has had together with another holder. */
+  /** Warnings about container names that it shares with another holder, as an earlier release has allowed. */
   doubled: string[]
 }
 
@@ -57,7 +57,7 @@ export function settleContainerNames(asked: ServiceSpec, context: Context, right
   }
 }
 
-/** Who else has a name that is the container name of either side, in words. */
+/** Describes another holder of the name on the network. It counts only if the name is the `container_name` of one of the two. */
 function findHolder(
   spec: ServiceSpec,
   networkId: string,

@@ -16,7 +16,7 @@ import type { CheckContext } from './check.js'
 import { useServiceFeatures } from './features.js'
 import { failedDigestsAfter } from './followed-images.js'
 import { findReplacedServices, releaseSuccessors, type StackFile } from './replaced-services.js'
-import { holdForMigration, skipMigration, withRetry } from './migration-order.js'
+import { holdForMigration, skipMigration, withoutNeedlessRun, withRetry } from './migration-order.js'
 import { firstRollout, isWithoutRollout, nextRollout } from './rollouts.js'
 import { withScheduleIfValid } from './schedule.js'
 import { historyAfterUpdate, makesSameTasks, withWorked } from './worked.js'
@@ -70,8 +70,7 @@ export interface Written {
 export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Written {
   const { actor, nowMs, alongside, takenOverNodes, file } = origin
   const [id, present] = 'service' in change ? [change.service.id, change.service] : [change.id, undefined]
-  const given = 'spec' in change ? change.spec : previousSpecOf(change.service)
-  const asked = change.cause === 'update' ? withRetry(tx, change.service, given) : given
+  const asked = 'spec' in change ? change.spec : previousSpecOf(change.service)
   const isRollback = !('spec' in change) || change.cause === 'restore'
   const owner = 'owner' in change ? change.owner : undefined
   const admitted = admit(tx, {
@@ -86,6 +85,13 @@ export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Writ
     isFromFile: file !== undefined,
     owner,
   })
+  // Only an admitted spec has the ids of its networks, and can be compared with the stored one.
+  if (change.cause === 'update')
+    admitted.spec = withRetry(
+      tx,
+      change.service,
+      file ? withoutNeedlessRun(tx, change.service, admitted.spec) : admitted.spec,
+    )
   // An automatic rollback takes away only what the failed update has brought.
   if (change.cause !== 'failed-update') {
     if (present) checkUpdateUnprotected(tx, present, admitted.spec, alongside)

@@ -25,7 +25,7 @@ export function recordFollowedCommit(
   const source = sourceOf(tx, stack)
   if (source?.head?.state !== 'deploying' || source.head.commit !== commit)
     throw conflict(`commit ${shortCommit(commit)} is no longer to be deployed to stack ${stack}`)
-  // A commit that changes nothing shares the verdict on the one that has made the services so.
+  // A commit that changes nothing gets the verdict of the last commit that has changed the services.
   const revision = made ?? findWatchedCommit(tx, stack)?.number
   const { approval: _, ...rest } = source
   tx.update('stackSource', {

@@ -6,12 +6,17 @@ import type { StoredRevision } from '#model/stacks/stack-record.js'
 import { withoutOutput, type Failure } from '#model/monitoring/failure.js'
 import { failureMessage, messageFields, revisionMessage } from '#model/monitoring/failure-message.js'
 import { failureOfUpdate } from '#model/monitoring/failure-of.js'
-import { isSameRevision, membersOf } from './rules/members.js'
+import { isSameRevision, membersOf, stackOf } from './rules/members.js'
 import { entriesOf } from './rules/stack-entries.js'
 import { judgeService } from './service-verdict.js'
 import { completed, judgeTasks, type Verdict } from './task-verdict.js'
 import { glance } from './watch.js'
-import { listRunningMigrations, waitForMigration } from '../orchestrator/rules/migrations.js'
+import {
+  followsMigration,
+  isMigration,
+  listRunningMigrations,
+  waitForMigration,
+} from '../orchestrator/rules/migrations.js'
 import { isOutdatedMigration } from '../orchestrator/start-order/earlier-migrations.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
@@ -37,6 +42,7 @@ export function* judge(
   let worst = completed
   let remark = ''
   let isUp = true
+  const firstOpen = findFirstOpen(tx, stack, revision)
   for (const service of membersOf(tx, stack, 'service')) {
     const entry = entriesOf(tx, stack, 'service', service.spec.name).at(-1)
     const verdict = findRollback(service, entry?.service) ?? verdictOf(service)
@@ -44,15 +50,18 @@ export function* judge(
     const message = failure ? revisionMessage(withoutOutput(failure)) : verdict.message
     const name = shortName(stack, service.spec.name)
     const isChanged = !entry || (entry.revision === revision.number && entry.action !== 'unchanged')
-    if (isChanged || verdict.outcome === 'rolled_back' || hasRolloutSince(service, revision.timeMs)) {
+    // What an earlier revision has left waiting for a migration is part of this one too.
+    const isInherited =
+      entry !== undefined && entry.revision >= firstOpen && (followsMigration(service.spec) || isMigration(tx, service))
+    if (isChanged || isInherited || verdict.outcome === 'rolled_back' || hasRolloutSince(service, revision.timeMs)) {
       isUp &&= verdict.outcome === 'completed' || verdict.isUp === true
       if (verdict.outcome === 'completed' && message !== '') remark ||= `${name}: ${message}`
-      if (ranks[verdict.outcome] > ranks[worst.outcome])
-        worst = {
-          ...verdict,
-          message: `${name}: ${message}`,
-          ...(failure && { failure: { ...failure, service: name } }),
-        }
+      if (ranks[verdict.outcome] > ranks[worst.outcome]) {
+        const cause = failure && findFirstCause(tx, stack, { ...failure, service: name })
+        worst = cause
+          ? { ...verdict, message: revisionMessage(withoutOutput(cause)), failure: cause }
+          : { ...verdict, message: `${name}: ${message}` }
+      }
     } else if (verdict.outcome !== 'completed' && !verdict.isUp)
       remark ||= `${name}, which it has not changed: ${message}`
     yield
@@ -60,6 +69,25 @@ export function* judge(
   const migration = worst.outcome === 'completed' ? findAwaitedMigration(tx, stack, revision) : undefined
   if (migration) worst = { outcome: 'running', message: failureMessage(waitForMigration(migration)) }
   return { ...worst, message: (worst.message || remark).slice(0, verdictLengthMax), isUp }
+}
+
+/** The first of the revisions right before this one that were superseded before they had worked. Infinity if there is none. */
+function findFirstOpen(tx: ReadTx, stack: string, { number, cause }: StoredRevision): number {
+  let first = Infinity
+  const earlier = cause === 'rollback' ? [] : (tx.get('stack', stack)?.revisions ?? [])
+  for (const revision of earlier.filter((one) => one.number < number).reverse()) {
+    if (revision.outcome !== 'superseded' || revision.hasWorked) break
+    first = revision.number
+  }
+  return first
+}
+
+/** If a service only waits for another one of the stack that has failed, returns the failure of that other service. */
+function findFirstCause(tx: ReadTx, stack: string, failure: Failure): Failure {
+  const { kind, name = '', cause } = failure
+  const isWaiting = kind === 'dependency-failed' || kind === 'dependency-paused'
+  if (!isWaiting || !cause || stackOf(tx.byName('service', name)) !== stack) return failure
+  return findFirstCause(tx, stack, { ...cause, service: shortName(stack, name) })
 }
 
 /** The migration of an earlier revision that still runs. The stack is not as a revision says until it has ended. */

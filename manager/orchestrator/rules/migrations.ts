@@ -22,7 +22,7 @@ export const followsMigration = (spec: ServiceSpec): boolean =>
 
 export function isMigration(tx: ReadTx, { spec, runs, startOrder }: Service): boolean {
   if (isHelperJob(spec)) return !isOneOff(spec)
-  // The deployment that waits for its task may have changed it into something else.
+  // A deployment that waits for the running task may have given the service a spec that is no migration.
   if (startOrder?.failure?.kind === 'migration-running' && startOrder.failure.name === spec.name) return true
   return !runs && runsToEnd(spec) && tx.servicesAwaiting(spec.name).length > 0
 }

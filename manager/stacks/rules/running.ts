@@ -2,7 +2,7 @@
 import { deploysNewImages, followedTagOf, isImageFollower, withImage } from '#model/images/followed-image.js'
 import { isJobMode, type ServiceSpec } from '#model/service.js'
 import type { RunningCommit, ServiceDifference } from '#model/stacks/running-commit.js'
-import type { StackEntry, StoredRevision } from '#model/stacks/stack-record.js'
+import { hasCompleted, type StackEntry, type StoredRevision } from '#model/stacks/stack-record.js'
 import { isGitFollower, type StackSource } from '#model/stacks/stack-source.js'
 import { isSameRevision, membersOf, toComparable } from './members.js'
 import { isFromStackFile } from './file-objects.js'
@@ -41,7 +41,8 @@ export function findBase(
   for (const revision of revisions.toReversed()) {
     if (revision.number > newest) continue
     newest = revision.rollbackTo ?? newest
-    if (revision.hasWorked || revision.outcome === 'completed' || revision.outcome === 'superseded') line.push(revision)
+    // The changes of a superseded revision run once a later revision has worked.
+    if (hasCompleted(revision) || (revision.outcome === 'superseded' && line.length > 0)) line.push(revision)
   }
   const isWhole = ({ cause, actor }: StoredRevision): boolean =>
     cause === 'found' || (cause === 'deploy' && !isImageFollower(actor))

@@ -10,7 +10,7 @@ import { runningBuildOf } from '#model/stacks/source-build.js'
 import type { StoredRevision } from '#model/stacks/stack-record.js'
 import type { SourceHead, SourceState, SourceSummary, StackSource } from '#model/stacks/stack-source.js'
 import { membersOf } from './members.js'
-import { judgeApplied } from './source.js'
+import { findDecidingRevision, judgeApplied } from './source.js'
 import { awaitsRollback } from './undo.js'
 import { findRunning } from './running.js'
 import type { ReadTx } from '../../store/store.js'
@@ -59,13 +59,12 @@ function isRollingBack(tx: ReadTx, stack: string): boolean {
 
 /** Why the newest commit does not run. It never uses the stored message, which may quote files. */
 export function explainHead(tx: ReadTx, source: StackSource): string {
-  const { id, head, applied } = source
+  const { head } = source
   if (head?.state === 'failed') return explainFailedStep(head)
   if (head?.state === 'skipped') return 'The same change has failed or was rolled back before.'
   if (head?.state === 'waiting') return head.concerns.length > 0 ? asSentence(`It ${listSome(head.concerns)}`) : ''
   if (head?.state !== 'applied' || !['failed', 'rolled back'].includes(judgeApplied(tx, source))) return ''
-  const own = tx.get('stack', id)?.revisions.find(({ number }) => number === applied?.revision)
-  return explainRevision(tx, source, own)
+  return explainRevision(tx, source, findDecidingRevision(tx, source))
 }
 
 /** What has failed in the revision of the last commit, and which of its changes no rollback has undone. */

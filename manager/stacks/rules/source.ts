@@ -1,4 +1,5 @@
 import { isImageFollower } from '#model/images/followed-image.js'
+import type { StoredRevision } from '#model/stacks/stack-record.js'
 import type { SourceState, StackSource } from '#model/stacks/stack-source.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -11,12 +12,25 @@ export function sourceOf(tx: ReadTx, stack: string): StackSource | undefined {
   return tx.get('stackSource', stack)
 }
 
+/**
+ * The revision that has the verdict on the last followed change. That is its own, unless another one has superseded it
+ * before it had worked, as when a user scales a service during a migration.
+ */
+export function findDecidingRevision(tx: ReadTx, { id, applied }: StackSource): StoredRevision | undefined {
+  const revisions = tx.get('stack', id)?.revisions ?? []
+  const at = revisions.findIndex(({ number }) => number === applied?.revision)
+  return at < 0
+    ? undefined
+    : revisions.slice(at).find(({ outcome, hasWorked }) => outcome !== 'superseded' || hasWorked)
+}
+
 /** Returns the state of the last followed change that was applied to the services. */
 export function judgeApplied(
   tx: ReadTx,
-  { id, applied, failedDigests }: StackSource,
+  source: StackSource,
 ): Extract<SourceState, 'deploying' | 'up to date' | 'failed' | 'rolled back'> {
-  const own = tx.get('stack', id)?.revisions.find(({ number }) => number === applied?.revision)
+  const { applied, failedDigests } = source
+  const own = findDecidingRevision(tx, source)
   if (applied && failedDigests.includes(applied.digest))
     return own || applied.revision === undefined ? 'rolled back' : 'failed'
   if (!own) return 'up to date'

@@ -95,7 +95,7 @@ function rollout(keyPath: string, config: Deploy['update_config']): ServiceSpec[
   }
 }
 
-/** `deploy.restart_policy`, or `restart`. Services restart always unless a file says otherwise. */
+/** `deploy.restart_policy`, or `restart`. Without either, a migration runs once, as in Compose, and other services restart always. */
 function restartPolicy(keyPath: string, { deploy, restart }: Service, runsToEnd: boolean): TaskSpec['RestartPolicy'] {
   const policy = deploy?.restart_policy
   if (policy)
@@ -105,7 +105,7 @@ function restartPolicy(keyPath: string, { deploy, restart }: Service, runsToEnd:
       MaxAttempts: policy.max_attempts,
       Window: policy.window,
     })
-  if (restart === undefined && runsToEnd) return { Condition: 'on-failure' }
+  if (restart === undefined && runsToEnd) return { Condition: 'none' }
   const [word, attempts] = restart?.split(':') ?? []
   if (word === 'no' || word === 'false') return { Condition: 'none' }
   if (word !== 'on-failure') return undefined

@@ -158,7 +158,7 @@ describe('the services of a stack', () => {
     assert.deepEqual(db?.TaskTemplate?.Networks, [{ Target: 'host' }])
     assert.deepEqual(db?.TaskTemplate?.RestartPolicy, { Condition: 'none' })
     // Somebody waits for its end, so it must not start again and again.
-    assert.deepEqual(job?.TaskTemplate?.RestartPolicy, { Condition: 'on-failure' })
+    assert.deepEqual(job?.TaskTemplate?.RestartPolicy, { Condition: 'none' })
   })
 
   it('name in a warning what a cluster has no use for', async () => {

@@ -3,6 +3,7 @@ import { awaitsRollback } from '#manager/stacks/rules/undo.js'
 import type { ContainerSpec } from '#model/containers/container-spec.js'
 import { defaultUpdateConfig } from '#model/defaults.js'
 import { helperJobLabels, isHelperJob } from '#model/jobs/helper-job.js'
+import { describeRevisionFailure } from '#model/monitoring/failure-text.js'
 import { Availability } from '#model/node.js'
 import type { RestartCondition, ServiceSpec } from '#model/service.js'
 import { encodeChangePlan } from '#model/stacks/change-plan.js'
@@ -13,7 +14,7 @@ import type { Behaviour } from '#test/support/cluster/fake-agent.js'
 import { networkSpec } from '#test/support/cluster/objects.js'
 import { specOf, volume } from '../specs/access/team.js'
 import { file, member, request, startShop } from './fixture.js'
-import { startFollowing } from './following-fixture.js'
+import { admin, startFollowing } from './following-fixture.js'
 
 type Shop = Pick<Awaited<ReturnType<typeof startShop>>, 'manager' | 'store' | 'settle'>
 
@@ -219,6 +220,48 @@ for (const [form, version] of Object.entries(forms))
       assert.deepEqual([shop.running('web'), shop.outcomes()?.at(-1)], [['app:2'], '3 deploy completed'])
     })
 
+    /** Commit c1 runs, and the migration of c2 has begun. */
+    async function startCommit() {
+      const shop = await startFollowing()
+      const migrations = watchMigrations(shop)
+      migrations.fates.set('app:2', 'run')
+      for (const tag of [1, 2]) {
+        await shop.commit(`c${tag}`, [...version(`app:${tag}`), member('api', 'api:1')])
+        await shop.pass(2)
+      }
+      const states = async (): Promise<unknown[]> => {
+        const { state, running } = (await shop.control.getSource('shop', admin)).summary
+        return [state, running?.commit, ...shop.running('web')]
+      }
+      return { ...shop, migrations, states }
+    }
+
+    it('counts for a later commit that changes only other services', async () => {
+      await using shop = await startCommit()
+      await shop.commit('c3', [...version('app:2'), member('api', 'api:3')])
+      await shop.pass(2)
+      assert.deepEqual(await shop.states(), ['deploying', 'c1', 'app:1'])
+      shop.migrations.fates.set('app:2', 'fail')
+      await shop.migrations.end(TaskState.failed)
+      await shop.pass(2)
+      assert.deepEqual([await shop.states(), shop.running('api')], [['rolled back', 'c1', 'app:1'], ['api:1']])
+    })
+
+    for (const [fate, expected] of [
+      ['complete', ['up to date', 'c2', 'app:2']],
+      ['fail', ['failed', 'c1', 'app:1']],
+    ] as const)
+      it(`decides the state of its commit although a user scales another service meanwhile (${fate})`, async () => {
+        await using shop = await startCommit()
+        await shop.update({ ...shop.service('api').spec, mode: { kind: 'replicated', replicas: 2 } })
+        await shop.pass(1)
+        assert.deepEqual(await shop.states(), ['deploying', 'c1', 'app:1'])
+        shop.migrations.fates.set('app:2', fate)
+        await shop.migrations.end(fate === 'fail' ? TaskState.failed : TaskState.complete)
+        await shop.pass(2)
+        assert.deepEqual(await shop.states(), expected)
+      })
+
     for (const withDatabase of [false, true])
       it(`takes ${withDatabase ? 'all but a changed database' : 'the whole followed stack'} back if it fails`, async () => {
         await using shop = await startFollowing()
@@ -246,6 +289,48 @@ for (const [form, version] of Object.entries(forms))
   })
 
 describe('a service that others await', () => {
+  /** As from a Compose file, which names its networks. */
+  function fileOf(image: string, condition: RestartCondition) {
+    const networks = [{ target: 'shop_default', aliases: [], driverOptions: {}, addresses: [] }]
+    const services = [once('migrate', image, condition), member('web', image, awaiting('shop_migrate'))]
+    return {
+      networks: [networkSpec('shop_default')],
+      services: services.map((spec) => ({ ...spec, task: { ...spec.task, networks } })),
+    }
+  }
+
+  it('runs again after a failure if a file with a network is deployed again', async () => {
+    await using shop = await startShop()
+    const { fates } = watchMigrations(shop)
+    fates.set('app:1', 'fail')
+    await shop.deploy(fileOf('app:1', 'none'))
+    fates.clear()
+    await shop.deploy(fileOf('app:1', 'none'))
+    assert.deepEqual(shop.running('web'), ['app:1'])
+  })
+
+  it('keeps the restart condition that 0.4.0 has given it until it has to run again anyway', async () => {
+    await using shop = await startShop()
+    const migrations = watchMigrations(shop)
+    await shop.deploy(fileOf('app:1', 'on-failure'))
+    await shop.deploy(fileOf('app:1', 'none'))
+    assert.deepEqual([migrations.runs(), shop.outcomes()], [['app:1'], ['1 deploy completed']])
+    await shop.deploy(fileOf('app:2', 'none'))
+    assert.equal(shop.service('migrate').spec.task.restart?.condition, 'none')
+  })
+
+  for (const condition of ['none', 'on-failure'] as const)
+    it(`is named alone as the cause if it fails with the restart condition ${condition}`, async () => {
+      await using shop = await startShop()
+      watchMigrations(shop).fates.set('app:2', 'fail')
+      await shop.deploy({
+        services: [member('api', 'app:2', awaiting('shop_migrate')), once('migrate', 'app:2', condition)],
+      })
+      await shop.settle()
+      const { failure = assert.fail('no failure') } = (await shop.control.getRevision('shop', 1)).revision
+      assert.match(describeRevisionFailure(failure), /^migrate [^.]*\.$/)
+    })
+
   it('does not run its earlier version when its own failure action rolls it back', async () => {
     await using shop = await startShop()
     const migrations = watchMigrations(shop)
@@ -346,6 +431,32 @@ describe('the approval of a followed change', () => {
 })
 
 describe('a followed change that the leader does not roll back', () => {
+  it("is that of a database, although the failed migration has the database's image", async () => {
+    await using shop = await startFollowing()
+    watchMigrations(shop).fates.set('postgres:18', 'fail')
+    const dependsOn = [{ service: 'shop_db', condition: 'service_started', restart: false, optional: false } as const]
+    for (const image of ['postgres:17', 'postgres:18']) {
+      await shop.commit(image.replace(':', ''), [
+        member('db', image, {}, withVolume('db')),
+        once('migrate', image, 'none', { before: { dependsOn, preStart: [] } }),
+        member('web', 'app:1', awaiting('shop_migrate')),
+      ])
+      await shop.pass(3)
+    }
+    assert.deepEqual([shop.outcomes()?.[1], shop.running('db')], ['2 deploy failed', ['postgres:18']])
+  })
+
+  it('is that of a database that has crashed and is not restarted', async () => {
+    await using shop = await startFollowing()
+    for (const image of ['db:1', 'bad']) {
+      const db = member('db', image, {}, withVolume('db'))
+      const restart = { condition: 'none', maxAttempts: 0, windowNs: 0 } as const
+      await shop.commit(image.replace(':', ''), [{ ...db, task: { ...db.task, restart } }])
+      await shop.pass(3)
+    }
+    assert.deepEqual(shop.outcomes(), ['1 deploy completed', '2 deploy failed'])
+  })
+
   it('says why, and no longer awaits a rollback', async () => {
     await using shop = await startFollowing()
     for (const image of ['db:1', 'bad']) {
