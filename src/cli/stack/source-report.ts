@@ -3,7 +3,7 @@ import { asSentence } from '#base/sentence.js'
 import { taskIdOf } from '#model/monitoring/failure.js'
 import { failureOfRevisionJson } from '#model/monitoring/failure-of-json.js'
 import type { SourceJson } from '#model/stacks/source-requests.js'
-import { describeCommit, hasDrifted, restoreRemedy, retryRemedy } from '#model/stacks/source-text.js'
+import { describeCommit, hasDrifted, restoreRemedy, retryRemedy, rollbackRemedy } from '#model/stacks/source-text.js'
 import { shortCommit } from '#model/stacks/stack-source.js'
 import type { Context } from '../context.js'
 import { ExitError } from '../errors.js'
@@ -86,6 +86,7 @@ async function reportOutcome(context: Context, stack: string, source: SourceJson
       ...(number === undefined ? [] : await readFailedOutput(context, stack, number)),
       ...whatRuns,
       retryRemedy(stack, isHeld),
+      rollbackRemedy(stack, source, source.NewestCommit),
     )
   }
   if (state === 'held') {

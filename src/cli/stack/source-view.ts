@@ -7,6 +7,7 @@ import {
   describeSourceState,
   hasDrifted,
   restoreRemedy,
+  rollbackRemedy,
 } from '#model/stacks/source-text.js'
 import { escapeControls, escapeInLines } from '../terminal-text.js'
 import { ago } from '../units.js'
@@ -37,7 +38,7 @@ export function formatSource(stack: string, source: SourceJson, nowMs: number): 
   const paragraphs = [
     [describeMessage(source)],
     running?.Differences.length ? describeWhatRuns(stack, source) : [],
-    hasDrifted(source) ? [restoreRemedy(stack, isHeld)] : [],
+    [hasDrifted(source) ? restoreRemedy(stack, isHeld) : rollbackRemedy(stack, source, source.NewestCommit)],
     outages,
   ].map((paragraph) => paragraph.join('\n'))
   return lines.join('') + paragraphs.map((text) => text && `\n${escapeInLines(text)}\n`).join('')

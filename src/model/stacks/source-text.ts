@@ -46,6 +46,16 @@ export function retryRemedy(stack: string, isHeld: boolean): string {
     : `Push a fix, or try it again with ${forceCommand(stack, false)}.`
 }
 
+/** How a person takes back what the swarm has left of a failed commit. Empty if nothing is left. */
+export function rollbackRemedy(stack: string, source: SourceSummaryJson, failed: string): string {
+  const { State: state, Running: running } = source
+  // A later commit that changes nothing shares the failure of the one that has changed the services.
+  const isLeft = running?.Differences.some(({ Commit: commit }) => (state === 'failed' ? commit : commit === failed))
+  return isLeft && !source.IsRollingBack && (state === 'failed' || state === 'rolled back')
+    ? `To roll back anyway, run "skep stack rollback ${stack}". That undoes no changes to data, and holds the stack until "skep stack resume ${stack}".`
+    : ''
+}
+
 function forceCommand(stack: string, isHeld: boolean): string {
   return `${isHeld ? `"skep stack resume ${stack}" and then ` : ''}"skep stack sync --force ${stack}"`
 }

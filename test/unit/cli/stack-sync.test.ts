@@ -4,6 +4,7 @@ import { withImage } from '#model/images/followed-image.js'
 import type { ServiceSpec } from '#model/service.js'
 import { startManagerDaemon } from '#test/support/api/manager-daemon.js'
 import { FakeGitHost } from '#test/support/sources/fake-git-host.js'
+import { specOf, volume } from '../manager/specs/access/team.js'
 import { member } from '../manager/stacks/fixture.js'
 import { runLine } from './support/run-line.js'
 
@@ -60,6 +61,19 @@ describe('skep stack sync, source and ls', function () {
     assert.deepEqual([(await shop.skep('stack sync -q shop')).slice(0, 11), reads], ['1 Commit c2', 5])
     assert.match(await shop.skep('stack source shop'), /Running: +c1 .*\nNewest: +c2 .*\nState: +rolled back\n/)
     assert.equal(await shop.skep('stack ls --format {{.Commit}}'), '0 c1\n')
+  })
+
+  it('say why a service with a volume was not rolled back, and name the command that does it', async () => {
+    await using shop = await startShop()
+    const { mounts = [] } = specOf(volume('shop_data', {}, 'shop'), 'shop').task.container ?? {}
+    shop.push('c2', member('db', 'db:1', {}, { mounts }))
+    assert.match(await shop.skep('stack sync -q shop'), /^2 |^0 /)
+    await shop.skep('stack approve -q --yes shop')
+    shop.push('c3', member('db', 'bad', {}, { mounts }))
+    const report = await shop.skep('stack sync -q shop')
+    assert.match(report, /^1 [^]*shop_db has volumes[^]*"skep stack rollback shop"/)
+    assert.match(await shop.skep('stack rollback -q --yes --detach=false shop'), /^0 /)
+    assert.doesNotMatch(await shop.skep('stack sync -q shop'), /stack rollback/)
   })
 
   it('name the services that differ, and the commands that restore the commit of a held stack', async () => {
