@@ -51,8 +51,9 @@ export function planTakeover(project: ReplacedProject, prepared: PreparedStack, 
     networks,
     firstTasks: specs.flatMap(({ Name: Service = '', Mode: mode }) => {
       const isOfProject = containers.some(({ service }) => service === shortName(name, Service))
-      const length = isOfProject ? (mode?.Replicated?.Replicas ?? mode?.ReplicatedJob?.TotalCompletions ?? 0) : 0
-      return Array.from({ length }, (_, at) => ({ Service, Slot: at + 1, NodeID: project.nodeId, IsComplete: false }))
+      const length = mode?.Replicated?.Replicas ?? mode?.ReplicatedJob?.TotalCompletions ?? 0
+      const slots = mode?.Global ? [0] : Array.from({ length }, (_, at) => at + 1)
+      return isOfProject ? slots.map((Slot) => ({ Service, Slot, NodeID: project.nodeId, IsComplete: false })) : []
     }),
     volumes: [...new Set(ownMounts.flatMap(({ Source }) => Source ?? []))],
     notes: [
@@ -87,7 +88,9 @@ export function withRestarts(
   if (change.Kind !== 'service') return change
   const key = shortName(name, change.Name)
   const old = containers.filter(({ service, running }) => service === key && running).length
-  const tasks = Math.max(change.Started, firstTasks.filter(({ Service }) => Service === change.Name).length)
+  const own = firstTasks.filter(({ Service }) => Service === change.Name)
+  // A global service starts tasks on the other nodes too.
+  const tasks = own[0]?.Slot === 0 ? change.Started + 1 : Math.max(change.Started, own.length)
   const Replaced = Math.min(old, tasks)
   const counts = { Replaced, Started: tasks - Replaced, Stopped: old - Replaced }
   return { ...change, ...counts, Parallelism: 0, StartFirst: false, HasVolumes: true }
