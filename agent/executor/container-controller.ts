@@ -6,7 +6,7 @@ import { defaults } from '#model/defaults.js'
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import type { EventMessage } from '#model/engine-api/system.js'
 import { exitCodeUnknown } from '#model/hosts/host-shutdown.js'
-import { buildFor } from '#model/images/pinned-image.js'
+import { buildFor, listMountedImages } from '#model/images/pinned-image.js'
 import type { PortConfig } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
@@ -134,8 +134,9 @@ export class ContainerController implements Controller {
     const request = containerRequest(this.task, this.deps.node(), network, files, volumes)
     this.data.resolveMounts(this.task, request.HostConfig.Mounts ?? [])
     try {
-      const imageId = this.pinnedImageId
-      const create = () => engine.create(this.name, request, undefined, imageId === undefined ? {} : { imageId })
+      const { pinnedImageId: imageId, mountedImageIds } = this
+      const ids = { ...(imageId !== undefined && { imageId }), ...(mountedImageIds.size > 0 && { mountedImageIds }) }
+      const create = () => engine.create(this.name, request, undefined, ids)
       const { Id: id } = await this.deps.limit.run(create, signal)
       this.id = id
     } catch (thrown) {
@@ -379,9 +380,22 @@ export class ContainerController implements Controller {
     return buildFor(this.task.spec.container?.fixedImage, this.deps.node().platform)?.id
   }
 
+  /** The builds that the task's mounts are pinned to, by the names of their images. */
+  private get mountedImageIds(): Map<string, string> {
+    const { platform } = this.deps.node()
+    return new Map(
+      listMountedImages(this.task.spec).flatMap(({ image, fixedImage }) => {
+        const build = buildFor(fixedImage, platform)
+        return build ? [[image, build.id]] : []
+      }),
+    )
+  }
+
   private async ensureImage(spec: ContainerSpec, signal: AbortSignal, onProgress: PullListener): Promise<void> {
     const { image, registryAuth, pullPolicy } = spec
     const id = this.pinnedImageId
+    for (const [name, mountedId] of this.mountedImageIds)
+      if (!this.deps.images.has(mountedId)) await this.deps.puller?.fetch?.(mountedId, name, signal, onProgress)
     if (id !== undefined) {
       if (!this.deps.images.has(id)) await this.deps.puller?.fetch?.(id, image, signal, onProgress)
       return
@@ -404,7 +418,7 @@ export class ContainerController implements Controller {
     if (!gate || !puller || pullPolicy === 'never') return
     const mounted = mounts.filter(({ type }) => type === 'image').map(({ source }) => source)
     for (const ref of [image, ...mounted]) {
-      if (!gate.lacksProof(ref, ref === image ? this.pinnedImageId : undefined)) continue
+      if (!gate.lacksProof(ref, ref === image ? this.pinnedImageId : this.mountedImageIds.get(ref))) continue
       try {
         await puller.pull(ref, loginFor(spec, ref), signal)
       } catch (thrown) {

@@ -20,7 +20,7 @@ export interface TaskEngine {
     name: string | undefined,
     body: CreateRequest,
     platform?: string,
-    options?: { imageId?: string },
+    options?: { imageId?: string; mountedImageIds?: ReadonlyMap<string, string> },
   ): Promise<ContainerCreateResponse>
   inspect(ref: string, options: { size: boolean }): Promise<ContainerInspectResponse>
   /** Until the result is disposed, requests that need the container to run wait for its start. */

@@ -3,7 +3,7 @@ import type { Clock } from '#base/clock.js'
 import { invalid, StatusError } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { nodeName, NodeRole, NodeState, type Node } from '#model/node.js'
-import { pinnedIdsOf, isSameImageName } from '#model/images/pinned-image.js'
+import { mountedIdsOf, pinnedIdsOf, isSameImageName } from '#model/images/pinned-image.js'
 import type { Task } from '#model/task.js'
 import { isTerminal, TaskState } from '#model/task-state.js'
 import type { CallContext, Handlers } from '#wire/service-table.js'
@@ -265,7 +265,7 @@ export class ImageTracker {
 
 function needsImage({ spec, desiredState, status }: Task, image: string): boolean {
   if (!spec.container || desiredState >= TaskState.shutdown || isTerminal(status.state)) return false
-  if (digestPattern.test(image)) return pinnedIdsOf(spec).includes(image)
+  if (digestPattern.test(image)) return [...pinnedIdsOf(spec), ...mountedIdsOf(spec)].includes(image)
   const mounted = spec.container.mounts.flatMap(({ type, source }) => (type === 'image' ? [source] : []))
   return [spec.container.image, ...mounted].some((name) => isSameImageName(name, image))
 }

@@ -1,6 +1,6 @@
 import { compileTemplate } from '#base/template/template.js'
 import type { Node } from '#model/node.js'
-import { listPinnedBuilds, pinnedIdsOf } from '#model/images/pinned-image.js'
+import { listPinnedBuilds, mountedIdsOf, pinnedIdsOf } from '#model/images/pinned-image.js'
 import { isUpdateOver, type ServiceSpec, type TaskSpec } from '#model/service.js'
 import type { ServiceNeeds, VolumeProtection } from '#model/services/service-needs.js'
 import { isPlaced } from '#model/task.js'
@@ -96,7 +96,7 @@ function preStartImages(tx: ReadTx): string[] {
 function imagesOf(spec: TaskSpec): string[] {
   if (!spec.container) return []
   const mounted = spec.container.mounts.filter(({ type }) => type === 'image').map(({ source }) => source)
-  return [spec.container.image, ...pinnedIdsOf(spec), ...mounted]
+  return [spec.container.image, ...pinnedIdsOf(spec), ...mounted, ...mountedIdsOf(spec)]
 }
 
 function namesOf(source: string, slots: ReadonlySet<string>, values: (slot: string) => TaskTemplateValues): string[] {

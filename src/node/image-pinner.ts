@@ -5,14 +5,18 @@ import { isDigest } from '#engine/image/descriptor.js'
 import { withNetworkIds } from '#manager/specs/networks.js'
 import { withFileIds } from '#manager/store/resolve.js'
 import type { ReadTx } from '#manager/store/store.js'
+import type { MountSpec } from '#model/containers/container-spec.js'
 import { deepEqual, taskSpecsEqual, withoutCredentials } from '#model/schema/equality.js'
 import { splitReference } from '#model/images/image-reference.js'
 import { nodeName } from '#model/node.js'
 import {
   buildFor,
   isSameImageName,
+  listMountedImages,
   withHookImage,
+  withMountedImage,
   withPinnedImage,
+  type ImageUser,
   type PinnedImage,
 } from '#model/images/pinned-image.js'
 import type { PreStartHook, Service, ServiceSpec } from '#model/service.js'
@@ -36,6 +40,10 @@ interface Write {
   asksForLatest: boolean
   skipsLookUp: boolean
 }
+
+type ListParts = (spec: ServiceSpec) => readonly ImageUser[]
+const listHooks: ListParts = ({ before }) => before?.preStart ?? []
+const listMounts: ListParts = ({ task }) => listMountedImages(task)
 
 interface Choice {
   pinned?: PinnedImage | undefined
@@ -64,26 +72,36 @@ export class ImagePinner implements ServiceImagesBackend {
     const given = (intent.isRollback && stored?.previousSpec) || sent
     const { spec: pinned, warnings, notices } = await this.pinTask(given, stored, intent)
     const spec = withBuildInputs(pinned, stored?.spec, given.task.container?.fixedImage?.wantedId !== undefined)
-    if (!spec.before) return { spec, warnings, notices }
-    const preStart: PreStartHook[] = []
-    for (const hook of spec.before.preStart) {
-      const choice = await this.pinHook(spec, hook, stored, intent)
-      preStart.push(withHookImage(hook, choice.pinned))
+    const { container } = spec.task
+    const pinPart = async (part: ImageUser, listParts: ListParts): Promise<PinnedImage | undefined> => {
+      const choice = await this.pinPart(spec, part, listParts, stored, intent)
       warnings.push(...choice.warnings)
+      return choice.pinned
     }
-    return { spec: { ...spec, before: { ...spec.before, preStart } }, warnings: [...new Set(warnings)], notices }
+    const preStart: PreStartHook[] = []
+    for (const hook of spec.before?.preStart ?? [])
+      preStart.push(withHookImage(hook, hasImageName(spec, hook.image) ? undefined : await pinPart(hook, listHooks)))
+    const mounts: MountSpec[] = []
+    for (const mount of container?.mounts ?? []) {
+      const part = { image: mount.source, fixedImage: mount.image?.fixedImage }
+      mounts.push(withMountedImage(mount, mount.type === 'image' ? await pinPart(part, listMounts) : undefined))
+    }
+    const task = { ...spec.task, ...(container && { container: { ...container, mounts } }) }
+    const before = spec.before && { before: { ...spec.before, preStart } }
+    return { spec: { ...spec, task, ...before }, warnings: [...new Set(warnings)], notices }
   }
 
-  /** A hook's own image is pinned on request, and then treated as if it were the service's. */
-  private async pinHook(
+  /** The image of a hook or mount is pinned on request, and then treated as if it were the service's. */
+  private async pinPart(
     spec: ServiceSpec,
-    { image, fixedImage: given }: PreStartHook,
+    { image, fixedImage: given }: ImageUser,
+    listParts: ListParts,
     stored: Service | undefined,
     { isRollback, keepsImage = false }: ImageIntent,
   ): Promise<Choice> {
     const pinOf = (one: ServiceSpec | undefined): PinnedImage | undefined =>
-      one?.before?.preStart.find((hook) => isSameImageName(hook.image, image))?.fixedImage
-    if (image === '' || hasImageName(spec, image) || !(given ?? pinOf(stored?.spec))) return { warnings: [] }
+      one && listParts(one).find((part) => isSameImageName(part.image, image))?.fixedImage
+    if (image === '' || !(given ?? pinOf(stored?.spec))) return { warnings: [] }
     const asService = (one: ServiceSpec, pinned = pinOf(one)): ServiceSpec => {
       const container = one.task.container && { ...one.task.container, image, pullPolicy: '' as const }
       return { ...one, task: withPinnedImage({ ...one.task, ...(container && { container }) }, pinned) }
@@ -94,7 +112,11 @@ export class ImagePinner implements ServiceImagesBackend {
       ...(stored.previousSpec && { previousSpec: asService(stored.previousSpec) }),
     }
     const result = await this.pinTask(asService(spec, given), before, { wasLookedUp: false, isRollback, keepsImage })
-    return { pinned: result.spec.task.container?.fixedImage, warnings: result.warnings }
+    const pinned = result.spec.task.container?.fixedImage
+    // The warnings about a service's own image advise `--image`, which would make the service run this one.
+    if (!pinned || result.warnings.length === 0) return { pinned, warnings: [] }
+    const warning = `${spec.name} uses build ${shortIdOf(pinned)} of image ${image}, which may be outdated or missing on some nodes. To build it again, deploy the stack with --build`
+    return { pinned, warnings: [warning] }
   }
 
   private async pinTask(spec: ServiceSpec, stored: Service | undefined, intent: ImageIntent): Promise<CompletedSpec> {

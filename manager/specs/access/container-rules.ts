@@ -26,6 +26,14 @@ export const safeUlimits = 'as core cpu data fsize locks memlock msgqueue nofile
 /** Other options, such as `bind`, can make it another kind of mount. */
 const safeTmpfsOption = /^(r[ow]|(no)?(exec|suid|atime)|nodev|(size|mode|uid|gid|nr_inodes)=\w+%?)$/
 
+/** The manager that takes a request replaces the client's value with a build of the image's repository. */
+export const pinnedImageRule = fields<PinnedImage>({
+  builds: each(fields({ platform: open, id: open })),
+  taggedAtMs: open,
+  wantedId: open,
+  isOwnBuild: open,
+})
+
 const mount = fields<MountSpec>(
   {
     type: checkedAbove,
@@ -57,7 +65,7 @@ const mount = fields<MountSpec>(
         safeTmpfsOption.test(option) ? [] : [`only admins may use the tmpfs option ${quoted(option)}`],
       ),
     }),
-    image: fields({ subpath: open }),
+    image: fields({ subpath: open, fixedImage: pinnedImageRule }),
   },
   mountSource,
 )
@@ -73,14 +81,6 @@ const rates = each(fields<{ path: string; rate: number }>({ path: open, rate: op
 function securityMode(option: string): Rule<string> {
   return (mode) => (mode === 'default' ? [] : [allow('SecurityOpt', option)])
 }
-
-/** The manager that takes a request replaces the client's value with a build of the image's repository. */
-export const pinnedImageRule = fields<PinnedImage>({
-  builds: each(fields({ platform: open, id: open })),
-  taggedAtMs: open,
-  wantedId: open,
-  isOwnBuild: open,
-})
 
 /** What a deployer needs for each field of a service's container. */
 export const containerRule = fields<ContainerSpec>(

@@ -63,9 +63,9 @@ export function imageNeeds(image: string, { tx, stack }: RuleContext, isPinned =
     : []
 }
 
-export const mountSource: Rule<MountSpec> = ({ type, source, readOnly, volume }, context) => {
+export const mountSource: Rule<MountSpec> = ({ type, source, readOnly, volume, image }, context) => {
   if (type === 'tmpfs' || (type === 'volume' && source === '')) return []
-  if (type === 'image') return imageNeeds(source, context)
+  if (type === 'image') return imageNeeds(source, context, image?.fixedImage !== undefined)
   const value = patternOfTemplate(source, context.name)
   if (value === undefined) return [describeTemplate(source)]
   // A path that ends like the suffix would pass for a read-only one.

@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import { resolve } from 'node:path'
+import { must } from '#base/assert.js'
 import { invalid } from '#base/errors.js'
 import { TarType } from '#base/tar/header.js'
 import type { DataObject } from '#compose/specification.js'
@@ -12,6 +13,7 @@ import { ignoreRulesOf, isRemote, textIfThere } from '../build/build-context.js'
 import { contextFiles } from '../build/context-files.js'
 import { buildOrder } from '../compose/build-order.js'
 import { imageName } from '../compose/names.js'
+import { orderBuilds } from '../stack/build-bases.js'
 import type { StackFile } from '../stack/load.js'
 
 /** The part of a build that the digest of a stack covers. A change of its form would deploy every followed stack again. */
@@ -24,7 +26,7 @@ interface OwnInputs {
 export interface BuildInputs extends OwnInputs {
   /** The image's name, and those of `build.tags`. */
   names: string[]
-  /** Also has the bases that it names by another of their names. */
+  /** `bases`, and those that it names by one of their `build.tags` or that come later in the file. */
   allBases: string[]
   /** Changes whenever the content behind its names may. For most builds it is `digest`. */
   label: string
@@ -40,7 +42,9 @@ export async function digestBuilds(file: StackFile, stack: string): Promise<Map<
   const { services, disabled, secrets = {} } = file
   const all = { ...disabled, ...services }
   const builds = new Map<string, BuildInputs>()
-  for (const key of buildOrder({ ...file, name: stack, secrets }, Object.keys(services))) {
+  const project = { ...file, name: stack.toLowerCase(), secrets }
+  // The digests depend on this order, although the images may be built in another.
+  for (const key of buildOrder(project, Object.keys(services))) {
     const { build, image, platform } = all[key] ?? {}
     if (!build) continue
     // It can name any socket, also that of the API.
@@ -67,11 +71,17 @@ export async function digestBuilds(file: StackFile, stack: string): Promise<Map<
     const names = [image ?? imageName({ name: stack.toLowerCase() }, key, {}), ...(build.tags ?? [])]
     builds.set(key, { digest, bases, names, allBases, label: digest })
   }
-  for (const build of builds.values()) build.label = labelOf(build, builds)
-  return builds
+  const ordered = new Map<string, BuildInputs>()
+  for (const [key, bases] of orderBuilds(project)) {
+    const build = must(builds.get(key), 'the inputs of a build')
+    build.allBases = [...new Set([...build.allBases, ...bases])]
+    build.label = labelOf(build, builds)
+    ordered.set(key, build)
+  }
+  return ordered
 }
 
-/** The labels of its bases have to be set. */
+/** Call it for the bases of a build first, because it uses their labels. */
 function labelOf({ digest, bases, allBases, names }: BuildInputs, builds: ReadonlyMap<string, BuildInputs>): string {
   const ofBases = allBases.flatMap((key) => {
     const base = builds.get(key)

@@ -28,8 +28,12 @@ export function findReusedBuilds(
 ): Map<string, string | undefined> {
   const reused = new Map<string, string | undefined>()
   const neededBases = new Set<string>()
-  const parts = Object.values(file.services).flatMap((service) => [service, ...(service.pre_start ?? [])])
-  const isUsed = (name: string): boolean => parts.some(({ image = '' }) => isSameImageName(image, name))
+  const images = Object.values(file.services).flatMap(({ image, pre_start: hooks = [], volumes = [] }) => [
+    image,
+    ...hooks.map((hook) => hook.image),
+    ...volumes.flatMap(({ type, source }) => (type === 'image' ? source : [])),
+  ])
+  const isUsed = (name: string): boolean => images.some((image = '') => isSameImageName(image, name))
   for (const [key, { label, names, allBases }] of [...builds].reverse()) {
     const usedNames = names.filter(isUsed)
     const id = findRunningId(usedNames, label, present)

@@ -30,7 +30,10 @@ export function buildOrder(project: BuildProject, names: readonly string[]): str
 }
 
 /** The names and all that they depend on, each after its dependencies. */
-function afterDependencies(names: Iterable<string>, dependenciesOf: (name: string) => readonly string[]): string[] {
+export function afterDependencies(
+  names: Iterable<string>,
+  dependenciesOf: (name: string) => readonly string[],
+): string[] {
   const seen = new Set<string>()
   const ordered: string[] = []
   const visit = (name: string): void => {

@@ -3,18 +3,17 @@
  * image's name means, and another deployment may build the same name meanwhile.
  */
 import { randomBytes } from 'node:crypto'
-import { readFile } from 'node:fs/promises'
-import { resolve } from 'node:path'
 import { kindOf } from '#base/errors.js'
 import type { Build, Service } from '#compose/specification.js'
 import { splitReference } from '#model/images/image-reference.js'
 import { isSameImageName } from '#model/images/pinned-image.js'
 import { approvedBuildsSince, buildIdsSince, plannedNameOf, temporaryNameOf } from '#model/images/planned-build.js'
 import { isAtLeast } from '#model/release.js'
-import { allServices, buildOrder, type BuildProject } from '../compose/build-order.js'
+import { allServices, type BuildProject } from '../compose/build-order.js'
 import { buildService } from '../compose/build-service.js'
 import { imageName } from '../compose/names.js'
 import type { Context } from '../context.js'
+import { listStages, orderBuilds } from './build-bases.js'
 import { readBuiltImage, type BuiltImage } from './built-images.js'
 import type { StackFile } from './load.js'
 
@@ -30,8 +29,10 @@ interface NamedBuild extends BuiltImage {
 }
 
 /**
- * `own`: a tag that no other deployment has. `shared`: `plannedNameOf`, for a daemon of 0.4.0. `none`: the image's name, for
- * an older daemon, or if nothing has to be approved on 0.4.0.
+ * The tag that a build has until it is approved:
+ * - `own`: one that no other deployment has.
+ * - `shared`: `plannedNameOf`, for a daemon of 0.4.0.
+ * - `none`: the image's own name. That is for older daemons, and for 0.4.0 if no approval is needed.
  */
 type Tagging = 'own' | 'shared' | 'none'
 
@@ -82,7 +83,7 @@ export class StackBuilds implements AsyncDisposable {
       }
       const nameOf = (name: string): string => this.temporaryNameFor(name, image, nonce)
       const tags = [...new Set(names.map(nameOf))].filter((tag) => tag !== nameOf(image))
-      const changed = { ...build, tags, additional_contexts: await this.contextsOf(project, build) }
+      const changed = { ...build, tags, additional_contexts: this.contextsOf(project, build) }
       const services = { ...project.services, [key]: { ...service, build: changed } }
       await buildService(context, { ...project, services }, key, {
         quiet,
@@ -160,13 +161,13 @@ export class StackBuilds implements AsyncDisposable {
     }
   }
 
-  /** The named contexts with which a build that names an earlier one's image gets that build. */
-  private async contextsOf(project: BuildProject, build: Build): Promise<Record<string, string>> {
+  /** Adds named contexts, so that a Dockerfile that names an image of this deployment gets that very build. */
+  private contextsOf(project: BuildProject, build: Build): Record<string, string> {
     const earlier = this.builds.flatMap(({ name, temporaryName }) =>
       temporaryName === undefined ? [] : [[name, `docker-image://${temporaryName}`] as const],
     )
     // A named context would replace a stage of that name too.
-    const stages = earlier.length > 0 ? await listStages(build) : []
+    const stages = earlier.length > 0 ? listStages(build) : []
     const bases = earlier.filter(([name]) => !stages.some((stage) => isSameImageName(stage, name)))
     const replaced = Object.entries(build.additional_contexts ?? {}).map(([name, value]) => {
       const [, kind, other = ''] = /^(docker-image:\/\/|service:)(.+)$/.exec(value) ?? []
@@ -194,20 +195,10 @@ interface ServiceBuild {
 
 function listBuilds(project: BuildProject): ServiceBuild[] {
   const services = allServices(project)
-  return buildOrder(project, Object.keys(project.services)).flatMap((key) => {
+  return [...orderBuilds(project).keys()].flatMap((key) => {
     const service = services[key]
     if (!service?.build) return []
     const image = imageName(project, key, service)
     return { key, service, build: service.build, image, names: [...(service.build.tags ?? []), image] }
   })
-}
-
-/** The names of the Dockerfile's stages. Empty for a Dockerfile that is not on this machine. */
-async function listStages({
-  context = '.',
-  dockerfile = 'Dockerfile',
-  dockerfile_inline: inline,
-}: Build): Promise<string[]> {
-  const text = inline ?? (await readFile(resolve(context, dockerfile), 'utf8').catch(() => ''))
-  return [...text.matchAll(/^[ \t]*FROM .*\sAS[ \t]+(\S+)/gim)].map(([, name = '']) => name.toLowerCase())
 }

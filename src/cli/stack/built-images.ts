@@ -72,6 +72,27 @@ export function useBuildsInHooks(
   }
 }
 
+/** As `useBuildsInHooks`, for the images that the service mounts. */
+export function useBuildsInMounts(
+  spec: ServiceSpec,
+  present: SwarmService | undefined,
+  findBuild: (name: string) => BuiltImage | undefined,
+  isResolved: boolean,
+): void {
+  const mountsOf = (one: ServiceSpec | undefined) =>
+    (one?.TaskTemplate?.ContainerSpec?.Mounts ?? []).filter(({ Type }) => Type === 'image')
+  for (const mount of mountsOf(spec)) {
+    const { Source: name = '' } = mount
+    const built = findBuild(name)
+    const before = mountsOf(present?.Spec).find(({ Source }) => Source === name)
+    const hasBuild = before?.ImageOptions?.Skep?.FixedImage !== undefined
+    // 0.4.0 has mounted builds by their tag. An id for the same content would only restart the tasks.
+    const isSame = before && !hasBuild && (built?.tags?.some((tag) => isSameImageName(tag, name)) ?? true)
+    if (built ? !isSame : hasBuild && isResolved)
+      mount.ImageOptions = { ...mount.ImageOptions, Skep: { FixedImage: built ? { WantedID: built.id } : {} } }
+  }
+}
+
 /**
  * For a service whose file names no image, in a deploy without builds. With `isResolved`, the service gets the newest build.
  * Returns whether it has an image of that name already.

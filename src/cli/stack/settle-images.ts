@@ -6,7 +6,14 @@ import { deploysNewImages } from '#model/images/followed-image.js'
 import { splitReference } from '#model/images/image-reference.js'
 import { isSameImageName } from '#model/images/pinned-image.js'
 import type { Context } from '../context.js'
-import { checkBuilt, readBuiltImage, useBuildsInHooks, useBuiltImage, useEarlierBuild } from './built-images.js'
+import {
+  checkBuilt,
+  readBuiltImage,
+  useBuildsInHooks,
+  useBuildsInMounts,
+  useBuiltImage,
+  useEarlierBuild,
+} from './built-images.js'
 import type { StackBuilds } from './builds.js'
 import { imageLabel } from './names.js'
 
@@ -53,7 +60,7 @@ export async function settleImages(
     const isChanged = !present || present.Spec?.Labels?.[imageLabel] !== spec.Labels?.[imageLabel]
     const here = tagsHere.find((tag) => isSameImageName(tag, imageOf(spec)))
     const built = builds.find(imageOf(spec)) ?? (here === undefined ? undefined : await readBuiltImage(context, here))
-    useBuildsInHooks(spec, present, (name) => builds.find(name), isResolved)
+    for (const use of [useBuildsInHooks, useBuildsInMounts]) use(spec, present, (name) => builds.find(name), isResolved)
     if (built) useBuiltImage(spec, present, built)
     else if (unnamed.has(spec.Name ?? '')) {
       if (!useEarlierBuild(spec, present, isResolved)) newBuilds.push(spec)

@@ -168,7 +168,15 @@ export const mountSpec = message('MountSpec', {
       options: field(3, 'Options', tmpfsOptions),
     }),
   ),
-  image: part(9, 'ImageOptions', message('ImageOptions', { subpath: field(1, 'Subpath', text) })),
+  image: part(
+    9,
+    'ImageOptions',
+    message('ImageOptions', {
+      subpath: field(1, 'Subpath', text),
+      /** Set if the service's stack has built the image. */
+      fixedImage: optional(2, 'Skep.FixedImage', pinnedImage),
+    }),
+  ),
 })
 
 /** Older releases stored any text as an address. */

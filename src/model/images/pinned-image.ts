@@ -1,4 +1,5 @@
 import { canonicalName, parseReference, splitReference, withDefaultTag } from './image-reference.js'
+import type { MountSpec } from '../containers/container-spec.js'
 import type { Platform } from '../node.js'
 import { namedArchitecture } from './platform.js'
 import { flag, int64, listOf, text } from '../schema/kinds.js'
@@ -47,9 +48,26 @@ export function pinnedIdsOf({ container }: TaskSpec): string[] {
   return container?.fixedImage?.builds.map(({ id }) => id) ?? []
 }
 
-/** The ids of the builds that a service's tasks and `pre_start` hooks run, each with the name of its image. */
+/** A part of a spec that names an image: its container, a `pre_start` hook or a mount. */
+export interface ImageUser {
+  image: string
+  fixedImage?: PinnedImage | undefined
+}
+
+export function listMountedImages({ container }: TaskSpec): ImageUser[] {
+  return (container?.mounts ?? []).flatMap(({ type, source, image }) =>
+    type === 'image' ? { image: source, fixedImage: image?.fixedImage } : [],
+  )
+}
+
+/** The ids of the images that the mounts of a task's spec pin. */
+export function mountedIdsOf(task: TaskSpec): string[] {
+  return listMountedImages(task).flatMap(({ fixedImage }) => fixedImage?.builds.map(({ id }) => id) ?? [])
+}
+
+/** The ids of the builds that a service's tasks, mounts and `pre_start` hooks use, each with the name of its image. */
 export function listPinnedBuilds({ task, before }: ServiceSpec): { id: string; name: string }[] {
-  return [task.container, ...(before?.preStart ?? [])].flatMap(
+  return [task.container, ...listMountedImages(task), ...(before?.preStart ?? [])].flatMap(
     (part) => part?.fixedImage?.builds.map(({ id }) => ({ id, name: part.image })) ?? [],
   )
 }
@@ -57,6 +75,13 @@ export function listPinnedBuilds({ task, before }: ServiceSpec): { id: string; n
 /** The hook with this pinned image, or with none. It has no time, so that specs with the same builds are equal. */
 export function withHookImage({ fixedImage: _, ...hook }: PreStartHook, pinned: PinnedImage | undefined): PreStartHook {
   return { ...hook, ...(pinned && { fixedImage: { builds: pinned.builds, taggedAtMs: 0 } }) }
+}
+
+/** As `withHookImage`, for a mount. */
+export function withMountedImage(mount: MountSpec, pinned: PinnedImage | undefined): MountSpec {
+  if (!pinned && !mount.image?.fixedImage) return mount
+  const fixed = pinned && { fixedImage: { builds: pinned.builds, taggedAtMs: 0 } }
+  return { ...mount, image: { subpath: mount.image?.subpath ?? '', ...fixed } }
 }
 
 /** Whether two names mean the same, as `web` and `docker.io/library/web:latest` do. */

@@ -14994,6 +14994,160 @@ export namespace skep {
         }
 
         /**
+         * Properties of an ImageBuild.
+         * @deprecated Use skep.v1.ImageBuild.$Properties instead.
+         */
+        interface IImageBuild extends skep.v1.ImageBuild.$Properties {
+        }
+
+        /** Represents an ImageBuild. */
+        class ImageBuild {
+
+            /**
+             * Constructs a new ImageBuild.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ImageBuild.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ImageBuild platform. */
+            platform: string;
+
+            /** ImageBuild id. */
+            id: string;
+
+            /**
+             * Creates a new ImageBuild instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ImageBuild instance
+             */
+            static create(properties: skep.v1.ImageBuild.$Shape): skep.v1.ImageBuild & skep.v1.ImageBuild.$Shape;
+            static create(properties?: skep.v1.ImageBuild.$Properties): skep.v1.ImageBuild;
+
+            /**
+             * Encodes the specified ImageBuild message. Does not implicitly {@link skep.v1.ImageBuild.verify|verify} messages.
+             * @param message ImageBuild message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ImageBuild.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an ImageBuild message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ImageBuild & skep.v1.ImageBuild.$Shape} ImageBuild
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ImageBuild & skep.v1.ImageBuild.$Shape;
+        }
+
+        namespace ImageBuild {
+
+            /** Properties of an ImageBuild. */
+            interface $Properties {
+
+                /** ImageBuild platform */
+                platform?: (string|null);
+
+                /** ImageBuild id */
+                id?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an ImageBuild. */
+            type $Shape = skep.v1.ImageBuild.$Properties;
+        }
+
+        /**
+         * Properties of a FixedImage.
+         * @deprecated Use skep.v1.FixedImage.$Properties instead.
+         */
+        interface IFixedImage extends skep.v1.FixedImage.$Properties {
+        }
+
+        /** Represents a FixedImage. */
+        class FixedImage {
+
+            /**
+             * Constructs a new FixedImage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.FixedImage.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** FixedImage builds. */
+            builds: skep.v1.ImageBuild.$Properties[];
+
+            /** FixedImage taggedAtMs. */
+            taggedAtMs: number;
+
+            /** FixedImage wantedId. */
+            wantedId?: (string|null);
+
+            /** FixedImage isOwnBuild. */
+            isOwnBuild?: (boolean|null);
+
+            /**
+             * Creates a new FixedImage instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns FixedImage instance
+             */
+            static create(properties: skep.v1.FixedImage.$Shape): skep.v1.FixedImage & skep.v1.FixedImage.$Shape;
+            static create(properties?: skep.v1.FixedImage.$Properties): skep.v1.FixedImage;
+
+            /**
+             * Encodes the specified FixedImage message. Does not implicitly {@link skep.v1.FixedImage.verify|verify} messages.
+             * @param message FixedImage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.FixedImage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FixedImage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.FixedImage & skep.v1.FixedImage.$Shape} FixedImage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.FixedImage & skep.v1.FixedImage.$Shape;
+        }
+
+        namespace FixedImage {
+
+            /** Properties of a FixedImage. */
+            interface $Properties {
+
+                /** FixedImage builds */
+                builds?: (skep.v1.ImageBuild.$Properties[]|null);
+
+                /** FixedImage taggedAtMs */
+                taggedAtMs?: (number|null);
+
+                /** FixedImage wantedId */
+                wantedId?: (string|null);
+
+                /** FixedImage isOwnBuild */
+                isOwnBuild?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a FixedImage. */
+            type $Shape = skep.v1.FixedImage.$Properties;
+        }
+
+        /**
          * Properties of an ImageOptions.
          * @deprecated Use skep.v1.ImageOptions.$Properties instead.
          */
@@ -15014,6 +15168,9 @@ export namespace skep {
 
             /** ImageOptions subpath. */
             subpath: string;
+
+            /** ImageOptions fixedImage. */
+            fixedImage?: (skep.v1.FixedImage.$Properties|null);
 
             /**
              * Creates a new ImageOptions instance using the specified properties.
@@ -15049,6 +15206,9 @@ export namespace skep {
 
                 /** ImageOptions subpath */
                 subpath?: (string|null);
+
+                /** ImageOptions fixedImage */
+                fixedImage?: (skep.v1.FixedImage.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -16070,160 +16230,6 @@ export namespace skep {
 
             /** Shape of a ContainerHook. */
             type $Shape = skep.v1.ContainerHook.$Properties;
-        }
-
-        /**
-         * Properties of an ImageBuild.
-         * @deprecated Use skep.v1.ImageBuild.$Properties instead.
-         */
-        interface IImageBuild extends skep.v1.ImageBuild.$Properties {
-        }
-
-        /** Represents an ImageBuild. */
-        class ImageBuild {
-
-            /**
-             * Constructs a new ImageBuild.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.ImageBuild.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** ImageBuild platform. */
-            platform: string;
-
-            /** ImageBuild id. */
-            id: string;
-
-            /**
-             * Creates a new ImageBuild instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ImageBuild instance
-             */
-            static create(properties: skep.v1.ImageBuild.$Shape): skep.v1.ImageBuild & skep.v1.ImageBuild.$Shape;
-            static create(properties?: skep.v1.ImageBuild.$Properties): skep.v1.ImageBuild;
-
-            /**
-             * Encodes the specified ImageBuild message. Does not implicitly {@link skep.v1.ImageBuild.verify|verify} messages.
-             * @param message ImageBuild message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.ImageBuild.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes an ImageBuild message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.ImageBuild & skep.v1.ImageBuild.$Shape} ImageBuild
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ImageBuild & skep.v1.ImageBuild.$Shape;
-        }
-
-        namespace ImageBuild {
-
-            /** Properties of an ImageBuild. */
-            interface $Properties {
-
-                /** ImageBuild platform */
-                platform?: (string|null);
-
-                /** ImageBuild id */
-                id?: (string|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of an ImageBuild. */
-            type $Shape = skep.v1.ImageBuild.$Properties;
-        }
-
-        /**
-         * Properties of a FixedImage.
-         * @deprecated Use skep.v1.FixedImage.$Properties instead.
-         */
-        interface IFixedImage extends skep.v1.FixedImage.$Properties {
-        }
-
-        /** Represents a FixedImage. */
-        class FixedImage {
-
-            /**
-             * Constructs a new FixedImage.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.FixedImage.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** FixedImage builds. */
-            builds: skep.v1.ImageBuild.$Properties[];
-
-            /** FixedImage taggedAtMs. */
-            taggedAtMs: number;
-
-            /** FixedImage wantedId. */
-            wantedId?: (string|null);
-
-            /** FixedImage isOwnBuild. */
-            isOwnBuild?: (boolean|null);
-
-            /**
-             * Creates a new FixedImage instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns FixedImage instance
-             */
-            static create(properties: skep.v1.FixedImage.$Shape): skep.v1.FixedImage & skep.v1.FixedImage.$Shape;
-            static create(properties?: skep.v1.FixedImage.$Properties): skep.v1.FixedImage;
-
-            /**
-             * Encodes the specified FixedImage message. Does not implicitly {@link skep.v1.FixedImage.verify|verify} messages.
-             * @param message FixedImage message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.FixedImage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a FixedImage message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.FixedImage & skep.v1.FixedImage.$Shape} FixedImage
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.FixedImage & skep.v1.FixedImage.$Shape;
-        }
-
-        namespace FixedImage {
-
-            /** Properties of a FixedImage. */
-            interface $Properties {
-
-                /** FixedImage builds */
-                builds?: (skep.v1.ImageBuild.$Properties[]|null);
-
-                /** FixedImage taggedAtMs */
-                taggedAtMs?: (number|null);
-
-                /** FixedImage wantedId */
-                wantedId?: (string|null);
-
-                /** FixedImage isOwnBuild */
-                isOwnBuild?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a FixedImage. */
-            type $Shape = skep.v1.FixedImage.$Properties;
         }
 
         /**

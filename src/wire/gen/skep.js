@@ -23225,6 +23225,237 @@ export const skep = $root.skep = (() => {
             return TmpfsOptions;
         })();
 
+        v1.ImageBuild = (function() {
+
+            const ImageBuild = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ImageBuild.prototype.platform = "";
+            ImageBuild.prototype.id = "";
+
+            ImageBuild.create = function(properties) {
+                return new ImageBuild(properties);
+            };
+
+            ImageBuild.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.platform != null && message.platform !== "")
+                    writer.uint32(10).string(message.platform);
+                if (message.id != null && message.id !== "")
+                    writer.uint32(18).string(message.id);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ImageBuild.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.ImageBuild();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.platform = value;
+                            else
+                                delete message.platform;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ImageBuild;
+        })();
+
+        v1.FixedImage = (function() {
+
+            const FixedImage = function (properties) {
+                this.builds = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            FixedImage.prototype.builds = $util.emptyArray;
+            FixedImage.prototype.taggedAtMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+            FixedImage.prototype.wantedId = null;
+            FixedImage.prototype.isOwnBuild = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(FixedImage.prototype, "_wantedId", {
+                get: $util.oneOfGetter($oneOfFields = ["wantedId"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(FixedImage.prototype, "_isOwnBuild", {
+                get: $util.oneOfGetter($oneOfFields = ["isOwnBuild"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            FixedImage.create = function(properties) {
+                return new FixedImage(properties);
+            };
+
+            FixedImage.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.builds != null && message.builds.length)
+                    for (let i = 0; i < message.builds.length; ++i)
+                        $root.skep.v1.ImageBuild.encode(message.builds[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.taggedAtMs != null && (typeof message.taggedAtMs === "object" ? message.taggedAtMs.low || message.taggedAtMs.high : message.taggedAtMs !== 0))
+                    writer.uint32(16).int64(message.taggedAtMs);
+                if (message.wantedId != null)
+                    writer.uint32(26).string(message.wantedId);
+                if (message.isOwnBuild != null)
+                    writer.uint32(32).bool(message.isOwnBuild);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            FixedImage.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.FixedImage();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.builds && message.builds.length))
+                                message.builds = [];
+                            message.builds.push($root.skep.v1.ImageBuild.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.taggedAtMs = value;
+                            else
+                                delete message.taggedAtMs;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.wantedId = reader.stringVerify();
+                            message._wantedId = "wantedId";
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            message.isOwnBuild = reader.bool();
+                            message._isOwnBuild = "isOwnBuild";
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return FixedImage;
+        })();
+
         v1.ImageOptions = (function() {
 
             const ImageOptions = function (properties) {
@@ -23235,6 +23466,7 @@ export const skep = $root.skep = (() => {
             };
 
             ImageOptions.prototype.subpath = "";
+            ImageOptions.prototype.fixedImage = null;
 
             ImageOptions.create = function(properties) {
                 return new ImageOptions(properties);
@@ -23249,6 +23481,8 @@ export const skep = $root.skep = (() => {
                     throw $Error("max depth exceeded");
                 if (message.subpath != null && message.subpath !== "")
                     writer.uint32(10).string(message.subpath);
+                if (message.fixedImage != null)
+                    $root.skep.v1.FixedImage.encode(message.fixedImage, writer.uint32(18).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -23289,6 +23523,12 @@ export const skep = $root.skep = (() => {
                                 message.subpath = value;
                             else
                                 delete message.subpath;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.fixedImage = $root.skep.v1.FixedImage.decode(reader, reader.size(), $undefined, _depth + 1, message.fixedImage);
                             continue;
                         }
                     }
@@ -24836,237 +25076,6 @@ export const skep = $root.skep = (() => {
             };
 
             return ContainerHook;
-        })();
-
-        v1.ImageBuild = (function() {
-
-            const ImageBuild = function (properties) {
-                if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
-            };
-
-            ImageBuild.prototype.platform = "";
-            ImageBuild.prototype.id = "";
-
-            ImageBuild.create = function(properties) {
-                return new ImageBuild(properties);
-            };
-
-            ImageBuild.encode = function (message, writer, _depth) {
-                if (!writer)
-                    writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.platform != null && message.platform !== "")
-                    writer.uint32(10).string(message.platform);
-                if (message.id != null && message.id !== "")
-                    writer.uint32(18).string(message.id);
-                if (message.$unknowns != null)
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
-                return writer;
-            };
-
-            ImageBuild.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
-                let end, message, value;
-                if (length === $undefined)
-                    end = reader.len;
-                else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
-                    length = reader.len;
-                    reader.len = end;
-                }
-                message = _target || new $root.skep.v1.ImageBuild();
-                while (reader.pos < end) {
-                    let start = reader.pos;
-                    let tag = reader.tag();
-                    if (tag === _end) {
-                        _end = $undefined;
-                        break;
-                    }
-                    let wireType = tag & 7;
-                    switch (tag >>>= 3) {
-                    case 1: {
-                            if (wireType !== 2)
-                                break;
-                            if ((value = reader.stringVerify()).length)
-                                message.platform = value;
-                            else
-                                delete message.platform;
-                            continue;
-                        }
-                    case 2: {
-                            if (wireType !== 2)
-                                break;
-                            if ((value = reader.stringVerify()).length)
-                                message.id = value;
-                            else
-                                delete message.id;
-                            continue;
-                        }
-                    }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
-                }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
-                return message;
-            };
-
-            return ImageBuild;
-        })();
-
-        v1.FixedImage = (function() {
-
-            const FixedImage = function (properties) {
-                this.builds = [];
-                if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
-            };
-
-            FixedImage.prototype.builds = $util.emptyArray;
-            FixedImage.prototype.taggedAtMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-            FixedImage.prototype.wantedId = null;
-            FixedImage.prototype.isOwnBuild = null;
-
-            let $oneOfFields;
-
-            // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(FixedImage.prototype, "_wantedId", {
-                get: $util.oneOfGetter($oneOfFields = ["wantedId"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
-
-            // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(FixedImage.prototype, "_isOwnBuild", {
-                get: $util.oneOfGetter($oneOfFields = ["isOwnBuild"]),
-                set: $util.oneOfSetter($oneOfFields)
-            });
-
-            FixedImage.create = function(properties) {
-                return new FixedImage(properties);
-            };
-
-            FixedImage.encode = function (message, writer, _depth) {
-                if (!writer)
-                    writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.builds != null && message.builds.length)
-                    for (let i = 0; i < message.builds.length; ++i)
-                        $root.skep.v1.ImageBuild.encode(message.builds[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.taggedAtMs != null && (typeof message.taggedAtMs === "object" ? message.taggedAtMs.low || message.taggedAtMs.high : message.taggedAtMs !== 0))
-                    writer.uint32(16).int64(message.taggedAtMs);
-                if (message.wantedId != null)
-                    writer.uint32(26).string(message.wantedId);
-                if (message.isOwnBuild != null)
-                    writer.uint32(32).bool(message.isOwnBuild);
-                if (message.$unknowns != null)
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
-                return writer;
-            };
-
-            FixedImage.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
-                let end, message, value;
-                if (length === $undefined)
-                    end = reader.len;
-                else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
-                    length = reader.len;
-                    reader.len = end;
-                }
-                message = _target || new $root.skep.v1.FixedImage();
-                while (reader.pos < end) {
-                    let start = reader.pos;
-                    let tag = reader.tag();
-                    if (tag === _end) {
-                        _end = $undefined;
-                        break;
-                    }
-                    let wireType = tag & 7;
-                    switch (tag >>>= 3) {
-                    case 1: {
-                            if (wireType !== 2)
-                                break;
-                            if (!(message.builds && message.builds.length))
-                                message.builds = [];
-                            message.builds.push($root.skep.v1.ImageBuild.decode(reader, reader.size(), $undefined, _depth + 1));
-                            continue;
-                        }
-                    case 2: {
-                            if (wireType !== 0)
-                                break;
-                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
-                                message.taggedAtMs = value;
-                            else
-                                delete message.taggedAtMs;
-                            continue;
-                        }
-                    case 3: {
-                            if (wireType !== 2)
-                                break;
-                            message.wantedId = reader.stringVerify();
-                            message._wantedId = "wantedId";
-                            continue;
-                        }
-                    case 4: {
-                            if (wireType !== 0)
-                                break;
-                            message.isOwnBuild = reader.bool();
-                            message._isOwnBuild = "isOwnBuild";
-                            continue;
-                        }
-                    }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
-                }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
-                return message;
-            };
-
-            return FixedImage;
         })();
 
         v1.ContainerSpec = (function() {

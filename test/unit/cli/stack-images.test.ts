@@ -6,7 +6,7 @@ import { digestBuilds } from '#cli/checkout/digests.js'
 import { loadCheckout } from '#cli/checkout/load-checkout.js'
 import { findReusedBuilds } from '#cli/checkout/reused-builds.js'
 import type { Context } from '#cli/context.js'
-import { withImageNames } from '#cli/stack/built-images.js'
+import { useBuildsInMounts, withImageNames } from '#cli/stack/built-images.js'
 import { deployStack } from '#cli/stack/deploy.js'
 import type { StackFile } from '#cli/stack/load.js'
 import { Client } from '#client/client.js'
@@ -92,6 +92,24 @@ describe('the images of a stack', () => {
     })
   })
 
+  it('give a mount its build, but leave the mount of an earlier release alone until the content changes', () => {
+    const wantedId = (tags: string[], before: object | undefined): string | undefined => {
+      const specWith = (more = {}): ServiceSpec => ({
+        TaskTemplate: { ContainerSpec: { Mounts: [{ Type: 'image', Source: 'assets', Target: '/a', ...more }] } },
+      })
+      const spec = specWith()
+      const built = { name: 'assets', id: digest('1'), repoDigests: [], tags }
+      useBuildsInMounts(spec, before && { Spec: specWith(before) }, () => built, true)
+      return spec.TaskTemplate?.ContainerSpec?.Mounts?.[0]?.ImageOptions?.Skep?.FixedImage?.WantedID
+    }
+    const pinned = { ImageOptions: { Skep: { FixedImage: { Builds: [{ ID: digest('2') }] } } } }
+    const named = ['assets:latest']
+    assert.deepEqual(
+      [wantedId(named, undefined), wantedId(named, pinned), wantedId([], {}), wantedId(named, {})],
+      [digest('1'), digest('1'), digest('1'), undefined],
+    )
+  })
+
   describe('that a commit builds', () => {
     function writeContext(name: string, dockerfile: string): void {
       mkdirSync(join(root, name), { recursive: true })
@@ -132,6 +150,20 @@ describe('the images of a stack', () => {
       writeContext('app', 'FROM busybox')
       assert.deepEqual(await reusedIn(services, present), {})
     })
+
+    for (const dockerfile of [
+      'FROM --platform=linux/amd64 shop-base:latest AS app',
+      'ARG BASE=shop-base\nFROM ${BASE}',
+      'FROM scratch\nCOPY --from=shop-base /a /a',
+    ])
+      it(`come after a base that is later in the file, and follow it: ${JSON.stringify(dockerfile)}`, async () => {
+        writeContext('other', dockerfile)
+        const services = { web: { build: 'other' }, base: { build: 'app' } }
+        const present = await deployed(services)
+        assert.deepEqual([...(await digestBuilds(await load(services), 'shop')).keys()], ['base', 'web'])
+        writeContext('app', 'FROM busybox')
+        assert.deepEqual(await reusedIn(services, present), {})
+      })
 
     it('are built again if another build of the same name has left the file', async () => {
       const web = { build: 'app', image: 'shop-app' }

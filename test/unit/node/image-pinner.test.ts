@@ -9,7 +9,7 @@ import { jobSpec } from '#manager/orchestrator/start-order/pre-start.js'
 import type { ContainerSpec } from '#model/containers/container-spec.js'
 import { parseReference } from '#model/images/image-reference.js'
 import type { Node, NodeDescription } from '#model/node.js'
-import { pinnedIdsOf } from '#model/images/pinned-image.js'
+import { mountedIdsOf, pinnedIdsOf } from '#model/images/pinned-image.js'
 import { builderIdOf, temporaryNameOf } from '#model/images/planned-build.js'
 import { buildInputsLabel } from '#model/stacks/stack-source.js'
 import { stackLabel } from '#model/stacks/stack.js'
@@ -377,6 +377,21 @@ describe('pinning the image of a service', () => {
       rest = { labels: manager.service('web').spec.labels }
       await write('n1', anew)
       assert.equal(inputs(), undefined)
+    })
+
+    it('pins a mounted image too, takes no build for it from a client, and keeps it from prunes', async () => {
+      const writeMount = async (image: object): Promise<string[]> => {
+        const mount = { type: 'image', source: 'assets:1', target: '/a', readOnly: true, consistency: '' } as const
+        await write('n1', { mounts: [{ ...mount, image: { subpath: '', ...image } }] })
+        return mountedIdsOf(manager.service('web').spec.task)
+      }
+      const forged = { fixedImage: { builds: [{ platform: 'linux/amd64', id: c }] } }
+      assert.deepEqual(await writeMount(forged), [])
+      await build('n1', a, 'shop', 'assets:1')
+      await build('n1', b, 'staging', 'assets:1')
+      assert.deepEqual([await writeMount(wanting(a)), await writeMount(forged), await writeMount({})], [[a], [a], [a]])
+      const view = manager.store.view()
+      assert.ok(serviceNeeds(view, view.get('node', 'n2') as Node, []).images.includes(a))
     })
 
     it('pins the image of a pre_start hook too, and keeps it from prunes', async () => {

@@ -41,6 +41,8 @@ export interface CreateOptions {
   platform?: string
   /** The image to run, whatever the request's name means on this host. Policies still apply to that name. */
   imageId?: string
+  /** As `imageId`, for the images that are mounted, by their names. */
+  mountedImageIds?: ReadonlyMap<string, string>
 }
 
 /**
@@ -149,7 +151,13 @@ export async function createContainer(
       if (mount.volume?.name) ofVolumes.push(...(await context.volumes.absent.warnOfEmptyStart(mount.volume.name)))
       const made =
         mount.type === 'image'
-          ? await makeImageMount(context, mount, `${id}-image-${index}`, limit)
+          ? await makeImageMount(
+              context,
+              mount,
+              `${id}-image-${index}`,
+              limit,
+              options.mountedImageIds?.get(mount.source),
+            )
           : await makeMount(context, mount)
       record.mounts[index] = made
       const { image: mounted } = made
@@ -219,8 +227,9 @@ async function makeImageMount(
   planned: PlannedMount,
   layer: string,
   limit: string | undefined,
+  id: string | undefined,
 ): Promise<MountRecord> {
-  const image = await context.gate.admitForRun({ ref: planned.source, limit }, context.ending)
+  const image = await context.gate.admitForRun({ ref: planned.source, id, limit }, context.ending)
   await context.rootfs.prepare(layer, image.chainId)
   return { ...withoutPlan(planned), image: { id: image.id, layer } }
 }
