@@ -30,7 +30,7 @@ export function isWatched({ outcome, hasWorked }: StoredRevision): boolean {
 }
 
 /**
- * What the services of a stack show about its newest revision. One that the revision has left alone only gets a remark.
+ * Judges a stack's newest revision by its services. Trouble with a service that the revision did not change is only remarked on.
  * The message has no private output.
  */
 export function* judge(
@@ -95,7 +95,7 @@ function findAwaitedMigration(tx: ReadTx, stack: string, { cause }: StoredRevisi
   return listRunningMigrations(tx, stack).find((one) => cause === 'rollback' || isOutdatedMigration(tx, one))
 }
 
-/** As `judge`, for those that have not watched the tasks. A change whose verdict is due does not count as completed. */
+/** As `judge`, for callers that have not watched the tasks over time. A service whose rollout has no verdict yet counts as running. */
 export function judgeAtAGlance(tx: ReadTx, stack: string, revision: StoredRevision, nowMs: number): Steps<Verdict> {
   const watch = glance(nowMs)
   return judge(tx, stack, revision, (service) => {
@@ -108,7 +108,7 @@ export function judgeAtAGlance(tx: ReadTx, stack: string, revision: StoredRevisi
   })
 }
 
-/** Whether an update or a job has gone on since then. A deployment begins both again, also for a spec that it leaves as it is. */
+/** Whether an update or a job has run since `sinceMs`. A deployment can restart either without changing the spec. */
 function hasRolloutSince(service: Service, sinceMs: number): boolean {
   const { jobStatus, runs, canary, meta } = service
   if (jobStatus && !runs) return jobStatus.lastExecutionMs >= sinceMs
@@ -116,7 +116,7 @@ function hasRolloutSince(service: Service, sinceMs: number): boolean {
   return canary !== undefined || hasActivity(service, 'update')
 }
 
-/** The revision after a look, which is the same object if there is no news. A verdict never changes. */
+/** Returns the revision with this verdict, or the same object if nothing changes. A recorded outcome is final. */
 export function withVerdict(revision: StoredRevision, verdict: Verdict, nowMs: number): StoredRevision {
   const { outcome, message, failure, isUp } = verdict
   if (revision.outcome !== 'running')
@@ -126,7 +126,7 @@ export function withVerdict(revision: StoredRevision, verdict: Verdict, nowMs: n
   return { ...revision, outcome, ...why, endedAtMs: nowMs, ...(outcome === 'failed' && isUp && { hasWorked: true }) }
 }
 
-/** Whatever a user changes is recorded, so a service with another spec has gone back by itself. */
+/** The history records every change by a user. So a spec that differs from the recorded one was rolled back automatically. */
 function findRollback(service: Service, recorded: ServiceSpec | undefined): Verdict | undefined {
   if (!recorded || isSameRevision(recorded, service.spec)) return undefined
   const cause = failureOfUpdate(service)?.cause

@@ -20,7 +20,7 @@ const logBytesMax = 16 * 1024
 /** A node that is away must not hold up the answer. */
 const logTimeoutMs = 10_000
 
-/** A failure, and the task that shows it if the failure does not say. */
+/** A failure. `taskId` names the task that has failed, if the failure itself names none. */
 export interface Evidence {
   failure: Failure
   taskId?: string | undefined
@@ -52,11 +52,11 @@ export async function describeSetback(context: Context, service: SwarmService, s
     ...earlier,
     headline,
     ...(await describeOutput(context, failure, task)),
-    describeNextStep(name, setback, failure),
+    describeNextStep(service, setback, failure),
   ].join('\n')
 }
 
-/** The lines with what a task that has failed and its health check have printed. */
+/** The output of a failed task and of its health check, as lines with headings. */
 export async function describeOutput(
   context: Context,
   failure: Failure,
@@ -74,11 +74,12 @@ function describeStartFailure(service: SwarmService, failure: Failure, taskName:
   return `${state} ${describeFailure(failure, name, taskName)} ${describeOutlook(failure)}`.trimEnd()
 }
 
-function describeNextStep(name: string, setback: Setback, failure: Failure): string {
+function describeNextStep(service: SwarmService, setback: Setback, failure: Failure): string {
+  const name = service.Spec?.Name ?? service.ID ?? ''
   if (setback.kind === 'rolled-back')
     return `${setback.isOver ? 'The service runs as before. ' : ''}Use \`skep service ps ${name}\` to see the tasks that failed.`
   if (!isUpdateFailure(failure)) return describeRemedy(failure) ?? `Use \`skep service ps ${name}\` to see its tasks.`
-  const mayGoBack = failure.kind === 'update-paused' && failure.refusal === undefined
+  const mayGoBack = failure.kind === 'update-paused' && failure.refusal === undefined && service.PreviousSpec !== undefined
   const back = mayGoBack ? `, or \`skep service rollback ${name}\` to return to the previous version` : ''
   return `Use \`skep service update ${name}\` to continue${back}.`
 }
@@ -86,7 +87,7 @@ function describeNextStep(name: string, setback: Setback, failure: Failure): str
 const section = (title: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)]
 
-/** The message of a rollback that is complete names no task, so the last one that has failed stands in. */
+/** Finds the failed task. A completed rollback names none, so the service's last failed task is taken. */
 async function findTask(
   { api }: Context,
   service: SwarmService,

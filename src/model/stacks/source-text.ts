@@ -29,8 +29,7 @@ export function describeRunning({ Commit: commit, Subject: subject }: RunningCom
 export function describeDifferences({ Differences: differences }: RunningCommitJson): string[] {
   return differences.map(({ Service: service, Kind: kind, Details: details, Commit: commit }) => {
     if (commit === undefined) return `${service} was ${kind}${details.length > 0 ? ` (${listSome(details)})` : ''}.`
-    const what = kind === 'changed' ? 'has the version of' : `was ${kind} by`
-    return `${service} ${what} commit ${describeCommit(commit)}.`
+    return `${service} was ${kind} by commit ${describeCommit(commit)}.`
   })
 }
 

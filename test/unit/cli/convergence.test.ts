@@ -13,6 +13,8 @@ interface Step {
     | { id?: string; slot?: number; state: string; desired?: string; err?: string; node?: string; iteration?: number }
   )[]
   update?: { State: string; Message?: string }
+  /** The service has no previous spec. */
+  isNew?: boolean
   stopWait?: { Message: string; Members: string[] }
 }
 
@@ -48,7 +50,7 @@ function daemonOf(mode: object, steps: readonly Step[], monitorNs = 0, condition
     'GET /tasks/hook': hookTask,
     'GET /services/svc1': () => {
       inspected++
-      const { update, stopWait } = step()
+      const { update, stopWait, isNew } = step()
       return {
         ID: 'svc1',
         Spec: {
@@ -59,6 +61,7 @@ function daemonOf(mode: object, steps: readonly Step[], monitorNs = 0, condition
         },
         JobStatus: { JobIteration: { Index: 2 } },
         ...(update && { UpdateStatus: update }),
+        ...(!isNew && { PreviousSpec: { Name: 'web' } }),
         ...(stopWait && { Skep: { StopWait: stopWait } }),
       }
     },
@@ -192,6 +195,13 @@ describe('convergence of a service on a daemon that gives no verdicts', function
       '  "no database"',
       'Use `skep service update web` to continue, or `skep service rollback web` to return to the previous version.',
     ])
+  })
+
+  it('advises no rollback of a service that has no previous version', async () => {
+    const { stderr } = await follow(replicated(1), [
+      { tasks: [], isNew: true, update: { State: 'paused', Message: `update paused ${because}` } },
+    ])
+    assert.equal(stderr.split('\n').at(-1), 'Use `skep service update web` to continue.')
   })
 
   it('shows what a health check has printed apart from the sentence', async () => {

@@ -101,7 +101,7 @@ describe('what a followed stack runs', function () {
     await shop.deployCommit('c3', [member('web', 'web:3'), member('api', 'api:3')])
     const { id, meta, spec } = shop.service('api')
     await shop.control.updateService(id, meta.version, spec, true, admin)
-    assert.deepEqual(await shop.whatRuns(), ['Subject of c3', 'shop_api has the version of commit c1.'])
+    assert.deepEqual(await shop.whatRuns(), ['Subject of c3', 'shop_api was changed by commit c1.'])
     await shop.rollBack(1)
     assert.deepEqual(await shop.whatRuns(), ['Subject of c1'])
   })
@@ -125,7 +125,7 @@ describe('what a followed stack runs', function () {
     const db = (image: string): ServiceSpec => member('db', image, {}, { mounts })
     await shop.deployCommit('c1', [member('web', 'web:1'), db('db:1')])
     await shop.deployCommit('c2', [member('web', 'bad'), db('db:2')])
-    assert.deepEqual(await shop.whatRuns(), ['Subject of c1', 'shop_db has the version of commit c2.'])
+    assert.deepEqual(await shop.whatRuns(), ['Subject of c1', 'shop_db was changed by commit c2.'])
     assert.match(
       shop.sourceFaults(),
       /^commit-failed Commit c2 \(Subject of c2\) of stack shop was rolled back\. web .*\. The changes to shop_db are still in place\. shop_db has volumes/,
