@@ -1,9 +1,10 @@
 /* What a followed stack runs now: its services are compared with the revision that a commit has made. */
 import { deploysNewImages, followedTagOf, isImageFollower, withImage } from '#model/images/followed-image.js'
+import { isSameImageName, pinnedIdsOf } from '#model/images/pinned-image.js'
 import { isJobMode, type ServiceSpec } from '#model/service.js'
 import type { RunningCommit, ServiceDifference } from '#model/stacks/running-commit.js'
 import { hasCompleted, type StackEntry, type StoredRevision } from '#model/stacks/stack-record.js'
-import { isGitFollower, type StackSource } from '#model/stacks/stack-source.js'
+import { buildInputsLabel, isGitFollower, type StackSource } from '#model/stacks/stack-source.js'
 import { isSameRevision, membersOf, toComparable } from './members.js'
 import { isFromStackFile } from './file-objects.js'
 import { objectsAt } from './stack-entries.js'
@@ -19,7 +20,25 @@ export function findRunning(tx: ReadTx, source: StackSource): RunningCommit | un
   const commit = base.commit ?? (applied && (applied.revision ?? 0) < base.number ? applied.commit : '')
   // The revisions of 0.4.0 have no subject.
   const subject = base.subject ?? (head?.commit === commit ? head.subject : '')
-  return { commit, subject, differences: listDifferences(tx, source.id, base, revisions) }
+  const differences = listDifferences(tx, source.id, base, revisions)
+  const outdated = listOutdated(tx, source, base).filter(
+    (one) => !differences.some(({ service }) => service === one.service),
+  )
+  return { commit, subject, differences: [...differences, ...outdated] }
+}
+
+/** 0.4.0 has given a build only to the service with `build`, and has left an earlier one to others that name the image. */
+function listOutdated(tx: ReadTx, { id }: StackSource, base: StoredRevision): ServiceDifference[] {
+  const specs = [...objectsAt(tx, id, 'service', base.number).values()].flatMap(({ service }) => service ?? [])
+  const built = specs.filter(({ labels }) => buildInputsLabel in labels)
+  const isOutdated = ({ task }: ServiceSpec): boolean => {
+    const ids = pinnedIdsOf(task)
+    const builtIds = built
+      .filter((one) => isSameImageName(one.task.container?.image ?? '', task.container?.image ?? ''))
+      .flatMap((one) => pinnedIdsOf(one.task))
+    return ids.length > 0 && builtIds.length > 0 && !ids.some((one) => builtIds.includes(one))
+  }
+  return specs.filter(isOutdated).map(({ name }) => ({ service: name, kind: 'outdated', details: [] }))
 }
 
 /** Oldest first, with those that have left the history but are still a base. */

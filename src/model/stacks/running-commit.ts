@@ -9,7 +9,8 @@ export interface RunningCommit {
 /** Restarts, autoscaling, sleep and new digests of a followed image make no difference. */
 export interface ServiceDifference {
   service: string
-  kind: 'changed' | 'removed' | 'added'
+  /** `outdated`: it has an earlier build of an image that the commit builds. */
+  kind: 'changed' | 'removed' | 'added' | 'outdated'
   /** For a changed service, in the words of a plan. They have no values. */
   details: string[]
   /** The other commit that has the service like this, if the history has one. */
