@@ -67,8 +67,8 @@ describe('an engine that is closed', function () {
       )
       const { execs, record } = engineOf().find(id)
       const [session] = [...execs.values()]
-      const check = session && execProcess(engineOf().context, session)
-      assert.ok(check)
+      // The runtime writes the pid only after it has started the program.
+      const check = await eventually('its pid is known', () => session && execProcess(engineOf().context, session))
       await close()
       await eventually('its program is gone', () => !isAlive(check))
       assert.deepEqual([execs.size, record.state.health], [0, { status: 'starting', failingStreak: 0, log: [] }])
