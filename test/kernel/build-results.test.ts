@@ -30,6 +30,8 @@ type Json = Record<string, unknown> & {
 const scannerEngine = {
   request: {} as CreateRequest,
   usersOf: () => [],
+  find: () => ({ record: { hostConfig: {} } }),
+  context: { builds: { join: () => ({ findShortage: () => undefined, [Symbol.dispose]: () => undefined }) } },
   create(_name: undefined, request: CreateRequest) {
     this.request = request
     return Promise.resolve({ Id: 'scanner' })
