@@ -79,7 +79,7 @@ class SourceFollower implements LoopHandler {
       if (job && answer?.error === '' && !this.isObsolete(tx, job, true)) this.newerCommits.check(job, answer)
       if (!answer || this.deployments.has(source.id)) continue
       const start = (): void =>
-        void this.deployments.start(source.id, { source: answer.source, commit: answer.commit, polled: answer })
+        this.deployments.start(source.id, { source: answer.source, commit: answer.commit, polled: answer })
       if (answer.error === '' && needsInheritedSubmodules(source)) start()
       else if (answer.error === '' && needsWork(tx, source, answer.commit)) {
         if (holdsSchedules(tx)) {

@@ -79,7 +79,8 @@ function describeNextStep(service: SwarmService, setback: Setback, failure: Fail
   if (setback.kind === 'rolled-back')
     return `${setback.isOver ? 'The service runs as before. ' : ''}Use \`skep service ps ${name}\` to see the tasks that failed.`
   if (!isUpdateFailure(failure)) return describeRemedy(failure) ?? `Use \`skep service ps ${name}\` to see its tasks.`
-  const mayGoBack = failure.kind === 'update-paused' && failure.refusal === undefined && service.PreviousSpec !== undefined
+  const mayGoBack =
+    failure.kind === 'update-paused' && failure.refusal === undefined && service.PreviousSpec !== undefined
   const back = mayGoBack ? `, or \`skep service rollback ${name}\` to return to the previous version` : ''
   return `Use \`skep service update ${name}\` to continue${back}.`
 }
