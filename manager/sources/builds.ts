@@ -2,7 +2,7 @@
 import { runningBuildOf, type SourceBuild } from '#model/stacks/source-build.js'
 import type { StackSource } from '#model/stacks/stack-source.js'
 
-/** Of each stack. A log is deleted when its build leaves the list. */
+/** How many builds are listed for each stack. An older build is dropped, and its log is deleted. */
 const buildsMax = 20
 
 export function addBuild(source: StackSource, build: SourceBuild): StackSource {

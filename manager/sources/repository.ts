@@ -21,7 +21,7 @@ export function changeRepository(old: Repository | undefined, change: SourceChan
   const address = parseRepositoryAddress(url)
   const kept = old?.url === address.url ? old : undefined
   const credentials = address.isSsh ? changeSsh(kept, change, address) : changeHttps(kept, change, address)
-  // Whoever gives another token names its repositories anew.
+  // A new token may reach only the submodules that are named with it, so the earlier list is dropped.
   const earlier = change.password && change.password !== kept?.password ? undefined : kept
   const named = earlier?.submodules ?? []
   const submodules = change.submodules?.length ? listSubmodules(address, change.submodules) : named

@@ -85,7 +85,7 @@ export function removeSource(tx: WriteTx, stack: string, actor: Actor): void {
   tx.remove('stackSource', stack)
 }
 
-/** What a deployer stores during a hold would be deployed, unseen, by whoever ends the hold. */
+/** Refuses a deployer's change during a hold. Otherwise the admin who ends the hold would deploy it without seeing it. */
 function checkNotHeld(tx: ReadTx, stack: string, actor: Actor): void {
   const reason = explainHold(tx, stack, actor)
   if (reason !== undefined) throw new StatusError('forbidden', reason)

@@ -50,7 +50,7 @@ export function* judge(
     const message = failure ? revisionMessage(withoutOutput(failure)) : verdict.message
     const name = shortName(stack, service.spec.name)
     const isChanged = !entry || (entry.revision === revision.number && entry.action !== 'unchanged')
-    // What an earlier revision has left waiting for a migration is part of this one too.
+    // A service that an earlier revision changed may still wait for a migration. This revision is judged by it too.
     const isInherited =
       entry !== undefined && entry.revision >= firstOpen && (followsMigration(service.spec) || isMigration(tx, service))
     if (isChanged || isInherited || verdict.outcome === 'rolled_back' || hasRolloutSince(service, revision.timeMs)) {

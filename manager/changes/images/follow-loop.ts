@@ -147,7 +147,7 @@ class ImageFollower implements LoopHandler {
     const hold = holdOf(tx, stack)
     if (service.failedDigests?.digests.includes(digest))
       return {
-        // Whoever holds a stack is looking after it already.
+        // A hold means that a person is already dealing with the stack, so no alert is needed.
         level: hold ? 'warning' : 'problem',
         cause: 'it has failed before, or was rolled back',
         remedy: `Push a fixed image. To try this one again, run "${updateCommand(service, tag)}".`,

@@ -67,7 +67,7 @@ export function explainHead(tx: ReadTx, source: StackSource): string {
   return explainRevision(tx, source, findDecidingRevision(tx, source))
 }
 
-/** What has failed in the revision of the last commit, and which of its changes no rollback has undone. */
+/** Says why a commit's revision has failed, and names the services whose changes were not rolled back. */
 export function explainRevision(tx: ReadTx, source: StackSource, revision: StoredRevision | undefined): string {
   const failure = revision && failureOfRevision(revision)
   const differences = isRollingBack(tx, source.id) ? [] : (findRunning(tx, source)?.differences ?? [])

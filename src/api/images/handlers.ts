@@ -9,7 +9,7 @@ import { atLeast } from '../versions.js'
 import type { ApiDeps } from '../backends.js'
 import { encodeInspect, encodeSummary } from './encode.js'
 import { withIdentity, withManifestIdentities } from './identity.js'
-import { lookUpHandler } from './look-up-handler.js'
+import { registryLookupHandler } from './registry-lookup.js'
 import { recordLookUp } from './look-ups.js'
 import { withOtherManagersImages } from './manager-images.js'
 import { platformParameter, platformParameters } from './platform.js'
@@ -30,7 +30,7 @@ export function imageRoutes(deps: Deps): Route[] {
     { method: 'POST', path: '/images/prune', handle: handlers.prune },
     { method: 'GET', path: '/images/search', handle: handlers.search },
     { method: 'GET', path: '/distribution/:name/json', handle: handlers.distribution },
-    { method: 'POST', path: '/skep/v1/distribution', handle: lookUpHandler(deps) },
+    { method: 'POST', path: '/skep/v1/distribution', handle: registryLookupHandler(deps) },
     { method: 'POST', path: '/images/:name/push', handle: streams.push },
     { method: 'GET', path: '/images/:name/json', handle: handlers.inspect },
     { method: 'GET', path: '/images/:name/attestations', handle: handlers.attestations },

@@ -8,7 +8,7 @@ import type { Cgroups } from './cgroup.js'
 
 export type BuildResource = 'memory' | 'pids'
 
-/** What a member needs of its `BuildGroup`. */
+/** The parts of a `BuildGroup` that each command in the group uses. */
 export interface MemberGroup {
   readonly cgroups: Cgroups
   readonly path: string
@@ -38,7 +38,7 @@ const elsewhere = 'build the image on another host and push it to a registry'
 
 /** One command of a build, in a cgroup of its own. Disposing it kills what is left of the command. */
 export class BuildMember implements AsyncDisposable {
-  /** What it has run out of, as far as that was noted. */
+  /** The resource that the command has run out of. Undefined until a shortage is detected. */
   lacked: BuildResource | undefined
   isStopped = false
   private oomScoreAdj = oomScores.step

@@ -21,7 +21,7 @@ const lookUpBody = shape<{ Images?: AskedImage[] }>({ Images: listOf(askedImage)
  * Not in Docker's API: `GET /distribution` for all images of a deployment. The answer has null for each image that its
  * registry did not give.
  */
-export function lookUpHandler({ images, swarm }: Pick<ApiDeps, 'images' | 'swarm'>): Handler {
+export function registryLookupHandler({ images, swarm }: Pick<ApiDeps, 'images' | 'swarm'>): Handler {
   return async (exchange) => {
     const { Images: asked = [] } = await exchange.readJson(lookUpBody)
     if (asked.length > deployedServicesMax)
