@@ -8,6 +8,7 @@ import { digestOf } from '#sys/digest.js'
 import { makeImage } from '#engine/image/image-make.js'
 import type { ImageRecord } from '#engine/image/image-record.js'
 import { topChain } from '#engine/image/image-store.js'
+import { isLocalImage } from '#engine/image/local-image.js'
 import { parseReference } from '#model/images/image-reference.js'
 import { FileRecords } from '#engine/snapshot/file-records.js'
 import type { Bucket } from '#base/key-value.js'
@@ -167,6 +168,16 @@ describe('images after a crash of the host', () => {
     assert.deepEqual([crashing.syncs, crashing.states.at(-1)?.kv.bucket('writable-layers').list().length], [1, 1])
     await host.snapshots.keep('temporary')
     assert.equal(crashing.states.at(-1)?.kv.bucket('writable-layers').list().length, 2)
+  })
+
+  it('never pass for a local build while they are pulled', async () => {
+    await using registry = await FakeRegistry.start()
+    registry.addImage('app', 'v1', { layers: [[{ name: 'file', content: 'content 0' }]] })
+    const name = `${registry.host}/app:v1`
+    const answers = new Set<boolean>()
+    crashing.kv.changed = () => answers.add(isLocalImage(crashing.host.store, name))
+    await crashing.host.pull(name)
+    assert.deepEqual([...answers], [false])
   })
 
   it('are whole or gone, whenever it was during a pull, which waits for the disk once', async () => {

@@ -312,8 +312,9 @@ export class ImageStore {
     this.imageBucket.putLater(id, record)
   }
 
+  /** Digests come first: an image with only a tag passes for a local build, to other requests and after a crash. */
   private async moveNames(names: readonly Reference[], target: Digest): Promise<void> {
-    for (const name of names)
+    for (const name of names.toSorted((a, b) => Number(a.digest === undefined) - Number(b.digest === undefined)))
       if (this.names.get(canonicalName(withDefaultTag(name))) !== target) await this.setName(name, target)
   }
 
