@@ -12,8 +12,9 @@ import { programsFolder } from './lab-paths.js'
 import { LabDaemon } from './lab-daemon.js'
 import { runProgram, type Outcome, type RunOptions } from './run-program.js'
 import { canRunInProcess, runSkepInProcess, skepProgram } from './skep-in-process.js'
-import type { Underlay } from './underlay.js'
+import type { Underlay, Uplink } from './underlay.js'
 import { connectFrom, ipv4Of, ipv6Of } from './underlay.js'
+import { vpnAddressOf } from './vpn.js'
 
 export type { Outcome }
 
@@ -31,6 +32,8 @@ export interface LabHostDeps {
   labFolder: string
   cgroupName: string
   underlay: Underlay
+  uplink: Uplink
+  hasVpn: boolean
   /** The daemon's program and its first arguments. */
   daemon: readonly string[]
 }
@@ -71,8 +74,13 @@ export async function compileDaemon(): Promise<void> {
   await compiled
 }
 
+/** `10.77.0.1:80` or `[fd77::1]:80` */
+export const withPort = (address: string, port: number): string =>
+  `${address.includes(':') ? `[${address}]` : address}:${port}`
+
 /** A host of the lab: a network namespace on the underlay, a folder, and a daemon if one is started. */
 export class LabHost {
+  /** Its addresses on the underlay. A host with IPv6 alone lacks the first, and behind NAT both are its router's. */
   readonly ipv4: string
   readonly ipv6: string
   /** The namespace's file, for `nsenter --net=<path>`. */
@@ -91,11 +99,23 @@ export class LabHost {
     this.folder = join(labFolder, `h${n}`)
     this.netns = join(labFolder, `h${n}.net`)
     mkdirSync(this.folder, { recursive: true })
-    underlay.plug(n, this.netns)
+    underlay.plug(n, this.netns, deps.uplink)
   }
 
   get n(): number {
     return this.deps.n
+  }
+
+  /** The address at which a client outside reaches the host, or its router. */
+  get publicAddress(): string {
+    return this.deps.uplink === 'ipv6' ? this.ipv6 : this.ipv4
+  }
+  /** The address at which the other hosts reach it. */
+  get address(): string {
+    return this.deps.hasVpn ? vpnAddressOf(this.n) : this.publicAddress
+  }
+  get isBehindNat(): boolean {
+    return this.deps.uplink === 'nat'
   }
 
   get name(): string {

@@ -3,6 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { spawnSync } from 'node:child_process'
+import { must } from '#base/assert.js'
 import { Links } from '#engine/kernel/link.js'
 import { inNetns } from '#engine/kernel/netns.js'
 import {
@@ -19,14 +20,24 @@ import {
 import { eventually } from '../support/eventually.js'
 import { mountDisk, type LabDisk } from './lab-disk.js'
 import { builtDaemon, compileDaemon, LabHost } from './lab-host.js'
-import { Underlay } from './underlay.js'
+import { Underlay, type Uplink } from './underlay.js'
+import { Vpn } from './vpn.js'
 
 const namePattern = /^sklab-(\d+)-[0-9a-f]{6}$/
 /** The number of the client outside of the lab's hosts on the underlay. */
 const outsideNumber = 200
+const laptopNumber = 201
+
+/**
+ * - `ordinary`: all machines are in one subnet, with IPv4 and IPv6.
+ * - `vpn`: the hosts are also in a VPN. The last of several is behind NAT, and accepts no connection from outside.
+ * - `ipv6`: the hosts and the client outside have no IPv4 but on their loopback.
+ */
+export type LabNetwork = 'ordinary' | 'vpn' | 'ipv6'
 
 export interface LabOptions {
   hosts: number
+  network?: LabNetwork
   /** The daemon's program and its first arguments. The default is `builtDaemon`. */
   daemon?: readonly string[]
   /** The file systems of the hosts' data directories, from host 1 on. Hosts without one use the machine's. */
@@ -42,6 +53,8 @@ export class Lab implements AsyncDisposable {
   readonly hosts: LabHost[] = []
   /** A machine on the underlay without a daemon. */
   readonly outside: LabHost
+  readonly network: LabNetwork
+  private readonly mesh: Vpn | undefined
   private readonly before: MachineState
 
   private constructor(
@@ -52,9 +65,19 @@ export class Lab implements AsyncDisposable {
     this.before = machineState()
     const underlay = Underlay.create(folder)
     const daemon = options.daemon ?? builtDaemon
-    const plug = (n: number): LabHost => new LabHost({ n, labFolder: folder, cgroupName: name, underlay, daemon })
+    const { network = 'ordinary' } = options
+    this.network = network
+    const uplinkOf = (n: number): Uplink => {
+      if (network === 'ipv6') return 'ipv6'
+      return network === 'vpn' && n > 1 && n === options.hosts ? 'nat' : 'dual-stack'
+    }
+    const plug = (n: number): LabHost => {
+      const hasVpn = network === 'vpn' && n !== outsideNumber
+      return new LabHost({ n, labFolder: folder, cgroupName: name, underlay, uplink: uplinkOf(n), hasVpn, daemon })
+    }
     for (let n = 1; n <= options.hosts; n++) this.hosts.push(plug(n))
     this.outside = plug(outsideNumber)
+    this.mesh = network === 'vpn' ? new Vpn(name, this.hosts, plug(laptopNumber)) : undefined
     for (const host of this.hosts) {
       const disk = options.disks?.[host.n - 1]
       if (disk) mountDisk(join(folder, `${host.name}.disk`), host.dataRoot, disk)
@@ -70,11 +93,17 @@ export class Lab implements AsyncDisposable {
     mkdirSync(folder, { recursive: true, mode: 0o755 })
     writeFileSync(join(folder, 'owner'), startTicksOf(process.pid) ?? '')
     try {
-      return new Lab(name, folder, options)
+      const lab = new Lab(name, folder, options)
+      await lab.mesh?.start()
+      return lab
     } catch (thrown) {
       await Lab.remove(name)
       throw thrown
     }
+  }
+
+  get vpn(): Vpn {
+    return must(this.mesh, 'the lab has a VPN')
   }
 
   /** Keeps the lab after the end of this process, for a look at it. `Lab.remove` removes it by name. */
@@ -157,6 +186,7 @@ export class Lab implements AsyncDisposable {
     if (!namePattern.test(name)) throw new Error(`not the name of a lab: ${name}`)
     const folder = join(labsFolder(), name)
     await killAll(folder, name)
+    Vpn.removeSockets(name)
     await removeAll(folder, name)
   }
 

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { writeFileSync } from 'node:fs'
 import type { Node, Service } from '#model/engine-api/swarm.js'
 import { Lab, type LabOptions } from './lab.js'
-import type { LabHost } from './lab-host.js'
+import { withPort, type LabHost } from './lab-host.js'
 import { busyboxArchive, type ImageRecipe } from '../support/images/busybox-image.js'
 import { eventually } from '../support/eventually.js'
 import { webImage } from '../support/images/web-image.js'
@@ -24,7 +24,7 @@ export const recipes: ImageRecipe[] = [
 export async function startLab(
   hosts: number,
   flags: readonly string[] = [],
-  options: Pick<LabOptions, 'daemon' | 'disks'> = {},
+  options: Pick<LabOptions, 'daemon' | 'disks' | 'network'> = {},
 ): Promise<Lab> {
   const lab = await Lab.create({ hosts, ...options })
   try {
@@ -92,7 +92,8 @@ export async function startSwarm({
 }
 
 export async function joinSwarm(host: LabHost, manager: LabHost, role: 'worker' | 'manager' = 'worker'): Promise<void> {
-  await host.skep('swarm', 'join', '--token', await manager.skep('swarm', 'join-token', '-q', role), manager.ipv4)
+  const token = await manager.skep('swarm', 'join-token', '-q', role)
+  await host.skep('swarm', 'join', '--token', token, withPort(manager.address, 2377))
 }
 
 /** The nodes as `docker node ls` shows them, sorted by name. */

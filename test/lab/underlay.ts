@@ -10,6 +10,18 @@ import { writeSysctlIfPresent } from '#engine/kernel/sysctl.js'
 export const ipv4Of = (n: number): string => `10.77.0.${n}`
 export const ipv6Of = (n: number): string => `fd77::${n.toString(16)}`
 const gateway = 254
+/** The address of a host behind NAT, in the network between it and its router. */
+export const lanAddressOf = (n: number): string => `192.168.77.${n}`
+
+/** How a host is connected: with both IP families, with IPv6 alone, or with IPv4 behind a router of its own. */
+export type Uplink = 'dual-stack' | 'ipv6' | 'nat'
+
+/** A home router: it translates what leaves, and admits only the answers. */
+const routerRules = `table ip router {
+  chain input { type filter hook input priority filter; iifname "eth0" drop; }
+  chain forward { type filter hook forward priority filter; iifname "eth0" ct state != { established, related } drop; }
+  chain postrouting { type nat hook postrouting priority srcnat; oifname "eth0" masquerade; }
+}`
 
 /** Opens a TCP connection from a network namespace to an IP address. */
 export function connectFrom(netns: string, address: string, port: number): Socket {
@@ -38,13 +50,12 @@ export class Underlay {
   }
 
   /** Creates the namespace of a host, connected and with a default route. */
-  plug(n: number, netns: string): void {
-    createNetns(netns)
-    quietIpv6(netns)
-    // Bridges in another network namespace do not inherit these settings, so set them as on most hosts.
-    inNetns(netns, () => {
-      for (const family of ['ip', 'ip6']) writeSysctlIfPresent(`net/bridge/bridge-nf-call-${family}tables`, '0')
-    })
+  plug(n: number, netns: string, uplink: Uplink = 'dual-stack'): void {
+    createHostNetns(netns)
+    if (uplink === 'nat') {
+      this.plugBehindRouter(n, netns)
+      return
+    }
     using host = Netns.open(netns)
     using ports = inNetns(this.path, () => Links.open())
     using links = host.run(() => Links.open())
@@ -57,11 +68,13 @@ export class Underlay {
     this.setPort(n, true)
     const index = indexOf(links, 'eth0')
     const batch = new LinkBatch()
-      .addAddress({ index, address: ipv4Of(n), prefixLength: 24 })
       .addAddress({ index, address: ipv6Of(n), prefixLength: 64 })
       .setLink(index, { up: true })
-      .setRoute({ family: 4, destination: '0.0.0.0/0', gateway: ipv4Of(gateway), index })
       .setRoute({ family: 6, destination: '::/0', gateway: ipv6Of(gateway), index })
+    if (uplink === 'dual-stack')
+      batch
+        .addAddress({ index, address: ipv4Of(n), prefixLength: 24 })
+        .setRoute({ family: 4, destination: '0.0.0.0/0', gateway: ipv4Of(gateway), index })
     links.apply(batch)
   }
 
@@ -71,12 +84,48 @@ export class Underlay {
     ports.apply(new LinkBatch().setLink(indexOf(ports, portOf(n)), { up }))
   }
 
+  /** The router takes the host's place on the underlay. */
+  private plugBehindRouter(n: number, netns: string): void {
+    const router = join(this.folder, `router${n}.net`)
+    this.plug(n, router)
+    using host = Netns.open(netns)
+    using ports = inNetns(router, () => Links.open())
+    using links = host.run(() => Links.open())
+    ports.apply(new LinkBatch().addLink({ name: 'lan0' }, { kind: 'veth', peer: { name: 'eth0', netnsFd: host.fd } }))
+    const lan = indexOf(ports, 'lan0')
+    ports.apply(
+      new LinkBatch()
+        .addAddress({ index: lan, address: lanAddressOf(gateway), prefixLength: 24 })
+        .setLink(lan, { up: true }),
+    )
+    inNetns(router, () => {
+      writeSysctlIfPresent('net/ipv4/ip_forward', '1')
+      execFileSync('nft', [routerRules])
+    })
+    const index = indexOf(links, 'eth0')
+    links.apply(
+      new LinkBatch()
+        .addAddress({ index, address: lanAddressOf(n), prefixLength: 24 })
+        .setLink(index, { up: true })
+        .setRoute({ family: 4, destination: '0.0.0.0/0', gateway: lanAddressOf(gateway), index }),
+    )
+  }
+
   private get path(): string {
     return join(this.folder, 'underlay')
   }
 }
 
 const portOf = (n: number): string => `host${n}`
+
+function createHostNetns(netns: string): void {
+  createNetns(netns)
+  quietIpv6(netns)
+  // Bridges in another network namespace do not inherit these settings, so set them as on most hosts.
+  inNetns(netns, () => {
+    for (const family of ['ip', 'ip6']) writeSysctlIfPresent(`net/bridge/bridge-nf-call-${family}tables`, '0')
+  })
+}
 
 function indexOf(links: Links, name: string): number {
   const link = links.find(name)

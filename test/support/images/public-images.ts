@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Lab } from '../../lab/lab.js'
+import { withPort } from '../../lab/lab-host.js'
 import { busyboxArchive, type ImageRecipe } from './busybox-image.js'
 import { eventually } from '../eventually.js'
 import { filesWithLibraries } from '../engine/host-files.js'
@@ -45,7 +46,7 @@ export async function publicNginx(name: string): Promise<ImageRecipe> {
   }
 }
 
-const mirrorOf = (lab: Lab): string => `${lab.outside.ipv4}:5000`
+const mirrorOf = (lab: Lab): string => withPort(lab.outside.publicAddress, 5000)
 
 /** The flags with which skepd or dockerd pulls from the lab's mirror. */
 export function mirrorFlags(lab: Lab): string[] {
