@@ -1,12 +1,19 @@
 import type { Clock } from '#base/clock.js'
-import { isSubnet } from '#model/networks/address-text.js'
+import { isAddress, isSubnet } from '#model/networks/address-text.js'
 import { copyEveryMaxMs, copyEveryMinMs } from '#model/data/copy-labels.js'
 import { csiDriversMax, type CsiDriver } from '#model/data/csi.js'
 import { copiedVolumesMax, restoredVolumesMax, type CopiedVolume } from '#model/data/volume-standby.js'
 import { withOutages } from '#model/hosts/outages.js'
 import { deepEqual, reportsEqual } from '#model/schema/equality.js'
 import { encryptionKeysMax } from '#model/networks/network-table.js'
-import { hostSubnetsMax, restartEffect, type Node, type NodeDescription, type NodeRole } from '#model/node.js'
+import {
+  hostAddressesMax,
+  hostSubnetsMax,
+  restartEffect,
+  type Node,
+  type NodeDescription,
+  type NodeRole,
+} from '#model/node.js'
 import { parseSubnet } from '#model/networks/subnet.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
@@ -170,6 +177,7 @@ const subnetLengthMax = 64
 /** A node's description of its host, without malformed or oversized parts. */
 function sanitizeDescription({
   hostNetworks,
+  hostAddresses,
   encryptionProblem,
   spaceProblem,
   diskProblem,
@@ -198,6 +206,9 @@ function sanitizeDescription({
     }),
     ...(hostNetworks && {
       hostNetworks: { subnets: hostNetworks.subnets.filter(isHostSubnet).slice(0, hostSubnetsMax) },
+    }),
+    ...(hostAddresses && {
+      hostAddresses: { addresses: hostAddresses.addresses.filter(isAddress).slice(0, hostAddressesMax) },
     }),
     ...(encryptionProblem !== undefined && { encryptionProblem: encryptionProblem.slice(0, problemLengthMax) }),
     ...(spaceProblem !== undefined && { spaceProblem: spaceProblem.slice(0, problemLengthMax) }),

@@ -81,6 +81,8 @@ export interface NodeDescription {
    * `hostSubnetsMax`.
    */
   hostNetworks?: { subnets: string[] }
+  /** The addresses of its host's interfaces, without link-local ones. Absent if unknown. At most `hostAddressesMax`. */
+  hostAddresses?: { addresses: string[] }
   /** Why it cannot join encrypted networks. Absent if it can. */
   encryptionProblem?: string
   /** Its keys for encrypted networks. Absent while it is on none. */
@@ -175,6 +177,7 @@ export function storageDriverOn(node: Pick<Node, 'description'> | undefined, nam
 
 /** The most subnets of a host that are reported and stored. */
 export const hostSubnetsMax = 64
+export const hostAddressesMax = 64
 
 /** A manager's part in the Raft group. */
 export interface ManagerStatus {

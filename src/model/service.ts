@@ -240,6 +240,14 @@ export type Protocol = (typeof Protocol)[keyof typeof Protocol]
 export const PublishMode = { ingress: 'ingress', host: 'host' } as const
 export type PublishMode = (typeof PublishMode)[keyof typeof PublishMode]
 
+const portAccess = message('PortAccess', {
+  /** The nodes' address at which the port is open. Empty for all, `0.0.0.0` and `::` for all of one family. */
+  address: field(1, 'Address', text),
+  /** The subnets of the clients that it admits, in canonical form. Empty admits all. */
+  allowedSubnets: field(2, 'Allow', texts),
+})
+export interface PortAccess extends ModelOf<typeof portAccess.fields> {}
+
 /** A published port. */
 export const portConfig = message('PortConfig', {
   name: field(1, 'Name', text),
@@ -248,6 +256,8 @@ export const portConfig = message('PortConfig', {
   /** 0: chosen by the allocator (ingress, from 30000) or by the node (host). */
   publishedPort: field(4, 'PublishedPort', count32),
   publishMode: field(5, 'PublishMode', oneOf('ingress', 'host'), { always: true, missing: 'ingress' }),
+  /** Set for a private port. The admission derives it from a label, because Docker's clients drop unknown fields. */
+  access: stored(6, portAccess),
 })
 export interface PortConfig extends ModelOf<typeof portConfig.fields> {}
 
@@ -470,6 +480,8 @@ export interface UpdateStatus {
 export interface Endpoint {
   spec: EndpointSpec
   ports: PortConfig[]
+  /** Only on its way to a node: see `toSentPorts`. */
+  whole?: { ports: PortConfig[] }
   /** One address per network in CIDR notation, and an IPv6 one if the network has it. */
   virtualIps: { networkId: string; address: string }[]
 }

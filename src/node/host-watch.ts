@@ -1,18 +1,20 @@
 import { alignedDelayMs, type Clock, type Timer } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import { deepEqual } from '#model/schema/equality.js'
-import { hostSubnetsMax, type NodeDescription } from '#model/node.js'
+import { hostAddressesMax, hostSubnetsMax, type NodeDescription } from '#model/node.js'
 import type { EventMessage } from '#model/engine-api/system.js'
 import type { Subscription } from '#base/watch-queue.js'
 import type { SwarmAccess } from './agent-side.js'
 import type { HostOffers } from './host-offers.js'
 
 /** The changeable properties of a host that decide which tasks and networks of the swarm it can have. */
-export type HostFacts = Pick<NodeDescription, 'hostNetworks' | 'encryptionProblem'> & HostOffers
+export type HostFacts = Pick<NodeDescription, 'hostNetworks' | 'hostAddresses' | 'encryptionProblem'> & HostOffers
 
 export interface HostWatchDeps {
   /** The subnets of the host's own interfaces, up to a limit. */
   subnets: (max: number) => string[]
+  /** The addresses of the host. Undefined if skepd does not see them. */
+  addresses?: () => string[] | undefined
   /** Why the host cannot join encrypted networks. Undefined if it can. */
   encryptionProblem: () => Promise<string | undefined>
   offers: () => Promise<HostOffers>
@@ -95,8 +97,10 @@ export class HostWatch {
     try {
       const could = known?.hostNetworks !== undefined && known.encryptionProblem === undefined
       const problem = could ? undefined : await encryptionProblem()
+      const addresses = this.deps.addresses?.()?.slice(0, hostAddressesMax)
       return {
         ...offered,
+        ...(addresses && { hostAddresses: { addresses } }),
         hostNetworks: { subnets: subnets(hostSubnetsMax) },
         ...(problem !== undefined && { encryptionProblem: problem }),
       }

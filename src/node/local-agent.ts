@@ -68,6 +68,7 @@ import { MoveImages } from './move-images.js'
 import { SpaceWatch } from './space-watch.js'
 import { TaskDataParts } from './task-data-parts.js'
 import { taskCredentials, TaskPuller } from './task-puller.js'
+import { hostAddressesOf } from '#engine/network/host-addresses.js'
 
 interface LocalAgentDeps {
   parts: AgentHost
@@ -198,6 +199,7 @@ export class LocalAgent implements AgentSide, Disposable {
     const encryption = encryptionCheck({ wireguardPath: deps.config['wireguard-path'] ?? '', environment: process.env })
     this.host = new HostWatch({
       subnets: (max) => deps.parts.networks.networks.subnetsOfHost(max),
+      addresses: () => hostAddressesOf(deps.parts.networks.kernel),
       encryptionProblem: async () =>
         deps.parts.networks.kernel.isOutside(this.swarm?.dataPathAddress ?? '')
           ? 'skepd runs without root, so other nodes do not reach its tunnels'

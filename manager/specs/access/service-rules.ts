@@ -63,7 +63,14 @@ const updateRule = fields<UpdateConfig>({
 })
 
 const portRule = fields<PortConfig>(
-  { name: open, protocol: checkedAbove, targetPort: open, publishedPort: checkedAbove, publishMode: open },
+  {
+    name: open,
+    protocol: checkedAbove,
+    targetPort: open,
+    publishedPort: checkedAbove,
+    publishMode: open,
+    access: open,
+  },
   ({ publishedPort, protocol }) => [
     { kind: 'port', value: publishedPort === 0 ? chosenPort : `${publishedPort}/${protocol}` },
   ],

@@ -8,11 +8,12 @@ import type { ServiceExtensions, ServiceRun, SwarmService } from '#model/engine-
 import type { JobRun } from '#model/jobs/job-runs.js'
 import type { ServiceRestarts } from '#model/monitoring/problem.js'
 import { encodeRestarts } from '#model/monitoring/problem-json.js'
-import { endpointSpec, portConfig, type Service, type ServiceSpec, type UpdateStatus } from '#model/service.js'
+import { endpointSpec, type Service, type ServiceSpec, type UpdateStatus } from '#model/service.js'
 import { encodeFailure, failureField } from '#model/monitoring/failure-json.js'
 import { failureOfDecision, failureOfRun, failureOfUpdate } from '#model/monitoring/failure-of.js'
 import { encodeMeta, omitEmpty } from '../encode.js'
 import { encodeServiceSpec } from './empty-objects.js'
+import { publishedPortToJson } from '#model/networks/port-access.js'
 
 /** A service as the Engine API has it. `counts` adds `ServiceStatus`. */
 export function encodeService(service: Service, counts?: ServiceTaskCounts): SwarmService {
@@ -30,7 +31,7 @@ export function encodeService(service: Service, counts?: ServiceTaskCounts): Swa
       ? {
           Spec: endpointSpec.toJson(endpoint.spec),
           ...omitEmpty({
-            Ports: endpoint.ports.map(portConfig.toJson),
+            Ports: endpoint.ports.map(publishedPortToJson),
             VirtualIPs: endpoint.virtualIps.map(({ networkId, address }) => ({ NetworkID: networkId, Addr: address })),
           }),
         }

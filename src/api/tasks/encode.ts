@@ -4,7 +4,7 @@ import type { TaskState as TaskStateJson, TaskStatus as TaskStatusJson } from '#
 import type { TaskSummary } from '#model/engine-api/swarm-changes.js'
 import { taskSpecsEqual } from '#model/schema/equality.js'
 import { genericResources } from '#model/services/resources.js'
-import { portConfig, type Service } from '#model/service.js'
+import type { Service } from '#model/service.js'
 import { isWithdrawn, shownSlot, type ContainerStatus, type Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
 import { failureField } from '#model/monitoring/failure-json.js'
@@ -13,6 +13,7 @@ import { encodeMeta, omitEmpty } from '../encode.js'
 import { encodeSwarmNetwork } from '../networks/encode.js'
 import { encodeTaskSpec } from './encode-spec.js'
 import { encodeTraffic } from './encode-traffic.js'
+import { publishedPortToJson } from '#model/networks/port-access.js'
 
 /** A task as the Engine API has it. `others` are the tasks that are listed with it. */
 export function encodeTask(task: Task, others: readonly Task[] = []): SwarmTask {
@@ -86,6 +87,6 @@ function encodeStatus(task: Task): TaskStatusJson {
         ExitCode: container.exitCode,
       },
     }),
-    PortStatus: omitEmpty({ Ports: status.ports.map(portConfig.toJson) }),
+    PortStatus: omitEmpty({ Ports: status.ports.map(publishedPortToJson) }),
   }
 }

@@ -129,7 +129,7 @@ export interface ContainerStatus {
 }
 
 export interface PortStatus {
-  Ports?: EndpointPortConfig[]
+  Ports?: PublishedPortJson[]
 }
 
 export interface TaskStatus {
@@ -172,6 +172,8 @@ export interface Task {
 
 export type ServiceSpec = JsonOf<typeof serviceSpec.fields>
 export type EndpointPortConfig = JsonOf<typeof portConfig.fields>
+/** `Skep` is set for a private port. Only answers have it: a spec has the label `skep.private-ports`. */
+export type PublishedPortJson = EndpointPortConfig & { Skep?: { Address?: string; Allow?: string[] } }
 export type EndpointSpec = JsonOf<typeof endpointSpec.fields>
 
 export interface Service {
@@ -182,7 +184,7 @@ export interface Service {
   Spec?: ServiceSpec
   Endpoint?: {
     Spec?: EndpointSpec
-    Ports?: EndpointPortConfig[]
+    Ports?: PublishedPortJson[]
     VirtualIPs?: {
       NetworkID?: string
       Addr?: string

@@ -11935,6 +11935,9 @@ export namespace skep {
             /** NodeDescription hostNetworks. */
             hostNetworks?: (skep.v1.HostNetworks.$Properties|null);
 
+            /** NodeDescription hostAddresses. */
+            hostAddresses?: (skep.v1.HostAddresses.$Properties|null);
+
             /** NodeDescription encryptionProblem. */
             encryptionProblem?: (string|null);
 
@@ -12038,6 +12041,9 @@ export namespace skep {
 
                 /** NodeDescription hostNetworks */
                 hostNetworks?: (skep.v1.HostNetworks.$Properties|null);
+
+                /** NodeDescription hostAddresses */
+                hostAddresses?: (skep.v1.HostAddresses.$Properties|null);
 
                 /** NodeDescription encryptionProblem */
                 encryptionProblem?: (string|null);
@@ -12729,6 +12735,71 @@ export namespace skep {
         }
 
         /**
+         * Properties of a HostAddresses.
+         * @deprecated Use skep.v1.HostAddresses.$Properties instead.
+         */
+        interface IHostAddresses extends skep.v1.HostAddresses.$Properties {
+        }
+
+        /** Represents a HostAddresses. */
+        class HostAddresses {
+
+            /**
+             * Constructs a new HostAddresses.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.HostAddresses.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** HostAddresses addresses. */
+            addresses: string[];
+
+            /**
+             * Creates a new HostAddresses instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns HostAddresses instance
+             */
+            static create(properties: skep.v1.HostAddresses.$Shape): skep.v1.HostAddresses & skep.v1.HostAddresses.$Shape;
+            static create(properties?: skep.v1.HostAddresses.$Properties): skep.v1.HostAddresses;
+
+            /**
+             * Encodes the specified HostAddresses message. Does not implicitly {@link skep.v1.HostAddresses.verify|verify} messages.
+             * @param message HostAddresses message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.HostAddresses.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a HostAddresses message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.HostAddresses & skep.v1.HostAddresses.$Shape} HostAddresses
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.HostAddresses & skep.v1.HostAddresses.$Shape;
+        }
+
+        namespace HostAddresses {
+
+            /** Properties of a HostAddresses. */
+            interface $Properties {
+
+                /** HostAddresses addresses */
+                addresses?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a HostAddresses. */
+            type $Shape = skep.v1.HostAddresses.$Properties;
+        }
+
+        /**
          * Properties of a NodeEncryption.
          * @deprecated Use skep.v1.NodeEncryption.$Properties instead.
          */
@@ -13384,6 +13455,9 @@ export namespace skep {
             /** Endpoint virtualIps. */
             virtualIps: skep.v1.VirtualIp.$Properties[];
 
+            /** Endpoint whole. */
+            whole?: (skep.v1.WholePorts.$Properties|null);
+
             /**
              * Creates a new Endpoint instance using the specified properties.
              * @param [properties] Properties to set
@@ -13425,12 +13499,80 @@ export namespace skep {
                 /** Endpoint virtualIps */
                 virtualIps?: (skep.v1.VirtualIp.$Properties[]|null);
 
+                /** Endpoint whole */
+                whole?: (skep.v1.WholePorts.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of an Endpoint. */
             type $Shape = skep.v1.Endpoint.$Properties;
+        }
+
+        /**
+         * Properties of a WholePorts.
+         * @deprecated Use skep.v1.WholePorts.$Properties instead.
+         */
+        interface IWholePorts extends skep.v1.WholePorts.$Properties {
+        }
+
+        /** Represents a WholePorts. */
+        class WholePorts {
+
+            /**
+             * Constructs a new WholePorts.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.WholePorts.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** WholePorts ports. */
+            ports: skep.v1.PortConfig.$Properties[];
+
+            /**
+             * Creates a new WholePorts instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns WholePorts instance
+             */
+            static create(properties: skep.v1.WholePorts.$Shape): skep.v1.WholePorts & skep.v1.WholePorts.$Shape;
+            static create(properties?: skep.v1.WholePorts.$Properties): skep.v1.WholePorts;
+
+            /**
+             * Encodes the specified WholePorts message. Does not implicitly {@link skep.v1.WholePorts.verify|verify} messages.
+             * @param message WholePorts message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.WholePorts.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a WholePorts message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.WholePorts & skep.v1.WholePorts.$Shape} WholePorts
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.WholePorts & skep.v1.WholePorts.$Shape;
+        }
+
+        namespace WholePorts {
+
+            /** Properties of a WholePorts. */
+            interface $Properties {
+
+                /** WholePorts ports */
+                ports?: (skep.v1.PortConfig.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a WholePorts. */
+            type $Shape = skep.v1.WholePorts.$Properties;
         }
 
         /**
@@ -17683,6 +17825,77 @@ export namespace skep {
         }
 
         /**
+         * Properties of a PortAccess.
+         * @deprecated Use skep.v1.PortAccess.$Properties instead.
+         */
+        interface IPortAccess extends skep.v1.PortAccess.$Properties {
+        }
+
+        /** Represents a PortAccess. */
+        class PortAccess {
+
+            /**
+             * Constructs a new PortAccess.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.PortAccess.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** PortAccess address. */
+            address: string;
+
+            /** PortAccess allowedSubnets. */
+            allowedSubnets: string[];
+
+            /**
+             * Creates a new PortAccess instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns PortAccess instance
+             */
+            static create(properties: skep.v1.PortAccess.$Shape): skep.v1.PortAccess & skep.v1.PortAccess.$Shape;
+            static create(properties?: skep.v1.PortAccess.$Properties): skep.v1.PortAccess;
+
+            /**
+             * Encodes the specified PortAccess message. Does not implicitly {@link skep.v1.PortAccess.verify|verify} messages.
+             * @param message PortAccess message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.PortAccess.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a PortAccess message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.PortAccess & skep.v1.PortAccess.$Shape} PortAccess
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.PortAccess & skep.v1.PortAccess.$Shape;
+        }
+
+        namespace PortAccess {
+
+            /** Properties of a PortAccess. */
+            interface $Properties {
+
+                /** PortAccess address */
+                address?: (string|null);
+
+                /** PortAccess allowedSubnets */
+                allowedSubnets?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a PortAccess. */
+            type $Shape = skep.v1.PortAccess.$Properties;
+        }
+
+        /**
          * Properties of a PortConfig.
          * @deprecated Use skep.v1.PortConfig.$Properties instead.
          */
@@ -17715,6 +17928,9 @@ export namespace skep {
 
             /** PortConfig publishMode. */
             publishMode: string;
+
+            /** PortConfig access. */
+            access?: (skep.v1.PortAccess.$Properties|null);
 
             /**
              * Creates a new PortConfig instance using the specified properties.
@@ -17762,6 +17978,9 @@ export namespace skep {
 
                 /** PortConfig publishMode */
                 publishMode?: (string|null);
+
+                /** PortConfig access */
+                access?: (skep.v1.PortAccess.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -27605,6 +27824,9 @@ export namespace skep {
             /** NetworkService nameInStack. */
             nameInStack?: (string|null);
 
+            /** NetworkService whole. */
+            whole?: (skep.v1.WholePorts.$Properties|null);
+
             /**
              * Creates a new NetworkService instance using the specified properties.
              * @param [properties] Properties to set
@@ -27681,6 +27903,9 @@ export namespace skep {
 
                 /** NetworkService nameInStack */
                 nameInStack?: (string|null);
+
+                /** NetworkService whole */
+                whole?: (skep.v1.WholePorts.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -18371,6 +18371,7 @@ export const skep = $root.skep = (() => {
             NodeDescription.prototype.dataPathAddress = null;
             NodeDescription.prototype.dataPathProbePort = null;
             NodeDescription.prototype.hostNetworks = null;
+            NodeDescription.prototype.hostAddresses = null;
             NodeDescription.prototype.encryptionProblem = null;
             NodeDescription.prototype.encryption = null;
             NodeDescription.prototype.containerFieldMax = null;
@@ -18509,6 +18510,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.ProxyFault.encode(message.proxyFault, writer.uint32(482).fork(), _depth + 1).ldelim();
                 if (message.diskFault != null)
                     $root.skep.v1.DiskFault.encode(message.diskFault, writer.uint32(490).fork(), _depth + 1).ldelim();
+                if (message.hostAddresses != null)
+                    $root.skep.v1.HostAddresses.encode(message.hostAddresses, writer.uint32(602).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -18640,6 +18643,12 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.hostNetworks = $root.skep.v1.HostNetworks.decode(reader, reader.size(), $undefined, _depth + 1, message.hostNetworks);
+                            continue;
+                        }
+                    case 75: {
+                            if (wireType !== 2)
+                                break;
+                            message.hostAddresses = $root.skep.v1.HostAddresses.decode(reader, reader.size(), $undefined, _depth + 1, message.hostAddresses);
                             continue;
                         }
                     case 22: {
@@ -19675,6 +19684,93 @@ export const skep = $root.skep = (() => {
             return HostNetworks;
         })();
 
+        v1.HostAddresses = (function() {
+
+            const HostAddresses = function (properties) {
+                this.addresses = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            HostAddresses.prototype.addresses = $util.emptyArray;
+
+            HostAddresses.create = function(properties) {
+                return new HostAddresses(properties);
+            };
+
+            HostAddresses.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.addresses != null && message.addresses.length)
+                    for (let i = 0; i < message.addresses.length; ++i)
+                        writer.uint32(10).string(message.addresses[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            HostAddresses.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.HostAddresses();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.addresses && message.addresses.length))
+                                message.addresses = [];
+                            message.addresses.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return HostAddresses;
+        })();
+
         v1.NodeEncryption = (function() {
 
             const NodeEncryption = function (properties) {
@@ -20641,6 +20737,7 @@ export const skep = $root.skep = (() => {
             Endpoint.prototype.spec = null;
             Endpoint.prototype.ports = $util.emptyArray;
             Endpoint.prototype.virtualIps = $util.emptyArray;
+            Endpoint.prototype.whole = null;
 
             Endpoint.create = function(properties) {
                 return new Endpoint(properties);
@@ -20661,6 +20758,8 @@ export const skep = $root.skep = (() => {
                 if (message.virtualIps != null && message.virtualIps.length)
                     for (let i = 0; i < message.virtualIps.length; ++i)
                         $root.skep.v1.VirtualIp.encode(message.virtualIps[i], writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.whole != null)
+                    $root.skep.v1.WholePorts.encode(message.whole, writer.uint32(34).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -20716,6 +20815,12 @@ export const skep = $root.skep = (() => {
                             message.virtualIps.push($root.skep.v1.VirtualIp.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.whole = $root.skep.v1.WholePorts.decode(reader, reader.size(), $undefined, _depth + 1, message.whole);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -20734,6 +20839,93 @@ export const skep = $root.skep = (() => {
             };
 
             return Endpoint;
+        })();
+
+        v1.WholePorts = (function() {
+
+            const WholePorts = function (properties) {
+                this.ports = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            WholePorts.prototype.ports = $util.emptyArray;
+
+            WholePorts.create = function(properties) {
+                return new WholePorts(properties);
+            };
+
+            WholePorts.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.ports != null && message.ports.length)
+                    for (let i = 0; i < message.ports.length; ++i)
+                        $root.skep.v1.PortConfig.encode(message.ports[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            WholePorts.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.WholePorts();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.ports && message.ports.length))
+                                message.ports = [];
+                            message.ports.push($root.skep.v1.PortConfig.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return WholePorts;
         })();
 
         v1.Failure = (function() {
@@ -27597,6 +27789,105 @@ export const skep = $root.skep = (() => {
             return UpdateConfig;
         })();
 
+        v1.PortAccess = (function() {
+
+            const PortAccess = function (properties) {
+                this.allowedSubnets = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            PortAccess.prototype.address = "";
+            PortAccess.prototype.allowedSubnets = $util.emptyArray;
+
+            PortAccess.create = function(properties) {
+                return new PortAccess(properties);
+            };
+
+            PortAccess.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.address != null && message.address !== "")
+                    writer.uint32(10).string(message.address);
+                if (message.allowedSubnets != null && message.allowedSubnets.length)
+                    for (let i = 0; i < message.allowedSubnets.length; ++i)
+                        writer.uint32(18).string(message.allowedSubnets[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            PortAccess.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.PortAccess();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.address = value;
+                            else
+                                delete message.address;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.allowedSubnets && message.allowedSubnets.length))
+                                message.allowedSubnets = [];
+                            message.allowedSubnets.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return PortAccess;
+        })();
+
         v1.PortConfig = (function() {
 
             const PortConfig = function (properties) {
@@ -27611,6 +27902,7 @@ export const skep = $root.skep = (() => {
             PortConfig.prototype.targetPort = 0;
             PortConfig.prototype.publishedPort = 0;
             PortConfig.prototype.publishMode = "";
+            PortConfig.prototype.access = null;
 
             PortConfig.create = function(properties) {
                 return new PortConfig(properties);
@@ -27633,6 +27925,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(32).uint32(message.publishedPort);
                 if (message.publishMode != null && message.publishMode !== "")
                     writer.uint32(42).string(message.publishMode);
+                if (message.access != null)
+                    $root.skep.v1.PortAccess.encode(message.access, writer.uint32(50).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -27709,6 +28003,12 @@ export const skep = $root.skep = (() => {
                                 message.publishMode = value;
                             else
                                 delete message.publishMode;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            message.access = $root.skep.v1.PortAccess.decode(reader, reader.size(), $undefined, _depth + 1, message.access);
                             continue;
                         }
                     }
@@ -42682,6 +42982,7 @@ export const skep = $root.skep = (() => {
             NetworkService.prototype.names = null;
             NetworkService.prototype.stack = null;
             NetworkService.prototype.nameInStack = null;
+            NetworkService.prototype.whole = null;
 
             let $oneOfFields;
 
@@ -42746,6 +43047,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(170).string(message.stack);
                 if (message.nameInStack != null)
                     writer.uint32(178).string(message.nameInStack);
+                if (message.whole != null)
+                    $root.skep.v1.WholePorts.encode(message.whole, writer.uint32(242).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -42903,6 +43206,12 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.nameInStack = reader.stringVerify();
                             message._nameInStack = "nameInStack";
+                            continue;
+                        }
+                    case 30: {
+                            if (wireType !== 2)
+                                break;
+                            message.whole = $root.skep.v1.WholePorts.decode(reader, reader.size(), $undefined, _depth + 1, message.whole);
                             continue;
                         }
                     }

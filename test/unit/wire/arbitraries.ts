@@ -91,11 +91,15 @@ const platform = declared(nodeSchema.platform)
 const resources = declared(resourcesSchema)
 const generic = record<GenericResource>({ kind: text, value: text, count: integer }, 'value', 'count')
 const port = declared(serviceSchema.portConfig)
-const endpoint = record<Endpoint>({
-  spec: declared(serviceSchema.endpointSpec),
-  ports: list(port),
-  virtualIps: list(record<Endpoint['virtualIps'][number]>({ networkId: text, address: text })),
-})
+const endpoint = record<Endpoint>(
+  {
+    spec: declared(serviceSchema.endpointSpec),
+    ports: list(port),
+    virtualIps: list(record<Endpoint['virtualIps'][number]>({ networkId: text, address: text })),
+    whole: record({ ports: list(port) }),
+  },
+  'whole',
+)
 const taskSpec = declared(serviceSchema.taskSpec)
 const serviceSpec = declared(serviceSchema.serviceSpec)
 const ipam = record<NonNullable<NetworkSpec['ipam']>>({
@@ -428,6 +432,9 @@ export const anyNode = record<Node>(
         dataPathProbePort: small,
         bootId: text,
         hostNetworks: record<NonNullable<NonNullable<Node['description']>['hostNetworks']>>({ subnets: list(text) }),
+        hostAddresses: record<NonNullable<NonNullable<Node['description']>['hostAddresses']>>({
+          addresses: list(text),
+        }),
         encryptionProblem: text,
         spaceProblem: text,
         diskProblem: text,
@@ -461,6 +468,7 @@ export const anyNode = record<Node>(
       'dataPathProbePort',
       'bootId',
       'hostNetworks',
+      'hostAddresses',
       'encryptionProblem',
       'spaceProblem',
       'diskProblem',
