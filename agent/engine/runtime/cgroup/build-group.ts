@@ -15,6 +15,7 @@ import {
   readMemorySupplies,
   readPids,
   readPidsSupplies,
+  readTogether,
 } from './build-limits.js'
 import { BuildMember, type BuildResource, type MemberGroup } from './build-member.js'
 import { groupPath, type Cgroups } from './cgroup.js'
@@ -115,8 +116,12 @@ export class BuildGroup implements MemberGroup, Disposable {
   private limitPids(): void {
     const folder = this.cgroups.support.pids ? this.makeFolder('pids') : undefined
     if (folder === undefined) return
-    const held = readPids(folder)
-    const limit = pidsLimitOf(held, readPidsSupplies(folder))
+    const [held, supplies] = readTogether(
+      () => readPids(folder),
+      () => readPidsSupplies(folder),
+      0,
+    )
+    const limit = pidsLimitOf(held, supplies)
     if (!writeIfAccepted(folder, 'pids.max', String(limit))) return
     this.limits.pids = limit
     // A build that has merely reached the limit fails by itself, or copes.
@@ -127,13 +132,14 @@ export class BuildGroup implements MemberGroup, Disposable {
     const { version } = this.cgroups.mode
     const folder = this.cgroups.support.memory ? this.makeFolder('memory') : undefined
     if (folder === undefined) return
-    const limit = memoryLimitOf(readHeldBytes(version, folder), readMemorySupplies(version, folder))
+    const readHeld = (): number => readHeldBytes(version, folder)
+    const limit = memoryLimitOf(...readTogether(readHeld, () => readMemorySupplies(version, folder), 1024 ** 2))
     try {
       // The write lasts until the kernel has freed the excess. For that, version 2 kills processes, and version 1 gives up.
       await writeFile(join(folder, memoryLimitFiles[version]), String(limit))
     } catch (thrown) {
       if (errnoOf(thrown) !== 'EBUSY') throw thrown
-      if (readHeldBytes(version, folder) > limit) this.stopLargest('memory')
+      if (readHeld() > limit) this.stopLargest('memory')
     }
     this.limits.memory = limit
   }

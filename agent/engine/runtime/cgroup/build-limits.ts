@@ -21,7 +21,7 @@ const reserveBytesMax = 1024 ** 3
  */
 export function memoryLimitOf(heldBytes: number, supplies: readonly Supply[]): number {
   const limits = supplies.map(({ capacity, free }) => {
-    const roomBytes = Math.max(0, heldBytes + free)
+    const roomBytes = Math.min(capacity, Math.max(0, heldBytes + free))
     return roomBytes - Math.min(reserveShare * capacity, reserveBytesMax, roomBytes / 2)
   })
   return Math.floor(Math.min(...limits))
@@ -30,6 +30,23 @@ export function memoryLimitOf(heldBytes: number, supplies: readonly Supply[]): n
 /** The processes and threads that builds may have if they hold `held`: half of those that are not in other use. */
 export function pidsLimitOf(held: number, supplies: readonly Supply[]): number {
   return Math.floor(Math.max(0, held + Math.min(...supplies.map(({ free }) => free))) / 2)
+}
+
+/**
+ * Reads what builds hold, and the supplies of the same moment. What a build takes between the two readings would count as
+ * the tasks' use, and lower its own limit. If it keeps changing by more than `tolerance`, the error is in the build's favour.
+ */
+export function readTogether(
+  readHeld: () => number,
+  readSupplies: () => Supply[],
+  tolerance: number,
+): [held: number, supplies: Supply[]] {
+  for (let attemptsLeft = 4, before = readHeld(); ; attemptsLeft--) {
+    const supplies = readSupplies()
+    const after = readHeld()
+    if (Math.abs(after - before) <= tolerance || attemptsLeft === 0) return [Math.max(before, after), supplies]
+    before = after
+  }
 }
 
 /** Empty if the cgroup or its controller does not exist. */
@@ -50,7 +67,10 @@ export function counterIn(text: string, name: string): number {
 export function readHeldBytes(version: 1 | 2, folder: string | undefined): number {
   const stat = readGroupFile(folder, 'memory.stat')
   const lists = ['active_anon', 'inactive_anon', 'unevictable']
-  return lists.reduce((sum, name) => sum + counterIn(stat, version === 1 ? `total_${name}` : name), 0)
+  const held = lists.reduce((sum, name) => sum + counterIn(stat, version === 1 ? `total_${name}` : name), 0)
+  // The statistics of a parent can be 2 s old (FLUSH_TIME in mm/memcontrol.c), and still count a build that has ended.
+  const used = readGroupFile(folder, version === 1 ? 'memory.usage_in_bytes' : 'memory.current')
+  return used === '' ? held : Math.min(held, Number(used))
 }
 
 export const readPids = (folder: string | undefined): number => Number(readGroupFile(folder, 'pids.current'))

@@ -7,7 +7,7 @@ import { idSource } from '#base/id.js'
 import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
 import { BuildGroup } from '#engine/runtime/cgroup/build-group.js'
-import { memoryLimitOf } from '#engine/runtime/cgroup/build-limits.js'
+import { memoryLimitOf, readHeldBytes, readTogether } from '#engine/runtime/cgroup/build-limits.js'
 import { Cgroups } from '#engine/runtime/cgroup/cgroup.js'
 
 const mib = 1024 ** 2
@@ -26,6 +26,26 @@ describe('the limits of builds', () => {
     assert.equal(limit(0, [64_000, 9024]), 8000)
     assert.equal(limit(20, [4000, 100]), 60)
     assert.equal(limit(0, [64_000, 9024], [500, 300]), 250)
+    // The supply was read before the build had grown.
+    assert.equal(limit(400, [500, 450]), 450)
+  })
+
+  it('do not count against a build what it takes while they are worked out', () => {
+    let held = 100
+    const readSupplies = (): [{ capacity: number; free: number }] => {
+      held = 300
+      return [{ capacity: 1000, free: 500 - held }]
+    }
+    assert.equal(memoryLimitOf(...readTogether(() => held, readSupplies, 0)), 400)
+  })
+
+  it('do not believe statistics that have more than the cgroup uses', () => {
+    const folder = mkdtempSync(join(tmpdir(), 'skep-cgroups-'))
+    using _folder = { [Symbol.dispose]: () => rmSync(folder, { recursive: true }) }
+    writeFileSync(join(folder, 'memory.stat'), 'active_anon 900\ninactive_anon 100\n')
+    assert.equal(readHeldBytes(2, folder), 1000)
+    writeFileSync(join(folder, 'memory.current'), '50\n')
+    assert.equal(readHeldBytes(2, folder), 50)
   })
 
   it('are left out on a host without cgroups, where the OOM killer still picks builds', async () => {
