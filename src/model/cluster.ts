@@ -1,6 +1,7 @@
 import { invalid } from '#base/errors.js'
 import { httpConfig } from './http/http-settings.js'
 import type { ClusterId, NodeId } from './ids.js'
+import { pathMtuSetting } from './networks/path-mtu.js'
 import { annotations, driver, type Meta } from './object.js'
 import type { RebalanceRequest } from './services/rebalance.js'
 import { count, flag, int64, listOf, oneOf, options, positive, text, texts, wordOf, type Kind } from './schema/kinds.js'
@@ -118,6 +119,8 @@ export const clusterSpec = message('ClusterSpec', {
       addresses: field(2, 'Addresses', texts),
     }),
   ),
+  /** The largest packet that passes between the hosts. Absent for the MTU of each node's interface. */
+  dataPathMtu: optional(15, 'Skep.DataPathMTU', pathMtuSetting),
 })
 export interface ClusterSpec extends ModelOf<typeof clusterSpec.fields> {}
 

@@ -19474,6 +19474,9 @@ export namespace skep {
             /** ClusterSpec api. */
             api?: (skep.v1.ApiConfig.$Properties|null);
 
+            /** ClusterSpec dataPathMtu. */
+            dataPathMtu?: (number|null);
+
             /**
              * Creates a new ClusterSpec instance using the specified properties.
              * @param [properties] Properties to set
@@ -19547,6 +19550,9 @@ export namespace skep {
 
                 /** ClusterSpec api */
                 api?: (skep.v1.ApiConfig.$Properties|null);
+
+                /** ClusterSpec dataPathMtu */
+                dataPathMtu?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -28466,6 +28472,9 @@ export namespace skep {
             /** NetworksMessage isUnawaited. */
             isUnawaited?: (boolean|null);
 
+            /** NetworksMessage dataPathMtu. */
+            dataPathMtu?: (number|null);
+
             /**
              * Creates a new NetworksMessage instance using the specified properties.
              * @param [properties] Properties to set
@@ -28522,6 +28531,9 @@ export namespace skep {
                 /** NetworksMessage isUnawaited */
                 isUnawaited?: (boolean|null);
 
+                /** NetworksMessage dataPathMtu */
+                dataPathMtu?: (number|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -28536,6 +28548,7 @@ export namespace skep {
               dataPathPort?: number|null;
               nodeCount?: number|null;
               isUnawaited?: boolean|null;
+              dataPathMtu?: number|null;
               $unknowns?: Uint8Array[];
             };
         }

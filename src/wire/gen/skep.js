@@ -30256,6 +30256,7 @@ export const skep = $root.skep = (() => {
             ClusterSpec.prototype.stackHistoryLimit = null;
             ClusterSpec.prototype.cleanup = null;
             ClusterSpec.prototype.api = null;
+            ClusterSpec.prototype.dataPathMtu = null;
 
             let $oneOfFields;
 
@@ -30274,6 +30275,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(ClusterSpec.prototype, "_cleanup", {
                 get: $util.oneOfGetter($oneOfFields = ["cleanup"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(ClusterSpec.prototype, "_dataPathMtu", {
+                get: $util.oneOfGetter($oneOfFields = ["dataPathMtu"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -30317,6 +30324,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(106).string(message.cleanup);
                 if (message.api != null)
                     $root.skep.v1.ApiConfig.encode(message.api, writer.uint32(114).fork(), _depth + 1).ldelim();
+                if (message.dataPathMtu != null)
+                    writer.uint32(120).uint32(message.dataPathMtu);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -30468,6 +30477,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.api = $root.skep.v1.ApiConfig.decode(reader, reader.size(), $undefined, _depth + 1, message.api);
+                            continue;
+                        }
+                    case 15: {
+                            if (wireType !== 0)
+                                break;
+                            message.dataPathMtu = reader.uint32();
+                            message._dataPathMtu = "dataPathMtu";
                             continue;
                         }
                     }
@@ -43974,12 +43990,19 @@ export const skep = $root.skep = (() => {
             NetworksMessage.prototype.dataPathPort = 0;
             NetworksMessage.prototype.nodeCount = 0;
             NetworksMessage.prototype.isUnawaited = null;
+            NetworksMessage.prototype.dataPathMtu = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(NetworksMessage.prototype, "_isUnawaited", {
                 get: $util.oneOfGetter($oneOfFields = ["isUnawaited"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(NetworksMessage.prototype, "_dataPathMtu", {
+                get: $util.oneOfGetter($oneOfFields = ["dataPathMtu"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -44011,6 +44034,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(56).uint32(message.nodeCount);
                 if (message.isUnawaited != null)
                     writer.uint32(64).bool(message.isUnawaited);
+                if (message.dataPathMtu != null)
+                    writer.uint32(72).uint32(message.dataPathMtu);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -44111,6 +44136,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.isUnawaited = reader.bool();
                             message._isUnawaited = "isUnawaited";
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            message.dataPathMtu = reader.uint32();
+                            message._dataPathMtu = "dataPathMtu";
                             continue;
                         }
                     }

@@ -131,6 +131,8 @@ export interface NetworksMessage {
   more: boolean
   /** UDP port of VXLAN, the same in the whole cluster. */
   dataPathPort: number
+  /** The swarm's setting for the largest packet between its hosts. */
+  dataPathMtu?: number
   nodeCount: number
   /** It needs no acknowledgement. */
   isUnawaited?: boolean
