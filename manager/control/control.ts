@@ -26,6 +26,7 @@ import { changeSource, getSource, removeSource, syncSource } from '../sources/re
 import { describeRevision, describeStack, listStacks } from '../stacks/history.js'
 import { setHold } from '../stacks/holds.js'
 import { restartLifetime } from '../stacks/lifetime.js'
+import { setMaintenance } from '../stacks/maintenance.js'
 import { resolve } from '../store/resolve.js'
 import { runSteps, type Steps } from '../store/steps.js'
 import { IssuerControl } from '../users/issuer-control.js'
@@ -95,6 +96,8 @@ export function createControl(deps: ControlDeps): Control {
       read(describeRevision(store.view(), stack, number, { nowMs: clock.nowMs(), isHeld })),
     listGrants: async (actor) => listGrants(store.view(), actor),
     changeGrants: (change, actor) => store.update((tx) => changeGrants(tx, change, actor, clock.nowMs())),
+    setMaintenance: (change, actor = unknownActor) =>
+      store.update((tx) => setMaintenance(tx, change, { actor, nowMs: clock.nowMs() })),
     holdStack: (stack, reason, actor = unknownActor) =>
       store.update((tx) => setHold(tx, stack, reason, { actor, nowMs: clock.nowMs() })),
 

@@ -12,10 +12,13 @@ import { rightsOf } from '../users/rules/rights.js'
 const grantsMax = 5_000
 const patternLengthMax = 128
 
-/** The grants of the stacks that the actor may see. */
+/** The grants of the stacks that the actor may see. Maintenance pages would not fit into the message. */
 export function listGrants(tx: ReadTx, actor: Actor | undefined): StackGrants[] {
   const { stacks } = rightsOf(tx, actor)
-  return tx.list('stackGrants').filter((record) => stacks.length === 0 || isRecordFor(record, stacks))
+  return tx
+    .list('stackGrants')
+    .filter((record) => stacks.length === 0 || isRecordFor(record, stacks))
+    .map(({ page: _, ...record }) => record)
 }
 
 /** Services keep what is taken back, but deployers can no longer change or enter them. */

@@ -2,6 +2,8 @@ import { httpSettingsOf } from '#model/http/http-settings.js'
 import { drainedRowKey, httpSettingsKey } from '#model/networks/network-table.js'
 import { Availability, type Node } from '#model/node.js'
 import { isRebooting } from '#model/hosts/reboot.js'
+import { maintenanceKeyPrefix } from '#model/stacks/stack-maintenance.js'
+import { maintenanceRowOf } from '../stacks/rules/maintenance.js'
 import type { ReadTx, StoreEvent } from '../store/store.js'
 import { canaryRows } from './http-canary-rows.js'
 import { certificateRows, thumbprintRows, userRows } from './http-secret-rows.js'
@@ -46,9 +48,21 @@ const drainedRows: HttpRowSource = {
   },
 }
 
+const maintenanceRows: HttpRowSource = {
+  *all(tx) {
+    for (const { id } of tx.list('stackGrants')) {
+      const row = maintenanceRowOf(tx, id)
+      if (row !== undefined) yield [maintenanceKeyPrefix + id, row]
+    }
+  },
+  changed: (tx, { table, object }) =>
+    table === 'stackGrants' ? [[maintenanceKeyPrefix + object.id, maintenanceRowOf(tx, object.id)]] : [],
+}
+
 export const httpRowSources: readonly HttpRowSource[] = [
   settingsRows,
   drainedRows,
+  maintenanceRows,
   canaryRows,
   certificateRows,
   thumbprintRows,

@@ -4,6 +4,7 @@ import type { NetworkId, TaskId } from '#model/ids.js'
 import type { NetworkEndpoint, NetworkPeer, NetworkService } from '#model/networks/network-table.js'
 import { EndpointMode } from '#model/service.js'
 import { sleepStateOf } from '#model/services/sleep.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import { httpRowSources } from './http-rows.js'
 import type { NetworkTable, TableChange } from './network-tables.js'
 import { httpNetwork } from '../http/rules/http-network.js'
@@ -112,6 +113,7 @@ function setService(table: NetworkTable, tx: ReadTx, id: string): TableChange[] 
   const service = tx.get('service', id)
   if (!service || httpRoutesOf(service.spec.labels).length === 0) return setServiceRow(table, id, undefined)
   const sleep = sleepStateOf(service)
+  const stack = service.spec.labels[stackLabel]
   return setServiceRow(table, id, {
     networkId: table.network.id,
     serviceId: service.id,
@@ -126,6 +128,7 @@ function setService(table: NetworkTable, tx: ReadTx, id: string): TableChange[] 
     proxyProtocolPorts: [],
     http: { label: service.spec.labels[httpLabel] ?? '', createdAtMs: service.meta.createdAtMs },
     ...(sleep && { sleep }),
+    ...(stack !== undefined && { stack }),
   })
 }
 

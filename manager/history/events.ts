@@ -20,6 +20,7 @@ import { failureMessage } from '#model/monitoring/failure-message.js'
 import { publicText } from '#model/monitoring/public-text.js'
 import { failureOfDecision } from '#model/monitoring/failure-of.js'
 import { actorAttribute, deploymentEvents } from './deployment-events.js'
+import { maintenanceEvents } from './maintenance-events.js'
 import { moveEvents } from './move-events.js'
 import { problemEvents } from './problem-events.js'
 import type { StoreEvent, TableName } from '../store/store.js'
@@ -37,11 +38,13 @@ export const tablesWithEvents: readonly TableName[] = [
   'httpCertificate',
   'acmeAccount',
   'stack',
+  'stackGrants',
   'problem',
 ]
 
 export function hasEvents(change: StoreEvent): boolean {
   if (change.table === 'cluster') return changedSwarmSettings(change.old, change.object).length > 0
+  if (change.table === 'stackGrants') return maintenanceEvents(change, 0).length > 0
   return change.table !== 'task' && (tablesWithEvents as readonly string[]).includes(change.table)
 }
 
@@ -54,6 +57,7 @@ export function eventsOf(event: StoreEvent, nowMs: number, actor?: Actor): Clust
     if (!keepsSpec) Object.assign(found.attributes, actorAttribute(actor))
     return event.table === 'service' && event.old ? withDecisions(found, event.old, event.object) : [found]
   }
+  if (event.table === 'stackGrants') return maintenanceEvents(event, nowMs, actor)
   if (event.action === 'remove') return event.table === 'problem' ? problemEvents(event.object, undefined, nowMs) : []
   switch (event.table) {
     case 'volumeMove':

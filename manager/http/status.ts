@@ -20,8 +20,11 @@ import { nodeName, NodeState } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { isAsleep } from '#model/services/sleep.js'
 import { mention } from '#model/access/mention.js'
+import { encodeMaintenance } from '#model/stacks/stack-maintenance.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import { httpSettingsIn } from './rules/http-settings.js'
 import { findChainGap, usersIn } from './rules/route-secrets.js'
+import { maintenanceOf } from '../stacks/rules/maintenance.js'
 import type { ReadTx } from '../store/store.js'
 
 export interface ServiceRoute {
@@ -51,6 +54,7 @@ export function routeStatuses(tx: ReadTx, nowMs: number): Omit<HttpRouteStatus, 
     if (!owner) owners.set(routeAddress(route), service)
     const same = owner && explainSameRoute(owner.spec.name)
     const error = same ? `${same.cause}: ${same.remedy}` : (usersFault(tx, route) ?? challengeFault(tx, route))
+    const maintenance = maintenanceOf(tx, service.spec.labels[stackLabel])
     return {
       Name: route.name,
       Path: route.path,
@@ -59,6 +63,7 @@ export function routeStatuses(tx: ReadTx, nowMs: number): Omit<HttpRouteStatus, 
       ServiceID: service.id,
       ServiceName: service.spec.name,
       ...(isAsleep(service.spec) && { Asleep: true as const }),
+      ...(maintenance && { Maintenance: encodeMaintenance(maintenance) }),
       Certificates: route.https === 'off' ? [] : namesOf(route).flatMap((name) => certificates.get(name) ?? []),
       ...(error !== undefined && { Error: error }),
     }

@@ -9,6 +9,7 @@ import { judgeAtAGlance, withVerdict } from './outcome.js'
 import { foundRevision, obstacleToHistory } from './record.js'
 import { lastGoodRevision } from './retention.js'
 import { holdOf } from './rules/hold.js'
+import { maintenanceOf } from './rules/maintenance.js'
 import { sourceOf } from './rules/source.js'
 import { entriesOf, objectsAt } from './rules/stack-entries.js'
 import { summarizeSource } from './rules/source-summary.js'
@@ -52,6 +53,7 @@ export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<S
   const rollbackTo = lastGoodRevision(revisions)?.number
   const whyNoHistory = last ? undefined : explainNoHistory(tx, name)
   const [source, hold, expiry] = [sourceOf(tx, name), holdOf(tx, name), expiryOf(tx, name)]
+  const maintenance = maintenanceOf(tx, name)
   const { commit } = revisions.findLast(decidesCommit) ?? source?.applied ?? {}
   return {
     name,
@@ -63,6 +65,7 @@ export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<S
     ...(source && { source: summarizeSource(tx, source) }),
     ...(commit !== undefined && { commit }),
     ...(hold && { hold }),
+    ...(maintenance && { maintenance }),
     ...(expiry && { expiry }),
     revisions: revisions.map(({ isScaling: _, ...revision }) => {
       const summary = summarize(name, changes.get(revision.number)) || 'no changes'

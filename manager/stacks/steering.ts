@@ -49,7 +49,8 @@ export function steerStack(
 
   const isRemoving = touched.services.some(({ after }) => !after)
   if (membersOf(tx, stack, 'service').length === 0) {
-    if (isRemoving && tx.get('stackGrants', stack)) updateStackRow(tx, stack, { hold: undefined, lifetime: undefined })
+    if (isRemoving && tx.get('stackGrants', stack))
+      updateStackRow(tx, stack, { hold: undefined, lifetime: undefined, maintenance: undefined, page: undefined })
     return
   }
   const names = rolledBack.map(({ name }) => name)

@@ -7,6 +7,11 @@ import { buildLogsSince, type BuildLogJson } from '#model/stacks/source-build.js
 import type { SourceChangeJson, SourceJson } from '#model/stacks/source-requests.js'
 import { sourcesSince } from '#model/stacks/stack-source.js'
 import { holdsSince } from '#model/stacks/stack-hold.js'
+import {
+  maintenanceSince,
+  type MaintenanceRequestJson,
+  type MaintenanceResultJson,
+} from '#model/stacks/stack-maintenance.js'
 import type { Client } from './client.js'
 import type { CallOptions } from './http.js'
 import type { Changes } from './plans.js'
@@ -72,6 +77,13 @@ export class StacksClient {
         ? this.client.json('DELETE', path)
         : this.client.json('PUT', path, { body: { Reason: reason } })
     await request.catch(explainMissing('cannot hold stacks', holdsSince))
+  }
+
+  /** Resolves when the nodes serve the change, with those that do not. */
+  setMaintenance(name: string, state: 'on' | 'off', body: MaintenanceRequestJson): Promise<MaintenanceResultJson> {
+    return this.client
+      .json<MaintenanceResultJson>('POST', `/skep/v1/stacks/${encodeURIComponent(name)}/maintenance/${state}`, { body })
+      .catch(explainMissing('has no maintenance pages', maintenanceSince))
   }
 
   listGrants(): Promise<StackGrantJson[]> {

@@ -15,6 +15,7 @@ import type { RebalancePlan } from './services/rebalance.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from './secret.js'
 import type { Service, ServiceSpec } from './service.js'
 import type { SourceChange, SourceDetails, SyncRequest } from './stacks/source-requests.js'
+import type { MaintenanceChange, MaintenanceState } from './stacks/stack-maintenance.js'
 import type { RevisionDetails, StackDetails } from './stacks/stack-history.js'
 import type { Task } from './task.js'
 import type { Issuer, IssuerSpec, RefusedSignIn, RuleSpec, SignedIn, VerifiedSignIn } from './access/issuer.js'
@@ -98,6 +99,8 @@ export interface Control {
   changeGrants(change: GrantChange, actor?: Actor): Promise<void>
   /** Without a reason, it ends the hold. */
   holdStack(stack: string, reason: string | undefined, actor?: Actor): Promise<void>
+  /** Resolves when the change is stored, with what the proxies are about to serve. */
+  setMaintenance(change: MaintenanceChange, actor?: Actor): Promise<MaintenanceState>
 
   getAlerts(): Promise<AlertOverview>
   addAlertChannel(spec: AlertChannelSpec): Promise<void>
@@ -258,8 +261,9 @@ export interface ClusterEvent {
   /**
    * `move`, `promote`: one has reached another phase. `set-aside`: the source of a takeover has returned. `backup`,
    * `copy`: a backup or a standby copy is done, has failed or is overdue. `certificate`: one for an HTTP route was issued,
-   * has failed or ends soon. `deploy`: a stack's revision has begun or ended. `problem`: one has started or ended. The type
-   * of the last three is `daemon`, because some of Docker's SDKs refuse types that they do not know.
+   * has failed or ends soon. `deploy`: a stack's revision has begun or ended. `maintenance`: a stack's has changed.
+   * `problem`: one has started or ended. The type of the last four is `daemon`, because some of Docker's SDKs refuse types
+   * that they do not know.
    */
   action:
     | 'create'
@@ -272,6 +276,7 @@ export interface ClusterEvent {
     | 'copy'
     | 'certificate'
     | 'deploy'
+    | 'maintenance'
     | 'problem'
   id: string
   name: string

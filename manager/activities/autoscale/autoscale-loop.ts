@@ -14,6 +14,7 @@ import type { RequestsView } from '../../monitoring/usage/request-figures.js'
 import { isWanted, statusTimeMs } from '../../orchestrator/slots.js'
 import { scaleService } from '../../specs/scale-service.js'
 import { findFallback } from '../../specs/worked.js'
+import { isInMaintenance } from '../../stacks/rules/maintenance.js'
 import { batch } from '../../store/batch.js'
 import type { Loop } from '../../store/loop-scope.js'
 import { runSteps, type Steps } from '../../store/steps.js'
@@ -111,9 +112,11 @@ class Autoscaler implements LoopHandler {
       const figures = autoscale.targets.requests === undefined ? undefined : (requests ??= usage.requests.read())
       const input = { ...this.measure(view, service, figures), autoscale, sinceFailureMs: nowMs - watched.failedAtMs }
       const { peaks, step } = decideScaling(input, watched.peaks, nowMs)
-      watched.peaks = peaks
+      // The load returns at once when a maintenance ends, so its quiet time does not count for `down-after`.
+      const isQuiet = isInMaintenance(view, service)
+      watched.peaks = isQuiet ? [] : peaks
       const isRecorded = step?.kind === 'scale-held' && service.decisions?.recent.at(-1)?.kind === step.kind
-      if (step && !isRecorded) changes.push({ service, step })
+      if (step && !isRecorded && !(isQuiet && step.kind === 'scale-down')) changes.push({ service, step })
       yield
     }
   }

@@ -16,7 +16,7 @@ export function requestFaults(tx: ReadTx, requests: RouteJudge): Fault[] {
   const serviceIds = new Set([...open.map(({ subject }) => subject.id), ...requests.listFailingServiceIds()])
   return [...serviceIds].flatMap((id) => {
     const service = tx.get('service', id)
-    if (!service || expectsErrors(service)) return []
+    if (!service || expectsErrors(tx, service)) return []
     const subject = serviceSubject(service)
     const { name, labels } = service.spec
     return httpRoutesOf(labels)

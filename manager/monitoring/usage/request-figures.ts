@@ -79,7 +79,7 @@ export class RequestFigures {
       addCounts(totals.all, entry)
       if (getOrCreate(routes, service.id, () => new Set(routeAddressesOf(service))).has(entry.route)) {
         addCounts(getOrCreate(totals.byRoute, entry.route, noCounts), entry)
-        if (expectsErrors(service)) totals.outcomes.clear()
+        if (expectsErrors(view, service)) totals.outcomes.clear()
         else getOrCreate(totals.outcomes, entry.route, () => new RouteOutcome()).add(entry, nowMs)
       }
       if (view.get('task', entry.taskId)?.serviceId !== service.id) continue

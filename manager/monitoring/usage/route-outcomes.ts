@@ -3,6 +3,8 @@ import type { Service } from '#model/service.js'
 import { isAsleep } from '#model/services/sleep.js'
 import { serviceSettings } from '#model/settings/service-settings.js'
 import { valueOf } from '#model/settings/setting.js'
+import { isInMaintenance } from '../../stacks/rules/maintenance.js'
+import type { ReadTx } from '../../store/store.js'
 
 /** A route is failing once this many requests, and this share of all, have failed over this time. */
 const failuresMin = 20
@@ -26,10 +28,11 @@ interface FailureSeries {
   hasAnsweredSince: boolean
 }
 
-/** Whether failed requests are no news: the service's label says so, or a user has scaled it to 0. */
-export function expectsErrors({ spec }: Service): boolean {
+/** Whether failed requests are no news: the service's label says so, a user has scaled it to 0, or it is in maintenance. */
+export function expectsErrors(tx: ReadTx, service: Service): boolean {
+  const { spec } = service
   const isStopped = spec.mode.kind === 'replicated' && spec.mode.replicas === 0 && !isAsleep(spec)
-  return isStopped || valueOf(serviceSettings.expectsErrors, spec.labels) === true
+  return isStopped || isInMaintenance(tx, service) || valueOf(serviceSettings.expectsErrors, spec.labels) === true
 }
 
 /** How the recent requests of one route have ended. A route with little traffic takes longer to be judged. */

@@ -12,6 +12,7 @@ import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { countExcessAbandoned, judgeCanary, type Abandonment } from './verdict.js'
 import { recordDecision } from '../../activities/rules/decisions.js'
+import { isInMaintenance } from '../../stacks/rules/maintenance.js'
 import type { Loop } from '../../store/loop-scope.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
@@ -109,9 +110,10 @@ class Canaries implements LoopHandler {
     const wanted = tasks.filter(isWanted)
     const isRunning = wanted.length > 0 && wanted.every(runs)
     const isFresh = requests.hasReports && requests.missingNodes.length === 0
-    countTime(watch, wanted, canary.isWaiting && isRunning && isFresh ? nowMs : undefined, limits)
+    const isBehindPage = isInMaintenance(tx, service)
+    countTime(watch, wanted, canary.isWaiting && isRunning && isFresh && !isBehindPage ? nowMs : undefined, limits)
 
-    const { kind, reason } = judgeCanary(limits, { ...watch.figures, isRunning, isFresh })
+    const { kind, reason } = judgeCanary(limits, { ...watch.figures, isRunning, isFresh, isBehindPage })
     if (kind === 'rollback') {
       rollBack(tx, id, { kind: 'canary', detail: reason }, clock.nowMs())
       const outcome = tx.get('service', id)?.canary ? 'cannot roll back' : 'rolled back'

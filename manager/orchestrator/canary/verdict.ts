@@ -7,6 +7,8 @@ export interface CanaryView extends CanaryFigures {
   isRunning: boolean
   /** Whether the proxies of all nodes have reported lately. */
   isFresh: boolean
+  /** Whether a maintenance page keeps visitors away from it. */
+  isBehindPage?: boolean
 }
 
 /** The `reason` of `wait` is empty while only time has to pass. It has no numbers that change, because it is stored. */
@@ -33,6 +35,7 @@ export function judgeCanary({ timeMs, maxFailures, minRequests }: CanaryLimits, 
   if (failures >= failuresMin && failures > allowed + (isDue ? 0 : deviationsMin * deviation))
     return { kind: 'rollback', reason: `${counts}, more than ${maxFailures}%` }
   const wait = (reason: string): CanaryVerdict => ({ kind: 'wait', reason })
+  if (view.isBehindPage) return wait('its stack is in maintenance')
   if (!view.isRunning) return wait('not all of its tasks run')
   if (!view.isFresh) return wait('the proxy of a node has not reported its requests')
   if (watchedMs < timeMs) return wait('')

@@ -71,6 +71,8 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'GET /skep/v1/services/:id/refusals': { role: 'deployer', check: 'service' },
   'PUT /skep/v1/stacks/:name/hold': { role: 'deployer', check: 'stack' },
   'DELETE /skep/v1/stacks/:name/hold': { role: 'deployer', check: 'stack' },
+  'POST /skep/v1/stacks/:name/maintenance/on': { role: 'deployer', check: 'stack' },
+  'POST /skep/v1/stacks/:name/maintenance/off': { role: 'deployer', check: 'stack' },
   'GET /skep/v1/stacks/:name/removal': { role: 'deployer', check: 'stack' },
   'GET /skep/v1/tasks/:id/refusals': { role: 'deployer', check: 'task' },
 

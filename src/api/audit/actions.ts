@@ -65,6 +65,8 @@ export const actionNames: Readonly<Record<string, string>> = {
   'GET /skep/v1/nodes/:id/members': 'node update',
   'PUT /skep/v1/stacks/:name/hold': 'stack hold',
   'DELETE /skep/v1/stacks/:name/hold': 'stack resume',
+  'POST /skep/v1/stacks/:name/maintenance/on': 'stack maintenance on',
+  'POST /skep/v1/stacks/:name/maintenance/off': 'stack maintenance off',
   'PUT /skep/v1/stacks/:name/protection': 'stack protect',
   'DELETE /skep/v1/stacks/:name/protection': 'stack unprotect',
   'POST /skep/v1/apply': 'stack deploy',

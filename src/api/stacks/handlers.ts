@@ -5,6 +5,7 @@ import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
 import { grantRoutes } from './grant-handlers.js'
 import { holdRoutes } from './hold-handlers.js'
+import { maintenanceRoutes } from './maintenance-handlers.js'
 import { protectionRoutes } from './protection-handlers.js'
 import { sourceRoutes } from './source-handlers.js'
 import { volumeRemovalRoute } from './volume-removal.js'
@@ -36,6 +37,7 @@ export function stackRoutes({ swarm, access, clock }: Pick<ApiDeps, 'swarm' | 'a
     volumeRemovalRoute({ swarm, access, clock }),
     ...grantRoutes({ swarm, access }),
     ...holdRoutes({ swarm }),
+    ...maintenanceRoutes({ swarm, clock }),
     ...protectionRoutes({ swarm, access }),
   ]
 }

@@ -4,6 +4,7 @@ import { familiarRepository, parseReference } from '../images/image-reference.js
 import type { Meta } from '../object.js'
 import type { StackHold } from '../stacks/stack-hold.js'
 import { formatLifetime, readLifetime, type StackLifetime } from '../stacks/stack-lifetime.js'
+import type { StackMaintenance } from '../stacks/stack-maintenance.js'
 import { matchesStack as matches } from './user.js'
 
 /** Each is a flag of `skep stack grant`. */
@@ -76,9 +77,12 @@ export interface StackGrants {
   grants: Grant[]
   /** See `protection.ts`. Only a name can be protected, and no pattern. */
   isProtected?: boolean
-  /** Only for a name. Both end with the stack. */
+  /** Only for a name. These end with the stack. */
   hold?: StackHold
   lifetime?: StackLifetime
+  maintenance?: StackMaintenance
+  /** The user's maintenance page. It outlasts a maintenance, because it also answers while no task is ready. */
+  page?: Uint8Array
 }
 
 export interface GrantChange {

@@ -2,6 +2,7 @@ import { rfc3339 } from '#base/clock.js'
 import { asSentence } from '#base/sentence.js'
 import { notDelegatedError } from './dns-challenge.js'
 import type { Finding } from '../monitoring/doctor-report.js'
+import type { StackMaintenanceJson } from '../stacks/stack-maintenance.js'
 import type { AcmeAccount, CertificateSource, HttpCertificate } from './http-certificate.js'
 import { isWildcardName } from './http-route.js'
 import { isPrivateName } from './private-names.js'
@@ -20,6 +21,8 @@ export interface HttpRouteStatus {
   DesiredTasks: number
   /** Present while the service sleeps: the next request wakes it. */
   Asleep?: true
+  /** Present while the route is behind its stack's maintenance page. */
+  Maintenance?: StackMaintenanceJson
   /** One for the name, and one for each name that redirects to it. None with `https=off`. */
   Certificates: HttpCertificateStatus[]
   /** Why the route serves nobody, whatever its tasks do. */

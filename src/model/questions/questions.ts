@@ -4,6 +4,7 @@ import type { KeepImageRequest } from '../images/pinned-image.js'
 import type { LoginCheck } from '../images/registry-login.js'
 import { buildLogsSince, type BuildLogPart } from '../stacks/source-build.js'
 import type { VolumeRemoval } from '../stacks/stack.js'
+import { maintenanceSince, type MaintenanceState } from '../stacks/stack-maintenance.js'
 import * as copies from './copy-shapes.js'
 import * as data from './data-shapes.js'
 import * as host from './host-shapes.js'
@@ -43,6 +44,14 @@ export const questions = {
     timeoutMs: 5_000,
     body: json(complete<{ taskId: string; ports: number[] }>({ taskId: text, ports: listOf(count) })),
     answer: json(orNull(fraction, 0)),
+  }),
+  /** Whether the node's proxy serves this state. The answer comes when it does, or after 10 s. */
+  maintenance: question({
+    kind: 'maintenance',
+    since: maintenanceSince,
+    timeoutMs: 15_000,
+    body: json(complete<MaintenanceState>({ stack: text, digest: text })),
+    answer: json(oneOf('served', 'no-proxy', 'unconfirmed')),
   }),
   /** The log of a followed stack's build from an offset on, or null if the node does not have it. */
   buildLog: question({

@@ -2,6 +2,7 @@ import { describeActor, type Actor } from '../access/actor.js'
 import type { PlannedChange } from './change-plan.js'
 import { encodeHold, type StackHold, type StackHoldJson } from './stack-hold.js'
 import { encodeExpiry, type Expiry, type ExpiryJson } from './stack-lifetime.js'
+import { encodeMaintenance, type StackMaintenance, type StackMaintenanceJson } from './stack-maintenance.js'
 import { encodeSourceSummary, type SourceSummary, type SourceSummaryJson } from './stack-source.js'
 import type { Failure } from '../monitoring/failure.js'
 import { failureField, type FailureJson } from '../monitoring/failure-json.js'
@@ -80,6 +81,7 @@ export interface StackDetails {
   /** The commit of the last deployment that was not rolled back. */
   commit?: string
   hold?: StackHold
+  maintenance?: StackMaintenance
   expiry?: Expiry
   /** Oldest first. */
   revisions: Revision[]
@@ -128,6 +130,8 @@ export interface StackJson {
   /** The git commit that it runs, if that is known. */
   Commit?: string
   Hold?: StackHoldJson
+  /** Present while its routes are behind the maintenance page. */
+  Maintenance?: StackMaintenanceJson
   Expiry?: ExpiryJson
   Revisions: RevisionJson[]
   RollbackTo?: number
@@ -145,6 +149,7 @@ export function encodeStack(stack: StackDetails): StackJson {
     ...(stack.source && { Source: encodeSourceSummary(stack.source) }),
     ...(stack.commit !== undefined && { Commit: stack.commit }),
     ...(stack.hold && { Hold: encodeHold(stack.hold) }),
+    ...(stack.maintenance && { Maintenance: encodeMaintenance(stack.maintenance) }),
     ...(stack.expiry && { Expiry: encodeExpiry(stack.expiry) }),
     Revisions: stack.revisions.map(encodeRevision),
     ...(stack.rollbackTo !== undefined && { RollbackTo: stack.rollbackTo }),

@@ -2738,6 +2738,12 @@ export namespace skep {
             /** StackGrants lifetime. */
             lifetime?: (skep.v1.StackLifetime.$Properties|null);
 
+            /** StackGrants maintenance. */
+            maintenance?: (skep.v1.StackMaintenance.$Properties|null);
+
+            /** StackGrants page. */
+            page?: (Uint8Array|null);
+
             /**
              * Creates a new StackGrants instance using the specified properties.
              * @param [properties] Properties to set
@@ -2788,12 +2794,101 @@ export namespace skep {
                 /** StackGrants lifetime */
                 lifetime?: (skep.v1.StackLifetime.$Properties|null);
 
+                /** StackGrants maintenance */
+                maintenance?: (skep.v1.StackMaintenance.$Properties|null);
+
+                /** StackGrants page */
+                page?: (Uint8Array|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StackGrants. */
             type $Shape = skep.v1.StackGrants.$Properties;
+        }
+
+        /**
+         * Properties of a StackMaintenance.
+         * @deprecated Use skep.v1.StackMaintenance.$Properties instead.
+         */
+        interface IStackMaintenance extends skep.v1.StackMaintenance.$Properties {
+        }
+
+        /** Represents a StackMaintenance. */
+        class StackMaintenance {
+
+            /**
+             * Constructs a new StackMaintenance.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StackMaintenance.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StackMaintenance allowedSubnets. */
+            allowedSubnets: string[];
+
+            /** StackMaintenance retryAfterSeconds. */
+            retryAfterSeconds: number;
+
+            /** StackMaintenance actor. */
+            actor?: (skep.v1.Actor.$Properties|null);
+
+            /** StackMaintenance sinceMs. */
+            sinceMs: number;
+
+            /**
+             * Creates a new StackMaintenance instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StackMaintenance instance
+             */
+            static create(properties: skep.v1.StackMaintenance.$Shape): skep.v1.StackMaintenance & skep.v1.StackMaintenance.$Shape;
+            static create(properties?: skep.v1.StackMaintenance.$Properties): skep.v1.StackMaintenance;
+
+            /**
+             * Encodes the specified StackMaintenance message. Does not implicitly {@link skep.v1.StackMaintenance.verify|verify} messages.
+             * @param message StackMaintenance message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StackMaintenance.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StackMaintenance message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StackMaintenance & skep.v1.StackMaintenance.$Shape} StackMaintenance
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackMaintenance & skep.v1.StackMaintenance.$Shape;
+        }
+
+        namespace StackMaintenance {
+
+            /** Properties of a StackMaintenance. */
+            interface $Properties {
+
+                /** StackMaintenance allowedSubnets */
+                allowedSubnets?: (string[]|null);
+
+                /** StackMaintenance retryAfterSeconds */
+                retryAfterSeconds?: (number|null);
+
+                /** StackMaintenance actor */
+                actor?: (skep.v1.Actor.$Properties|null);
+
+                /** StackMaintenance sinceMs */
+                sinceMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StackMaintenance. */
+            type $Shape = skep.v1.StackMaintenance.$Properties;
         }
 
         /**
@@ -24922,6 +25017,9 @@ export namespace skep {
             /** StackDetails commit. */
             commit?: (string|null);
 
+            /** StackDetails maintenance. */
+            maintenance?: (skep.v1.StackMaintenance.$Properties|null);
+
             /**
              * Creates a new StackDetails instance using the specified properties.
              * @param [properties] Properties to set
@@ -24992,6 +25090,9 @@ export namespace skep {
 
                 /** StackDetails commit */
                 commit?: (string|null);
+
+                /** StackDetails maintenance */
+                maintenance?: (skep.v1.StackMaintenance.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -29954,6 +30055,225 @@ export namespace skep {
 
             /** Shape of a HoldRequest. */
             type $Shape = skep.v1.HoldRequest.$Properties;
+        }
+
+        /**
+         * Properties of a MaintenanceChange.
+         * @deprecated Use skep.v1.MaintenanceChange.$Properties instead.
+         */
+        interface IMaintenanceChange extends skep.v1.MaintenanceChange.$Properties {
+        }
+
+        /** Represents a MaintenanceChange. */
+        class MaintenanceChange {
+
+            /**
+             * Constructs a new MaintenanceChange.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.MaintenanceChange.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** MaintenanceChange stack. */
+            stack: string;
+
+            /** MaintenanceChange rules. */
+            rules?: (skep.v1.MaintenanceRules.$Properties|null);
+
+            /** MaintenanceChange page. */
+            page?: (Uint8Array|null);
+
+            /**
+             * Creates a new MaintenanceChange instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns MaintenanceChange instance
+             */
+            static create(properties: skep.v1.MaintenanceChange.$Shape): skep.v1.MaintenanceChange & skep.v1.MaintenanceChange.$Shape;
+            static create(properties?: skep.v1.MaintenanceChange.$Properties): skep.v1.MaintenanceChange;
+
+            /**
+             * Encodes the specified MaintenanceChange message. Does not implicitly {@link skep.v1.MaintenanceChange.verify|verify} messages.
+             * @param message MaintenanceChange message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.MaintenanceChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a MaintenanceChange message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.MaintenanceChange & skep.v1.MaintenanceChange.$Shape} MaintenanceChange
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.MaintenanceChange & skep.v1.MaintenanceChange.$Shape;
+        }
+
+        namespace MaintenanceChange {
+
+            /** Properties of a MaintenanceChange. */
+            interface $Properties {
+
+                /** MaintenanceChange stack */
+                stack?: (string|null);
+
+                /** MaintenanceChange rules */
+                rules?: (skep.v1.MaintenanceRules.$Properties|null);
+
+                /** MaintenanceChange page */
+                page?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a MaintenanceChange. */
+            type $Shape = skep.v1.MaintenanceChange.$Properties;
+        }
+
+        /**
+         * Properties of a MaintenanceRules.
+         * @deprecated Use skep.v1.MaintenanceRules.$Properties instead.
+         */
+        interface IMaintenanceRules extends skep.v1.MaintenanceRules.$Properties {
+        }
+
+        /** Represents a MaintenanceRules. */
+        class MaintenanceRules {
+
+            /**
+             * Constructs a new MaintenanceRules.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.MaintenanceRules.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** MaintenanceRules allowedSubnets. */
+            allowedSubnets: string[];
+
+            /** MaintenanceRules retryAfterSeconds. */
+            retryAfterSeconds: number;
+
+            /**
+             * Creates a new MaintenanceRules instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns MaintenanceRules instance
+             */
+            static create(properties: skep.v1.MaintenanceRules.$Shape): skep.v1.MaintenanceRules & skep.v1.MaintenanceRules.$Shape;
+            static create(properties?: skep.v1.MaintenanceRules.$Properties): skep.v1.MaintenanceRules;
+
+            /**
+             * Encodes the specified MaintenanceRules message. Does not implicitly {@link skep.v1.MaintenanceRules.verify|verify} messages.
+             * @param message MaintenanceRules message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.MaintenanceRules.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a MaintenanceRules message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.MaintenanceRules & skep.v1.MaintenanceRules.$Shape} MaintenanceRules
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.MaintenanceRules & skep.v1.MaintenanceRules.$Shape;
+        }
+
+        namespace MaintenanceRules {
+
+            /** Properties of a MaintenanceRules. */
+            interface $Properties {
+
+                /** MaintenanceRules allowedSubnets */
+                allowedSubnets?: (string[]|null);
+
+                /** MaintenanceRules retryAfterSeconds */
+                retryAfterSeconds?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a MaintenanceRules. */
+            type $Shape = skep.v1.MaintenanceRules.$Properties;
+        }
+
+        /**
+         * Properties of a MaintenanceState.
+         * @deprecated Use skep.v1.MaintenanceState.$Properties instead.
+         */
+        interface IMaintenanceState extends skep.v1.MaintenanceState.$Properties {
+        }
+
+        /** Represents a MaintenanceState. */
+        class MaintenanceState {
+
+            /**
+             * Constructs a new MaintenanceState.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.MaintenanceState.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** MaintenanceState stack. */
+            stack: string;
+
+            /** MaintenanceState digest. */
+            digest: string;
+
+            /**
+             * Creates a new MaintenanceState instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns MaintenanceState instance
+             */
+            static create(properties: skep.v1.MaintenanceState.$Shape): skep.v1.MaintenanceState & skep.v1.MaintenanceState.$Shape;
+            static create(properties?: skep.v1.MaintenanceState.$Properties): skep.v1.MaintenanceState;
+
+            /**
+             * Encodes the specified MaintenanceState message. Does not implicitly {@link skep.v1.MaintenanceState.verify|verify} messages.
+             * @param message MaintenanceState message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.MaintenanceState.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a MaintenanceState message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.MaintenanceState & skep.v1.MaintenanceState.$Shape} MaintenanceState
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.MaintenanceState & skep.v1.MaintenanceState.$Shape;
+        }
+
+        namespace MaintenanceState {
+
+            /** Properties of a MaintenanceState. */
+            interface $Properties {
+
+                /** MaintenanceState stack */
+                stack?: (string|null);
+
+                /** MaintenanceState digest */
+                digest?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a MaintenanceState. */
+            type $Shape = skep.v1.MaintenanceState.$Properties;
         }
 
         /**

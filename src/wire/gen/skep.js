@@ -4154,12 +4154,20 @@ export const skep = $root.skep = (() => {
             StackGrants.prototype.isProtected = null;
             StackGrants.prototype.hold = null;
             StackGrants.prototype.lifetime = null;
+            StackGrants.prototype.maintenance = null;
+            StackGrants.prototype.page = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(StackGrants.prototype, "_isProtected", {
                 get: $util.oneOfGetter($oneOfFields = ["isProtected"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(StackGrants.prototype, "_page", {
+                get: $util.oneOfGetter($oneOfFields = ["page"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -4187,6 +4195,10 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.StackHold.encode(message.hold, writer.uint32(42).fork(), _depth + 1).ldelim();
                 if (message.lifetime != null)
                     $root.skep.v1.StackLifetime.encode(message.lifetime, writer.uint32(50).fork(), _depth + 1).ldelim();
+                if (message.maintenance != null)
+                    $root.skep.v1.StackMaintenance.encode(message.maintenance, writer.uint32(58).fork(), _depth + 1).ldelim();
+                if (message.page != null)
+                    writer.uint32(66).bytes(message.page);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -4262,6 +4274,19 @@ export const skep = $root.skep = (() => {
                             message.lifetime = $root.skep.v1.StackLifetime.decode(reader, reader.size(), $undefined, _depth + 1, message.lifetime);
                             continue;
                         }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            message.maintenance = $root.skep.v1.StackMaintenance.decode(reader, reader.size(), $undefined, _depth + 1, message.maintenance);
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            message.page = reader.bytes();
+                            message._page = "page";
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -4280,6 +4305,126 @@ export const skep = $root.skep = (() => {
             };
 
             return StackGrants;
+        })();
+
+        v1.StackMaintenance = (function() {
+
+            const StackMaintenance = function (properties) {
+                this.allowedSubnets = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            StackMaintenance.prototype.allowedSubnets = $util.emptyArray;
+            StackMaintenance.prototype.retryAfterSeconds = 0;
+            StackMaintenance.prototype.actor = null;
+            StackMaintenance.prototype.sinceMs = 0;
+
+            StackMaintenance.create = function(properties) {
+                return new StackMaintenance(properties);
+            };
+
+            StackMaintenance.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.allowedSubnets != null && message.allowedSubnets.length)
+                    for (let i = 0; i < message.allowedSubnets.length; ++i)
+                        writer.uint32(10).string(message.allowedSubnets[i]);
+                if (message.retryAfterSeconds != null && message.retryAfterSeconds !== 0)
+                    writer.uint32(16).uint32(message.retryAfterSeconds);
+                if (message.actor != null)
+                    $root.skep.v1.Actor.encode(message.actor, writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.sinceMs != null && !$Object.is(message.sinceMs, 0))
+                    writer.uint32(33).double(message.sinceMs);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            StackMaintenance.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.StackMaintenance();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.allowedSubnets && message.allowedSubnets.length))
+                                message.allowedSubnets = [];
+                            message.allowedSubnets.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.retryAfterSeconds = value;
+                            else
+                                delete message.retryAfterSeconds;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.actor = $root.skep.v1.Actor.decode(reader, reader.size(), $undefined, _depth + 1, message.actor);
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.sinceMs = value;
+                            else
+                                delete message.sinceMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return StackMaintenance;
         })();
 
         v1.StackHold = (function() {
@@ -38378,6 +38523,7 @@ export const skep = $root.skep = (() => {
             StackDetails.prototype.hold = null;
             StackDetails.prototype.expiry = null;
             StackDetails.prototype.commit = null;
+            StackDetails.prototype.maintenance = null;
 
             let $oneOfFields;
 
@@ -38442,6 +38588,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Expiry.encode(message.expiry, writer.uint32(250).fork(), _depth + 1).ldelim();
                 if (message.commit != null)
                     writer.uint32(258).string(message.commit);
+                if (message.maintenance != null)
+                    $root.skep.v1.StackMaintenance.encode(message.maintenance, writer.uint32(266).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -38569,6 +38717,12 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.commit = reader.stringVerify();
                             message._commit = "commit";
+                            continue;
+                        }
+                    case 33: {
+                            if (wireType !== 2)
+                                break;
+                            message.maintenance = $root.skep.v1.StackMaintenance.decode(reader, reader.size(), $undefined, _depth + 1, message.maintenance);
                             continue;
                         }
                     }
@@ -46194,6 +46348,316 @@ export const skep = $root.skep = (() => {
             };
 
             return HoldRequest;
+        })();
+
+        v1.MaintenanceChange = (function() {
+
+            const MaintenanceChange = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            MaintenanceChange.prototype.stack = "";
+            MaintenanceChange.prototype.rules = null;
+            MaintenanceChange.prototype.page = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(MaintenanceChange.prototype, "_page", {
+                get: $util.oneOfGetter($oneOfFields = ["page"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            MaintenanceChange.create = function(properties) {
+                return new MaintenanceChange(properties);
+            };
+
+            MaintenanceChange.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.stack != null && message.stack !== "")
+                    writer.uint32(10).string(message.stack);
+                if (message.rules != null)
+                    $root.skep.v1.MaintenanceRules.encode(message.rules, writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.page != null)
+                    writer.uint32(26).bytes(message.page);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            MaintenanceChange.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.MaintenanceChange();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.stack = value;
+                            else
+                                delete message.stack;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.rules = $root.skep.v1.MaintenanceRules.decode(reader, reader.size(), $undefined, _depth + 1, message.rules);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.page = reader.bytes();
+                            message._page = "page";
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return MaintenanceChange;
+        })();
+
+        v1.MaintenanceRules = (function() {
+
+            const MaintenanceRules = function (properties) {
+                this.allowedSubnets = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            MaintenanceRules.prototype.allowedSubnets = $util.emptyArray;
+            MaintenanceRules.prototype.retryAfterSeconds = 0;
+
+            MaintenanceRules.create = function(properties) {
+                return new MaintenanceRules(properties);
+            };
+
+            MaintenanceRules.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.allowedSubnets != null && message.allowedSubnets.length)
+                    for (let i = 0; i < message.allowedSubnets.length; ++i)
+                        writer.uint32(10).string(message.allowedSubnets[i]);
+                if (message.retryAfterSeconds != null && message.retryAfterSeconds !== 0)
+                    writer.uint32(16).uint32(message.retryAfterSeconds);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            MaintenanceRules.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.MaintenanceRules();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.allowedSubnets && message.allowedSubnets.length))
+                                message.allowedSubnets = [];
+                            message.allowedSubnets.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.retryAfterSeconds = value;
+                            else
+                                delete message.retryAfterSeconds;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return MaintenanceRules;
+        })();
+
+        v1.MaintenanceState = (function() {
+
+            const MaintenanceState = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            MaintenanceState.prototype.stack = "";
+            MaintenanceState.prototype.digest = "";
+
+            MaintenanceState.create = function(properties) {
+                return new MaintenanceState(properties);
+            };
+
+            MaintenanceState.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.stack != null && message.stack !== "")
+                    writer.uint32(10).string(message.stack);
+                if (message.digest != null && message.digest !== "")
+                    writer.uint32(18).string(message.digest);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            MaintenanceState.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.MaintenanceState();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.stack = value;
+                            else
+                                delete message.stack;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.digest = value;
+                            else
+                                delete message.digest;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return MaintenanceState;
         })();
 
         v1.GrantList = (function() {

@@ -53,6 +53,7 @@ export function controlClient(client: Client<ControlMethods>): Control {
     getRevision: (stack, number) => client.getRevision({ stack, number }),
     listGrants: async (actor) => (await client.listGrants({}, { actor })).records,
     holdStack: (stack, reason, actor) => done(client.holdStack({ stack, reason }, { actor })),
+    setMaintenance: (change, actor) => client.setMaintenance(change, { actor }),
     changeGrants: (change, actor) => done(client.changeGrants(change, { actor })),
 
     listUsers: () => all(client.listUsers({})),

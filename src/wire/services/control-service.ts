@@ -1,5 +1,6 @@
 import type { AlertChannelSpec, AlertOverview } from '#model/monitoring/alert.js'
 import type { ApplyResult, ChangePlan, ChangeRequest } from '#model/stacks/change-plan.js'
+import type { MaintenanceChange, MaintenanceState } from '#model/stacks/stack-maintenance.js'
 import type { ClusterSpec } from '#model/cluster.js'
 import type {
   ClusterEvent,
@@ -173,6 +174,11 @@ export const controlService = service('Control', {
   ),
   listGrants: unary(emptyCodec, codec<{ records: StackGrants[] }>(skep.v1.GrantList), managers, readOnly),
   holdStack: unary(codec<{ stack: string; reason?: string | undefined }>(skep.v1.HoldRequest), emptyCodec, managers),
+  setMaintenance: unary(
+    codec<MaintenanceChange>(skep.v1.MaintenanceChange),
+    codec<MaintenanceState>(skep.v1.MaintenanceState),
+    managers,
+  ),
   changeGrants: unary(codec<GrantChange>(skep.v1.GrantChange), emptyCodec, managers),
 
   volumeWarnings: unary(
@@ -324,6 +330,7 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     getRevision: ({ stack, number }) => control.getRevision(stack, number),
     listGrants: async (_request, { actor }) => ({ records: await control.listGrants(actor) }),
     holdStack: ({ stack, reason }, { actor }) => done(control.holdStack(stack, reason, actor)),
+    setMaintenance: (change, { actor }) => control.setMaintenance(change, actor),
     changeGrants: (change, { actor }) => done(control.changeGrants(change, actor)),
     volumeWarnings: async (about, { actor }) => ({ warnings: await control.volumeWarnings(about, actor) }),
 

@@ -17,6 +17,7 @@ import type { Meta } from '#model/object.js'
 import type { RebalancePlan } from '#model/services/rebalance.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/secret.js'
 import type { Service, ServiceSpec } from '#model/service.js'
+import type { MaintenanceChange, MaintenanceState } from '#model/stacks/stack-maintenance.js'
 import type { Task } from '#model/task.js'
 import type { Volume, VolumeSpec } from '#model/volume.js'
 import { cluster, network, node, service } from '../cluster/objects.js'
@@ -294,6 +295,10 @@ export class FakeControl implements Control {
     return this.getSource(stack)
   }
   async holdStack(): Promise<void> {}
+
+  async setMaintenance({ stack }: MaintenanceChange): Promise<MaintenanceState> {
+    return { stack, digest: '' }
+  }
   async getStack(name: string): Promise<never> {
     throw notFound(`stack ${name} not found`)
   }

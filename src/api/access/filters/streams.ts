@@ -32,7 +32,7 @@ function seesSwarmEvent(scope: Scope, { Type: type, Action: action, Actor: objec
     case 'volume':
       return scope.sees('volume', object.Attributes?.['name'])
     default:
-      return action === 'deploy'
+      return action === 'deploy' || action === 'maintenance'
         ? scope.seesStack(object.ID)
         : action === 'certificate' && scope.sees('route', object.ID)
   }
