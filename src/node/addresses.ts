@@ -1,14 +1,23 @@
 import { isIP } from 'node:net'
-import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
+import type { NetworkInterfaceInfo } from 'node:os'
 import { invalid } from '#base/errors.js'
 import { defaults } from '#model/defaults.js'
 import { innerInterfaces } from '#model/networks/inner-interfaces.js'
+import { containsAddress, parseSubnet } from '#model/networks/subnet.js'
 import type { SwarmInitOptions } from '#api/swarm/backend.js'
 import { ingressDevice } from '#engine/network/firewall/ingress-marks.js'
 import type { OutsideNetwork } from '#engine/network/outside-network.js'
 import type { SwarmState } from './state-file.js'
 
 export type Interfaces = NodeJS.Dict<NetworkInterfaceInfo[]>
+
+/** How a new node reaches the manager that it joins. */
+export interface ManagerRoute {
+  /** Undefined if the manager is given by a host name. */
+  family: 4 | 6 | undefined
+  /** The address from which this host sends to the manager. Undefined without a route. */
+  source: string | undefined
+}
 
 /** The host of a daemon without root, whose own namespace does not have the host's addresses. */
 export interface OutsideHost {
@@ -43,9 +52,14 @@ export function resolveListenAddress(text: string, interfaces: Interfaces): stri
 
 /**
  * The address for other nodes. Without one, the listen address if it is a real one, or else the only address of this
- * host. Throws `invalid` with Docker's text if there are several.
+ * host, or the one with the route to the manager. Throws `invalid` with Docker's text if nothing decides.
  */
-export function resolveAdvertiseAddress(text: string, listenAddress: string, interfaces: Interfaces): string {
+export function resolveAdvertiseAddress(
+  text: string,
+  listenAddress: string,
+  interfaces: Interfaces,
+  route?: ManagerRoute,
+): string {
   const listen = splitAddress(listenAddress, defaults.remoteApiPort)
   if (text !== '') {
     const { host, port } = splitAddress(text, listen.port)
@@ -55,7 +69,7 @@ export function resolveAdvertiseAddress(text: string, listenAddress: string, int
     return joinAddress(ip, port)
   }
   if (listen.host !== '0.0.0.0' && listen.host !== '::') return listenAddress
-  return joinAddress(onlyAddress(interfaces), listen.port)
+  return joinAddress(chooseOwnAddress(interfaces, route), listen.port)
 }
 
 /**
@@ -128,18 +142,41 @@ export function outsideAddresses(interfaces: Interfaces): { name: string; addres
   )
 }
 
-function onlyAddress(interfaces: Interfaces): string {
+/** IPv4 addresses that hosts with IPv6 alone have too: link-local ones (RFC 3927), and those of 464XLAT (RFC 7335). */
+const besideIpv6 = /^(?:169\.254\.|192\.0\.0\.[0-7]$)/
+
+function chooseOwnAddress(interfaces: Interfaces, route: ManagerRoute | undefined): string {
   const found = outsideAddresses(interfaces)
-  const v4 = found.filter(({ address }) => isIP(address) === 4)
-  const [first, second] = v4.length > 0 ? v4 : found
+  const ofFamily = (family: number): typeof found => found.filter(({ address }) => isIP(address) === family)
+  const hasIpv4 = ofFamily(4).some(({ address }) => !besideIpv6.test(address))
+  // Overlay networks need one family on all nodes.
+  const preferred = ofFamily(route?.family ?? (hasIpv4 ? 4 : 6))
+  const [first, second] = preferred.length > 0 ? preferred : found
   if (!first) throw invalid("could not find the system's IP address - specify one with --advertise-addr")
   if (second) {
+    const routed = route?.source === undefined ? undefined : findRoutedAddress(found, route.source)
+    if (routed !== undefined) return routed
     const where = first.name === second.name ? `on interface ${first.name}` : `on different interfaces`
     throw invalid(
       `could not choose an IP address to advertise since this system has multiple addresses ${where} (${first.address}${first.name === second.name ? '' : ` on ${first.name}`} and ${second.address}${first.name === second.name ? '' : ` on ${second.name}`}) - specify one with --advertise-addr`,
     )
   }
   return first.address
+}
+
+/** The source of a route, or the lasting address that a temporary IPv6 one stands in for. */
+function findRoutedAddress(found: readonly { address: string }[], source: string): string | undefined {
+  const addresses = found.map(({ address }) => address)
+  if (addresses.includes(source)) return source
+  return isIP(source) === 6 ? addresses.find((one) => containsAddress(parseSubnet(`${source}/64`), one)) : undefined
+}
+
+/** Clients send 0.0.0.0 if the user names no address. A socket for all IPv6 addresses accepts IPv4 too. */
+function widenForIpv6(listenAddress: string, advertiseAddress: string, interfaces: Interfaces): string {
+  const { host, port } = splitAddress(listenAddress, defaults.remoteApiPort)
+  const advertised = splitAddress(advertiseAddress, defaults.remoteApiPort).host
+  const hasIpv6 = outsideAddresses(interfaces).some(({ address }) => isIP(address) === 6)
+  return host === '0.0.0.0' && isIP(advertised) === 6 && hasIpv6 ? joinAddress('::', port) : listenAddress
 }
 
 /**
@@ -149,11 +186,13 @@ function onlyAddress(interfaces: Interfaces): string {
 export function chooseAddresses(
   options: Pick<SwarmInitOptions, 'listenAddr' | 'advertiseAddr' | 'dataPathAddr'>,
   defaultAdvertiseAddress: string,
-  interfaces: Interfaces = networkInterfaces(),
+  interfaces: Interfaces,
+  route?: ManagerRoute,
 ): SwarmState {
-  const listenAddress = resolveListenAddress(options.listenAddr, interfaces)
+  const asked = resolveListenAddress(options.listenAddr, interfaces)
   const wanted = options.advertiseAddr === '' ? defaultAdvertiseAddress : options.advertiseAddr
-  const advertiseAddress = resolveAdvertiseAddress(wanted, listenAddress, interfaces)
+  const advertiseAddress = resolveAdvertiseAddress(wanted, asked, interfaces, route)
+  const listenAddress = widenForIpv6(asked, advertiseAddress, interfaces)
   return {
     listenAddress,
     advertiseAddress,

@@ -62,7 +62,7 @@ docker=$(sed -n 's/.*"data-root" *: *"\\([^"]*\\)".*/\\1/p' /etc/docker/daemon.j
 [ -e "\${docker:-/var/lib/docker}/swarm/docker-state.json" ] && command -v dockerd >/dev/null && echo "swarm docker"
 # A flag or a snap puts Docker's files elsewhere. Each of its nodes listens on this port.
 ss -Hlntp 'sport = :7946' | grep -q '"dockerd"' && echo "swarm docker"
-ip -o address show up scope global | awk '{ sub("/.*", "", $4); print "address", $2, $4 }'
+ip -o address show up scope global | awk '!/ temporary / { sub("/.*", "", $4); print "address", $2, $4 }'
 ss -Hlntu | awk '{ sub(".*:", "", $5); print "bound", $5 "/" $1 }'`
 
 /** Throws `unavailable` if the host cannot be reached as root. */

@@ -151,7 +151,7 @@ export class SwarmEntry {
         throw new StatusError('invalid', 'a join token is required: see "docker swarm join-token" on a manager')
       if (options.remoteAddrs.length === 0)
         throw new StatusError('invalid', 'at least one address of a manager (host:port) is needed to join')
-      const usual = this.addressChoice.forNewNode(options)
+      const usual = await this.addressChoice.forNewNode(options)
       const ports = await PortChoice.read(this.deps.hostPorts)
       let state = usual
       const managers = options.remoteAddrs.map(withPort)

@@ -1,12 +1,14 @@
 import { strict as assert } from 'node:assert'
 import type { NetworkInterfaceInfo } from 'node:os'
 import {
+  chooseAddresses,
   joinAddress,
   resolveAdvertiseAddress,
   resolveDataPathAddress,
   resolveListenAddress,
   splitAddress,
   type Interfaces,
+  type ManagerRoute,
 } from '#node/addresses.js'
 
 const info = (address: string, internal = false): NetworkInterfaceInfo =>
@@ -60,6 +62,35 @@ describe('a node', () => {
       () => resolveAdvertiseAddress('', '0.0.0.0:2377', { lo: one['lo'] }),
       /could not find the system's IP address/,
     )
+  })
+
+  it('advertises the address with the route to the manager, if it has several', () => {
+    const chosen = (interfaces: Interfaces, route: ManagerRoute): string =>
+      resolveAdvertiseAddress('', '0.0.0.0:2377', interfaces, route)
+    assert.equal(chosen(two, { family: 4, source: '10.1.0.5' }), '10.1.0.5:2377')
+    assert.equal(chosen(two, { family: undefined, source: '10.0.0.5' }), '10.0.0.5:2377')
+    assert.equal(chosen(two, { family: 6, source: 'fd00::5' }), '[fd00::5]:2377')
+    // The manager is a virtual machine of this host, or its name leads to both families.
+    assert.equal(chosen(one, { family: 4, source: '192.168.122.1' }), '10.0.0.5:2377')
+    assert.equal(chosen(one, { family: undefined, source: 'fd00::5' }), '10.0.0.5:2377')
+    const home = { eth0: [info('fd00::5'), info('2001:db8::5')] }
+    assert.equal(chosen(home, { family: 6, source: '2001:db8::1234:5678' }), '[2001:db8::5]:2377')
+    for (const source of [undefined, '192.168.122.1'])
+      assert.throws(() => chosen(two, { family: 4, source }), /could not choose an IP address/)
+  })
+
+  it('listens on IPv6 if it advertises IPv6', () => {
+    const defaults = { listenAddr: '0.0.0.0:2377', advertiseAddr: '', dataPathAddr: '' }
+    for (const ipv4 of [[], [info('169.254.7.7')], [info('192.0.0.1')]])
+      assert.deepEqual(chooseAddresses(defaults, '', { eth0: [...ipv4, info('2001:db8::5')] }), {
+        listenAddress: '[::]:2377',
+        advertiseAddress: '[2001:db8::5]:2377',
+        dataPathAddress: '2001:db8::5',
+        managers: [],
+      })
+    assert.equal(chooseAddresses(defaults, '', one).listenAddress, '0.0.0.0:2377')
+    const named = { ...defaults, listenAddr: '10.0.0.5', advertiseAddr: 'fd00::5' }
+    assert.equal(chooseAddresses(named, '', one).listenAddress, '10.0.0.5:2377')
   })
 
   it('sends data over the advertised address by default', () => {
