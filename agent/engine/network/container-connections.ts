@@ -12,6 +12,7 @@ import { gatewayEndpoint, macOfHex, nextInterfaceName } from './endpoint.js'
 import type { Endpoint, StoredNetwork } from './endpoint.js'
 import type { Networks } from './networks.js'
 import type { IpamPlugins } from './drivers/plugin/ipam-plugins.js'
+import { configureOutboundIpv6, type OutboundIpv6 } from './outbound-ipv6.js'
 import { gatewayNetworkName } from './predefined.js'
 import type { SandboxWatchers } from './sandbox-watchers.js'
 import { addLinkLocalAddresses, setDefaultRoutes, type ContainerNamespaces } from './container-namespaces.js'
@@ -25,6 +26,7 @@ export interface ContainerConnectionsDeps {
   ports: ContainerPorts
   linked: LinkedContainers
   watchers: SandboxWatchers
+  outbound: OutboundIpv6
   ids: IdSource
   ipamPlugins?: IpamPlugins
 }
@@ -66,7 +68,7 @@ export class ContainerConnections {
       for (const { endpoint } of joined.reverse()) await this.remove(endpoint)
       throw thrown
     }
-    return asked.map(publicEndpoint)
+    return asked.map((one) => publicEndpoint(this.deps.endpoints.find(containerId, one.networkId) ?? one))
   }
 
   /** Disconnects the container from a network. Throws `forbidden` if it is not connected. */
@@ -89,6 +91,7 @@ export class ContainerConnections {
       await endpoints.saveSandbox(sandbox)
     }
     await removed
+    await networks.attempt(network, () => this.deps.outbound.reconcile(containerId))
     watchers.changed(containerId)
     const rest = endpoints.ofContainer(containerId)
     if (rest.every((one) => one.networkName === gatewayNetworkName) && rest[0])
@@ -147,6 +150,7 @@ export class ContainerConnections {
     namespaces.with(endpoint.containerId, (sandbox) => {
       driver.join(network, endpoint, sandbox)
       addLinkLocalAddresses(sandbox, endpoint)
+      configureOutboundIpv6(sandbox, endpoint)
       setDefaultRoutes(sandbox.links, endpoints.ofContainer(endpoint.containerId), endpoint)
     })
   }
@@ -246,14 +250,16 @@ export class ContainerConnections {
 
   /** Informs the watchers and plugins of new endpoints, and waits until packets pass. */
   private async makeReachable(containerId: string, joined: readonly Joined[]): Promise<void> {
-    const { networks, watchers } = this.deps
+    const { networks, watchers, outbound } = this.deps
     const [first] = joined
     if (!first) return
     const waitForNetwork = async ({ network }: Joined): Promise<void> =>
       networks.driverOf(network).waitUntilReachable?.(network)
     try {
+      // The endpoints have their addresses before the first wait. A failure is repaired later.
+      const calledOut = networks.attempt(first.network, () => outbound.reconcile(containerId))
       watchers.changed(containerId)
-      await Promise.all([...joined.map(waitForNetwork), watchers.ready(containerId)])
+      await Promise.all([...joined.map(waitForNetwork), watchers.ready(containerId), calledOut])
       await this.choosePublisher(containerId)
     } catch (thrown) {
       const names = joined.map(({ network }) => network.name).filter((name) => name !== gatewayNetworkName)

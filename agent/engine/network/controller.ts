@@ -21,6 +21,7 @@ import type { Endpoint, Sandbox } from './endpoint.js'
 import { HostFirewall } from './firewall/host-firewall.js'
 import { HostKernel } from './host-kernel.js'
 import { listNetworkParts } from './network-parts.js'
+import { OutboundIpv6 } from './outbound-ipv6.js'
 import { Repairs } from './repairs.js'
 import { Networks, publicNetwork } from './networks.js'
 import type { DataPath } from './drivers/overlay/data-path.js'
@@ -93,6 +94,7 @@ export class NetworkController implements Disposable {
   private readonly connections: ContainerConnections
   private readonly ports: ContainerPorts
   private readonly linked: LinkedContainers
+  private readonly outbound: OutboundIpv6
   /** The data path's port on the host. It stays open without a daemon, as the networks do. */
   private exposed: { port: number; held: HeldPort | undefined } | undefined
 
@@ -136,7 +138,8 @@ export class NetworkController implements Disposable {
       watchers: this.watchers,
       ...(this.plugins && { ipamPlugins: this.plugins.ipam }),
     }
-    this.connections = new ContainerConnections(shared)
+    this.outbound = new OutboundIpv6({ ...shared, kernel: this.kernel, forwarding: this.firewall.forwarding, options })
+    this.connections = new ContainerConnections({ ...shared, outbound: this.outbound })
     this.sandboxes = new ContainerSandboxes({ ...shared, connections: this.connections })
     this.dnsStandby = deps.dnsStandby && new DnsStandby({ ...deps, ...deps.dnsStandby, overlayNames })
     this.dns = new DnsService({
@@ -220,7 +223,7 @@ export class NetworkController implements Disposable {
     await Promise.all([...liveContainers].map((containerId) => this.dns.ready(containerId)))
     this.dnsStandby?.begin(this.dns)
     const { networks, endpoints, connections, linked } = this
-    this.repairs.watch(() => listNetworkParts({ networks, endpoints, connections, linked }))
+    this.repairs.watch(() => [...listNetworkParts({ networks, endpoints, connections, linked }), this.outbound.part])
   }
 
   /**

@@ -136,6 +136,7 @@ export function planEndpoint(plan: EndpointPlan): Endpoint {
     driverOptions: { ...settings.driverOptions },
     hostLink: devices.host,
     ...(linkLocalAddresses.length > 0 && { linkLocalAddresses }),
+    ...(disablesIpv6(settings) && { ipv6Disabled: true }),
     ...(plan.isolatesContainers && settings.linkedTo && { linkedTo: [...settings.linkedTo] }),
     ...(plan.isolatesContainers && settings.exposedPorts && { exposedPorts: [...settings.exposedPorts] }),
   }

@@ -9,6 +9,7 @@ export function publicEndpoint(endpoint: Endpoint): EndpointInfo {
     exposedPorts: _exposedPorts,
     plugin: _plugin,
     linkLocalAddresses: _linkLocal,
+    ipv6Disabled: _ipv6Disabled,
     ...rest
   } = endpoint
   return structuredClone(rest)

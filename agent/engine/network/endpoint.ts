@@ -19,6 +19,8 @@ export interface Endpoint extends EndpointInfo {
   exposedPorts?: ExposedPort[]
   /** Further addresses of the interface that the user asked for. */
   linkLocalAddresses?: string[]
+  /** Set if the container's kernel parameters turn IPv6 off for the interface. */
+  ipv6Disabled?: true
   /** On networks of plugins: what the plugin made. */
   plugin?: PluginPart
   /** Set when the container left it, until all plugins know that. */

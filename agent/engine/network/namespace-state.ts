@@ -18,12 +18,16 @@ export interface ExpectedDevice {
 /** RT_TABLE_MAIN and RT_TABLE_LOCAL. */
 const mainTable = 254
 const localTable = 255
+/** RTN_UNICAST. */
+const unicast = 1
+/** VPNs replace a default route by two halves, and 2000::/3 is all of IPv6's internet. */
+const defaultRouteLengthMax = 3
 
 /** The actual state of a network namespace. Each list is read from the kernel once, when it is first needed. */
 export class NamespaceSnapshot {
   private devicesByName: Map<string, Link> | undefined
   private addresses: Set<string> | undefined
-  private routes: Set<string> | undefined
+  private routes: { keys: Set<string>; familiesWithDefault: Set<4 | 6> } | undefined
   private rules: Set<string> | undefined
 
   constructor(private readonly links: Links) {}
@@ -73,7 +77,22 @@ export class NamespaceSnapshot {
   }
 
   private hasRoute(route: Route): boolean {
-    return (this.routes ??= new Set(this.links.routes().map(routeKey))).has(routeKey(route))
+    return this.readRoutes().keys.has(routeKey(route))
+  }
+
+  /** Whether any table has a route of this family to the internet. */
+  hasDefaultRoute(family: 4 | 6): boolean {
+    return this.readRoutes().familiesWithDefault.has(family)
+  }
+
+  private readRoutes(): NonNullable<typeof this.routes> {
+    if (this.routes) return this.routes
+    const all = this.links.routes()
+    const defaults = all.filter(
+      ({ type, destination }) => type === unicast && Number(destination.split('/')[1]) <= defaultRouteLengthMax,
+    )
+    const familiesWithDefault = new Set(defaults.map(({ family }) => family))
+    return (this.routes = { keys: new Set(all.map(routeKey)), familiesWithDefault })
   }
 
   hasRule(rule: Rule): boolean {

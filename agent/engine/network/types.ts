@@ -128,6 +128,8 @@ export interface EndpointInfo {
   ipv6Address: string
   ipv6PrefixLength: number
   ipv6Gateway: string
+  /** The address from which the container calls out over IPv6, on a network without IPv6. */
+  outboundIpv6Address?: string
   /** Whether the default route leads to its device without a gateway. */
   routedByDevice?: boolean
   gatewayPriority: number

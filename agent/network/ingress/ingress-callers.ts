@@ -90,7 +90,9 @@ function elementsOf(
     const of = (keep: (one: CallerNetwork) => boolean): string[] =>
       kinds
         .filter((one) => one.network && keep(one.network))
-        .map(({ endpoint }) => (family === 4 ? endpoint.ipv4Address : endpoint.ipv6Address))
+        .map(({ endpoint }) =>
+          family === 4 ? endpoint.ipv4Address : (endpoint.outboundIpv6Address ?? endpoint.ipv6Address),
+        )
         .filter((address) => address !== '')
     const here = of(({ driver }) => driver === 'bridge')
     const ingress = of((one) => one.ingress)

@@ -79,7 +79,8 @@ export class ReturnRoutes {
     endpoints: readonly Endpoint[],
     localEndpoint: Endpoint | undefined,
   ): void {
-    const outside = [gatewayEndpoint(endpoints, 4)?.ipv4Address, gatewayEndpoint(endpoints, 6)?.ipv6Address].filter(
+    const [gateway4, gateway6] = [gatewayEndpoint(endpoints, 4), gatewayEndpoint(endpoints, 6)]
+    const outside = [gateway4?.ipv4Address, gateway6?.ipv6Address ?? gateway4?.outboundIpv6Address].filter(
       (one) => one !== undefined,
     )
     const before = this.tasks.get(containerId)

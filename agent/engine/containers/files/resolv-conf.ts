@@ -41,7 +41,9 @@ export async function writeResolvConf(
   )
   const networkSetting = {
     network: NetworkMode === 'host' ? ('host' as const) : isNamed ? ('names' as const) : ('bridge' as const),
-    ipv6: endpoints.some(({ ipv6Address }) => ipv6Address !== ''),
+    ipv6: endpoints.some(
+      ({ ipv6Address, outboundIpv6Address }) => ipv6Address !== '' || outboundIpv6Address !== undefined,
+    ),
   }
   const { text, resolver } = planResolvConf(readHost(context), settings, networkSetting, resolverAddress)
   if (resolver) await context.network.serveNames(container.id, resolver)

@@ -93,10 +93,10 @@ export class Forwarding {
 
   /**
    * With forwarding on, the kernel ignores router advertisements, and the host would lose its default route, unless
-   * this is "2".
+   * this is "2". Interfaces that come later take the value of `default`.
    */
   private keepAdvertisedRoutes(): void {
-    for (const { name } of this.deps.kernel.links.list()) {
+    for (const name of ['default', ...this.deps.kernel.links.list().map((link) => link.name)]) {
       const parameter = `net/ipv6/conf/${name}/accept_ra`
       if (readSysctl(parameter) === '1') writeSysctl(parameter, '2')
     }

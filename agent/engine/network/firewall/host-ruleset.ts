@@ -1,8 +1,11 @@
+import { outboundPrefixes } from '../outbound-prefixes.js'
 import type { Family, Protocol } from '../types.js'
 import { ingressDevice, keepSourceMark } from './ingress-marks.js'
 
 /** The bit in marks of forwarded packets that belong to containers. Rules in other firewalls let them pass by it. */
 export const containerMark = '0x8000000'
+
+const outbound6 = `{ ${Object.values(outboundPrefixes).join(', ')} }`
 
 /**
  * The text of a host's nftables table. Networks and published ports are set and map elements, so a container's ports
@@ -211,6 +214,7 @@ ${acceptedMark ? markRule(acceptedMark) : ''}${directRouting ? directRules : ''}
     oifname != @bridges snat ip6 to ip6 saddr map @source6
     ip saddr @masquerade4 oifname != @bridges masquerade
     ip6 saddr @masquerade6 oifname != @bridges masquerade
+    ip6 saddr ${outbound6} oifname != @bridges masquerade comment "containers of IPv4 bridges that call out"
     ip saddr . ip daddr @hairpin4 ct status dnat masquerade comment "the answer must come back through the host"
     ip6 saddr . ip6 daddr @hairpin6 ct status dnat masquerade
     ip saddr 127.0.0.0/8 oifname @bridges masquerade
@@ -236,6 +240,7 @@ function markRule({ mark, mask }: NonNullable<TableSettings['acceptedMark']>): s
 const pretenders = `
     iifname != @bridges ip saddr @masquerade4 drop comment "nobody else has the address of a container"
     iifname != @bridges ip6 saddr @masquerade6 drop
+    iifname != @bridges ip6 saddr ${outbound6} drop
     iifname != @bridges meta nfproto ipv6 fib saddr type local drop comment "nor one of this host; for IPv4 the kernel sees to it"`
 
 /**

@@ -87,7 +87,11 @@ export class BridgeDriver implements NetworkDriver {
         'internal',
         `network ${network.name}: the interface ${endpoint.interfaceName} vanished from the container`,
       )
-    switchIpv6(sandbox, endpoint.interfaceName, endpoint.ipv6Address !== '')
+    switchIpv6(
+      sandbox,
+      endpoint.interfaceName,
+      endpoint.ipv6Address !== '' || endpoint.outboundIpv6Address !== undefined,
+    )
     const batch = new LinkBatch()
     for (const [address, prefixLength] of addressesOf(endpoint))
       batch.addAddress({ index: link.index, address, prefixLength })
@@ -232,12 +236,12 @@ export class BridgeDriver implements NetworkDriver {
         )
       for (const address of stale) batch.deleteAddress(address)
     }
-    if (network.enableIpv6) {
-      this.kernel.run(() => {
+    this.kernel.run(() => {
+      // No container may become the host's router.
+      if (network.enableIpv6 || !network.adoptedDevice)
         writeSysctlIfPresent(`net/ipv6/conf/${options.device}/accept_ra`, '0')
-        writeSysctlIfPresent(`net/ipv6/conf/${options.device}/accept_dad`, '0')
-      })
-    }
+      if (network.enableIpv6) writeSysctlIfPresent(`net/ipv6/conf/${options.device}/accept_dad`, '0')
+    })
     if (!network.enableIpv6 || !isAddressed(options, 6)) batch.setLink(index, { linkLocalIpv6: false })
     // The host must not answer there for its addresses on other interfaces either.
     if (!isAddressed(options, 4) && !network.adoptedDevice)
