@@ -14,6 +14,13 @@ export interface ExitNotice {
   stoppedWithHost?: boolean
 }
 
+/** A run that has failed. */
+export interface Crash {
+  exitCode: number
+  isOutOfMemory: boolean
+  ranMs: number
+}
+
 /** The health checks of one run. */
 export interface HealthChecks {
   /** Starts no more checks, and ignores the result of a current one. */
@@ -56,6 +63,8 @@ export class Container {
   lateSave: Timer | undefined
   /** Delay before the next restart by policy, in milliseconds. */
   restartDelayMs = 0
+  /** Its last runs, if they have failed in a row since a user started it. */
+  crashes: readonly Crash[] = []
   /** When it last started, by the monotonic clock. */
   upSinceMs = 0
   /** Whether its lack of memory was already reported, while the supervisor's mark still exists. */

@@ -36,6 +36,7 @@ import { swarmBackupFindings } from '../swarm-backups/reports.js'
 import type { SwarmBackupSchedule } from '../swarm-backups/schedule.js'
 import { backupFindings } from './backup-findings.js'
 import { BackupPlaces } from './backup-places.js'
+import { containerFindings } from './container-findings.js'
 import { DiskWatch } from './disk-watch.js'
 import { dockerFindings } from './docker-findings.js'
 import { problem, withCode } from './finding.js'
@@ -181,11 +182,6 @@ export class Doctor {
     const ofLoad = pressureFindings(pressure.measure(), (id) => store.byExactId(id), alertDelayMs)
     const { firewall, kernel } = parts.networks
     const { names, droppingChains } = firewall.others
-    const unstarted = parts.engine
-      .all()
-      .flatMap(({ name, status, startRefusal, record: { state } }) =>
-        status === 'restarting' && state.error !== '' ? [{ name, reason: startRefusal ?? state.error }] : [],
-      )
     const findings = [
       ...report.Findings.map((one) => raiseIfInUse(one, inUse)),
       ...runtimeFindings(context.runtimes, parts.engine.all()),
@@ -200,7 +196,7 @@ export class Doctor {
       ),
       ...(await dockerFindings(swarm.portsBesideDocker, hostPorts())),
       ...startFindings('plugin', parts.managedPlugins.startFailures()),
-      ...startFindings('container', unstarted),
+      ...containerFindings(parts.engine.all(), clock.monotonicMs()),
       ...memoryFindings(parts.engine.all(), clock.nowMs()),
       ...(await lossFindings(parts.volumes)),
       ...(await this.deps.migration.listFindings()),

@@ -12,7 +12,7 @@ import { ok } from './finding.js'
 
 const dayMs = 24 * 3600_000
 /** Keeps a host's report within the size that managers accept. */
-const startFailuresMax = 10
+export const startFailuresMax = 10
 /** Shares of a disk that are free. */
 const lowShare = 0.1
 const emptyShare = 0.02
@@ -136,21 +136,24 @@ export function certificateFinding(
   return ok(Check, `${name} is valid until ${day(until)}`)
 }
 
-/** Containers or plugins that should run, and whose start is retried. */
-export function startFindings(
-  kind: 'container' | 'plugin',
-  failures: readonly { name: string; reason: string }[],
-): Finding[] {
+export interface StartFailure {
+  name: string
+  reason: string
+  /** Set unless the start is retried. */
+  remedy?: string
+}
+
+/** Containers or plugins that should run, and cannot start. */
+export function startFindings(kind: 'container' | 'plugin', failures: readonly StartFailure[]): Finding[] {
   const messages = failures
     .slice(0, startFailuresMax)
     .map(({ name, reason }) => `${name} is down. ${asSentence(reason)}`)
   if (failures.length > messages.length) messages.push(`${failures.length - messages.length} more ${kind}s are down.`)
-  const Remedy = problemCodes['start-failing'].remedy
   return messages.map((Message, at) => ({
     Check: `${kind}s`,
     Level: 'problem',
     Message,
-    Remedy,
+    Remedy: (at < startFailuresMax && failures[at]?.remedy) || problemCodes['start-failing'].remedy,
     Code: 'start-failing',
     Key: at < startFailuresMax ? `${kind}/${failures[at]?.name}` : kind,
   }))

@@ -472,6 +472,12 @@ export const problemCodes = {
     meaning: 'A plugin or a standalone container should run, and cannot start.',
     remedy: 'Fix the cause. It then starts automatically.',
   },
+  'container-restarting': {
+    section: 'host',
+    check: 'containers',
+    meaning: 'A standalone container is in a crash loop.',
+    remedy: 'See "skep logs CONTAINER" on that host.',
+  },
   'task-out-of-memory': {
     section: 'host',
     check: 'task memory',

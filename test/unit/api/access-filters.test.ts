@@ -14,13 +14,13 @@ import type { RevisionJson } from '#model/stacks/stack-history.js'
 import { fakeDeps } from '../../support/api/fake-backends.js'
 
 /** A viewer of the stack `shop`, which owns these ids and names. */
-function viewerOf(owned: string[]): Scope {
+function viewerOf(owned: string[], stacks = ['shop']): Scope {
   const access = {
     ...fakeDeps().access,
     hideNames: (_: unknown, text: string) => text.replaceAll('blog_db', '[hidden]'),
     listOwners: (_: string, ref: string) => [owned.includes(ref) ? 'shop' : 'bank'],
   }
-  return new Scope('ann', { role: 'viewer', stacks: ['shop'] }, access, new RecentMap(1))
+  return new Scope('ann', { role: 'viewer', stacks }, access, new RecentMap(1))
 }
 
 function problemOf(Code: string, Kind: SubjectJson['Kind'], ID: string, more?: Partial<ProblemJson>): ProblemJson {
@@ -55,6 +55,30 @@ describe("the filters of users' answers", () => {
       ['h1', `h2: ${problemCodes['port-taken'].meaning} An admin sees the details.`, 'web'],
     )
     assert.doesNotMatch(JSON.stringify(seen), /bank/)
+  })
+
+  it("name a host's own containers to no viewer", () => {
+    const named = { Message: 'caddy is down', Remedy: 'skep start caddy' }
+    const Problems = [
+      problemOf('start-failing', 'node', 'h1', { ...named, ID: 'start-failing/caddy' }),
+      problemOf('container-restarting', 'node', 'h1', { ...named, ID: 'container-restarting/caddy' }),
+      problemOf('port-taken', 'node', 'h1', { Message: 'web has no port', Remedy: 'skep rm -f caddy' }),
+    ]
+    const viewer = viewerOf([], [])
+    const findings = Problems.map(({ Code, Message, Remedy }) => ({
+      Check: 'c',
+      Level: 'problem',
+      Code,
+      Message,
+      Remedy,
+    }))
+    for (const seen of [
+      filterProblems(viewer, { Problems, Restarts: [] }).Problems,
+      filterFindings(viewer, findings as Finding[]),
+    ]) {
+      assert.deepEqual([seen.length, seen[2]?.Message], [3, 'web has no port'])
+      assert.doesNotMatch(JSON.stringify(seen), /caddy/)
+    }
   })
 
   it("leave other stacks' sleeping services out of doctor's report", () => {

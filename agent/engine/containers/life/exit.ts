@@ -3,6 +3,7 @@ import { ContainerStatus } from '../container-state.js'
 import type { EngineContext } from '../context.js'
 import { saveWithRetry } from '../late-record.js'
 import { forgetUnstartedExecs } from '../io/exec.js'
+import { noteRestart } from './crash-loop.js'
 import { stopHealthChecks } from './health.js'
 import { noteOutOfMemory } from './out-of-memory.js'
 import { removeContainer } from './remove.js'
@@ -28,6 +29,7 @@ export function handleExit(context: EngineContext, container: Container, exitCod
   const restart = context.isHostStopping
     ? shouldStartAfterBoot(policy, { stoppedByHand })
     : shouldRestart(policy, { exitCode, stoppedByHand, restartCount })
+  if (restart) noteRestart(container, { exitCode, isOutOfMemory: state.oomKilled, ranMs })
   container.move(restart ? ContainerStatus.restarting : ContainerStatus.exited)
   endAttachments(container)
   forgetUnstartedExecs(container)

@@ -29,6 +29,7 @@ export async function startContainer(context: EngineContext, container: Containe
     })
     container.record.state.stoppedByHand = false
     container.restartDelayMs = 0
+    container.crashes = []
     container.record.restartCount = 0
     try {
       await launch(context, admitted)

@@ -32,6 +32,9 @@ const publicCodes: readonly string[] = [
   'routes-unencrypted',
 ] satisfies ProblemCode[]
 
+/** These name the containers and programs of a host, or quote any route. */
+const adminCodes: readonly string[] = ['proxy-failed', 'start-failing', 'container-restarting'] satisfies ProblemCode[]
+
 /** The checks of doctor that name nothing of a stack when they pass. */
 const publicChecks = ['nodes', 'clocks', 'mtu', 'disk', 'programs', 'kernel', 'certificates', 'routes']
 
@@ -43,7 +46,7 @@ export function visibilityOf(
   code: string,
   subject: SubjectJson | undefined,
 ): 'whole' | 'general' | 'none' {
-  if (code === 'proxy-failed') return 'general'
+  if (adminCodes.includes(code)) return 'general'
   if (scope.seesAllStacks) return 'whole'
   const { Kind: kind = 'node', ID: id } = subject ?? {}
   if (kind === 'node' || kind === 'swarm') return publicCodes.includes(code) ? 'whole' : 'general'
@@ -56,7 +59,7 @@ export function filterProblems(scope: Scope, all: ProblemsJson): ProblemsJson {
     const { ID, Code, Subject } = problem
     const visibility = visibilityOf(scope, Code, Subject)
     if (visibility !== 'general')
-      return visibility === 'whole' ? [filterTexts(scope, filterMessages(scope, problem))] : []
+      return visibility === 'whole' ? [filterTexts(scope, filterMessages(scope, withoutHolder(problem)))] : []
     // An id may end with the name of a network or container.
     const digest = createHash('sha256').update(ID).digest('hex').slice(0, 12)
     return [{ ...problem, ...generalTexts(Code, Subject), ID: `${Code}/${digest}` }]
@@ -84,10 +87,15 @@ export function filterFindings<T extends Finding>(scope: Scope, findings: T[]): 
     // Doctor looks up only the names of the user's routes.
     if (Check === 'name') return [finding]
     const visibility = visibilityOf(scope, Code, Subject)
-    if (visibility !== 'general') return visibility === 'whole' ? [filterMessages(scope, finding)] : []
+    if (visibility !== 'general') return visibility === 'whole' ? [filterMessages(scope, withoutHolder(finding))] : []
     return [{ ...finding, ...generalTexts(Code, Subject), Key: undefined, ServiceIDs: undefined }]
   })
   return filterTexts(scope, seen)
+}
+
+/** The remedy for a taken port names the container or program that has it. */
+function withoutHolder<T extends { Code?: string }>(problem: T): T {
+  return problem.Code === 'port-taken' ? { ...problem, Remedy: problemKindOf('port-taken').remedy } : problem
 }
 
 function generalTexts(code: string, subject: SubjectJson | undefined): { Message: string; Remedy: string } {
