@@ -1,6 +1,8 @@
 import { closeSync } from 'node:fs'
 import { errnoOf } from '#base/errors.js'
 import { openSocket } from '#engine/kernel/socket.js'
+import { claimsOfPort, describeHolding, type PortHolders } from '#model/hosts/port-holder.js'
+import { proxyPortFlag, proxyPortRemedy } from '#model/http/own-proxy.js'
 import { ProxyError } from './proxy-error.js'
 
 /** The TCP ports on which the proxy listens, at all addresses of the host. */
@@ -9,22 +11,35 @@ export interface ProxyPorts {
   httpsPort: number
 }
 
+/** The trusted proxies are needed only for advice. */
+export type WantedPorts = ProxyPorts & { trustedProxies?: readonly string[] }
+
 /**
- * Throws `conflict` with the remedy if a program or a container has one of the ports, except for those that the proxy
+ * Throws `conflict` with the remedy if a program or a container has or had one of the ports, except for those that the proxy
  * has already. HAProxy must not find that out in a reload: it then pauses its other ports for seconds.
  */
-export function requireFreePorts(wanted: ProxyPorts, own: ProxyPorts | undefined): void {
-  for (const [port, flag] of [
-    [wanted.httpPort, '--http-port'],
-    [wanted.httpsPort, '--https-port'],
-  ] as const) {
-    if (port === own?.httpPort || port === own?.httpsPort || !(isTaken(port, 4) || isTaken(port, 6))) continue
-    throw new ProxyError('conflict', {
-      cause: `port ${port} is in use`,
-      remedy: `stop the program or container that has it (\`ss -tlnp sport = :${port}\`, \`skep ps\`), or choose another port with \`skep swarm update ${flag}\``,
-      takenPort: port,
-    })
+export function requireFreePorts(wanted: WantedPorts, own: ProxyPorts | undefined, holders?: PortHolders): void {
+  const ports = [wanted.httpPort, wanted.httpsPort].filter((port) => port !== own?.httpPort && port !== own?.httpsPort)
+  // Each claim is made, so that the holders of all are remembered.
+  const held = ports.flatMap((port) =>
+    claimsOfPort('tcp', port).flatMap((claim) => {
+      const holder = holders?.waitFor(claim)
+      return holder ? { port, holder } : []
+    }),
+  )
+  const first = held.find(({ holder }) => holder.state !== 'gone') ?? held[0]
+  if (first) {
+    const { port, holder } = first
+    const remedy = proxyPortRemedy(port, holder, { ...wanted, trustedProxies: [...(wanted.trustedProxies ?? [])] })
+    throw new ProxyError('conflict', { cause: `port ${port} ${describeHolding(holder)}`, remedy, takenPort: port })
   }
+  const port = ports.find((one) => isTaken(one, 4) || isTaken(one, 6))
+  if (port === undefined) return
+  throw new ProxyError('conflict', {
+    cause: `port ${port} is in use`,
+    remedy: `stop the program or container that has it (\`ss -tlnp sport = :${port}\`, \`skep ps\`), or choose another port with \`skep swarm update ${proxyPortFlag(port, wanted)}\``,
+    takenPort: port,
+  })
 }
 
 /** A port of the proxy on which nothing listens. */

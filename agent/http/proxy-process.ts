@@ -8,12 +8,13 @@ import { readBootRecord, writeBootRecord } from '#engine/kernel/boot-record.js'
 import { childrenOf, identify, isAlive, isStopped, sendSignal, type ProcessIdentity } from '#engine/kernel/process.js'
 import { spawnWithFds, type SpawnedProcess } from '#engine/kernel/spawn.js'
 import { isExecutable } from '#engine/runtime/programs.js'
+import type { PortHolders } from '#model/hosts/port-holder.js'
 import { readIfPresent } from '#sys/files.js'
 import { accessLogFile } from './access-log.js'
 import { masterSocket, readMasterState, reloadMaster, waitForStart, type Master } from './master-socket.js'
 import { mountProxyDirectory, removeProxyDirectory } from './proxy-directory.js'
 import { configArguments } from './proxy-files.js'
-import { requireFreePorts, type ProxyPorts } from './proxy-ports.js'
+import { requireFreePorts, type ProxyPorts, type WantedPorts } from './proxy-ports.js'
 import { findHaproxy } from './proxy-program.js'
 import { asProxyUser } from './proxy-user.js'
 
@@ -26,6 +27,8 @@ export interface ProxyProcessDeps {
   onProcess: (pid: number) => Promise<void>
   /** Runs `act` in the host's network namespace. */
   onHost: <T>(act: () => T) => T
+  /** Without it, the proxy takes any port that is free. */
+  holders?: PortHolders
   clock: Clock
 }
 
@@ -92,12 +95,12 @@ export class ProxyProcess {
   }
 
   /** Mounts the directory, so that files can be written. Throws with the remedy if HAProxy could not run. */
-  async prepare(ports: ProxyPorts): Promise<void> {
+  async prepare(ports: WantedPorts): Promise<void> {
     if (this.isStopping) await this.remove()
-    const { environment, onHost } = this.deps
-    if (this.isRunning) return onHost(() => requireFreePorts(ports, this.ports))
+    const { environment, onHost, holders } = this.deps
+    if (this.isRunning) return onHost(() => requireFreePorts(ports, this.ports, holders))
     await findHaproxy(environment)
-    onHost(() => requireFreePorts(ports, undefined))
+    onHost(() => requireFreePorts(ports, undefined, holders))
     mountProxyDirectory(this.directory)
   }
 

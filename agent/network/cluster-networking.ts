@@ -3,6 +3,7 @@ import { messageOf, unavailable } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { Sequencer } from '#base/sequencer.js'
 import { TimeSlice } from '#base/time-slice.js'
+import type { PortHolders } from '#model/hosts/port-holder.js'
 import { isPluginDriver, type Network } from '#model/network.js'
 import type { NetworkEndpoint } from '#model/networks/network-table.js'
 import type { NetworkController } from '#engine/network/controller.js'
@@ -34,6 +35,7 @@ export interface ClusterNetworkingDeps {
   announce?: () => void
   /** Without it, connections wake no service. */
   wake?: WakeService
+  holders?: PortHolders
 }
 
 /** How long to wait for the managers' tables of a network. They arrive with the task, or just after it. */
@@ -61,9 +63,9 @@ export class ClusterNetworking implements Disposable {
   private noIngress: string | undefined
 
   constructor(private readonly deps: ClusterNetworkingDeps) {
-    const { controller, log, tables, wake = () => Promise.resolve() } = deps
+    const { controller, log, tables, holders, wake = () => Promise.resolve() } = deps
     this.balancer = new VipBalancer(tables, () => controller.dataPath?.nodeId ?? '', log)
-    this.ingress = new IngressRouter(controller, tables, { clock: deps.clock, rng: controller.rng, log, wake })
+    this.ingress = new IngressRouter(controller, tables, { clock: deps.clock, rng: controller.rng, log, wake, holders })
     this.formerPrimaries = new FormerPrimaries({ tables, onHost: (act) => controller.kernel.run(act), proxyUid, log })
     this.httpDevice = new HttpDevice({ controller, tables, uid: proxyUid })
     this.repairs = new Repairs({

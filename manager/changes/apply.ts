@@ -37,7 +37,7 @@ export async function applyChanges(
   alsoWrite?: (tx: WriteTx) => void,
 ): Promise<ApplyResult> {
   checkServiceCount(request.services.length)
-  const deployment = await prepareDeployment(deps, request)
+  const deployment = await prepareDeployment(deps, request, actor)
   const planned = planId === undefined ? undefined : await planDeployment(deps, deployment, actor)
   if (planned && planId !== undefined) {
     if (planned.plan.errors.length > 0) return { changes: [], errors: planned.plan.errors }

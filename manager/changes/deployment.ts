@@ -1,10 +1,12 @@
 import { invalid } from '#base/errors.js'
+import type { Actor } from '#model/access/actor.js'
 import type { ChangeRequest } from '#model/stacks/change-plan.js'
 import type { ServiceId } from '#model/ids.js'
 import type { ServiceSpec } from '#model/service.js'
 import { checkStackName, stackLabel } from '#model/stacks/stack.js'
 import type { ChangeDeps } from '../control/deps.js'
 import { surveyVolumes, type VolumeSurvey } from '../control/empty-volumes.js'
+import { warnOfHeldPorts } from '../control/held-ports.js'
 import { withInheritedVolumes } from '../control/inherited-volumes.js'
 import { runSteps } from '../store/steps.js'
 import { planRollback } from './rollback.js'
@@ -15,10 +17,12 @@ export interface Deployment extends VolumeSurvey {
   request: ChangeRequest
   /** By name. */
   newServiceIds: ReadonlyMap<string, ServiceId>
+  /** By the names of the services. */
+  portWarnings: ReadonlyMap<string, string[]>
 }
 
 /** Throws `invalid` for a malformed request. */
-export async function prepareDeployment(deps: ChangeDeps, given: ChangeRequest): Promise<Deployment> {
+export async function prepareDeployment(deps: ChangeDeps, given: ChangeRequest, actor?: Actor): Promise<Deployment> {
   checkRequest(given)
   const { stack, rollbackTo } = given
   const view = deps.store.view()
@@ -41,10 +45,16 @@ export async function prepareDeployment(deps: ChangeDeps, given: ChangeRequest):
     const isRolledBack = request.rolledBackServices?.includes(spec.name)
     return old ? { id: old.id, spec: isRolledBack ? (old.previousSpec ?? spec) : spec } : []
   })
+  const isTakeover = Boolean(request.firstTasks?.length)
+  const [survey, portWarnings] = await Promise.all([
+    surveyVolumes(deps, [...created, ...updated], isTakeover),
+    warnOfHeldPorts(deps, request.services, actor, isTakeover ? stack : undefined),
+  ])
   return {
     request,
+    portWarnings,
     newServiceIds: new Map(created.map(({ id, spec }) => [spec.name, id])),
-    ...(await surveyVolumes(deps, [...created, ...updated], Boolean(request.firstTasks?.length))),
+    ...survey,
   }
 }
 

@@ -22,7 +22,7 @@ export async function planChanges(
   request: ChangeRequest,
   actor: Actor = unknownActor,
 ): Promise<ChangePlan> {
-  return (await planDeployment(deps, await prepareDeployment(deps, request), actor)).plan
+  return (await planDeployment(deps, await prepareDeployment(deps, request, actor), actor)).plan
 }
 
 /** The plan, with the state of the objects that it has started from. */

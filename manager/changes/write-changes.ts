@@ -260,7 +260,8 @@ class ChangeWriter {
   private recordService(action: AppliedChange['action'], { service, warnings }: Written, old?: Service): void {
     const { name } = service.spec
     const ofData = action === 'remove' ? undefined : this.deployment.remarks.get(name)
-    const said = [...warnings, ...(ofData?.warnings ?? []), ...(ofData?.notices ?? [])]
+    const ofPorts = this.deployment.portWarnings.get(name) ?? []
+    const said = [...warnings, ...ofPorts, ...(ofData?.warnings ?? []), ...(ofData?.notices ?? [])]
     this.record({ kind: 'service', name, id: service.id, action, warnings: said }, old?.spec)
   }
 

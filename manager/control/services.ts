@@ -8,6 +8,7 @@ import { listPrimaryPeers } from '../orchestrator/rules/primary-peers.js'
 import type { Task } from '#model/task.js'
 import type { ControlDeps } from './deps.js'
 import { surveyVolumes, type VolumeSurvey } from './empty-volumes.js'
+import { warnOfHeldPorts } from './held-ports.js'
 import { withInheritedVolumes } from './inherited-volumes.js'
 import { recordPresentVolumes } from './present-volumes.js'
 import { proceedWithoutMembers, withClusterWarnings } from '../activities/clusters/requests.js'
@@ -28,6 +29,10 @@ import type { ReadTx, WriteTx } from '../store/store.js'
 /** How often an update waits for other writes to the same service before it competes with them. */
 const settlingTriesMax = 20
 
+interface Survey extends VolumeSurvey {
+  portWarnings: string[]
+}
+
 /** The control API's methods for services. */
 export class ServiceControl {
   constructor(private readonly deps: ControlDeps) {}
@@ -44,7 +49,7 @@ export class ServiceControl {
     const { ids } = this.deps
     const [spec = given] = deployed.length > 0 ? await withInheritedVolumes(this.deps, [given]) : []
     const id = ids.objectId() as ServiceId
-    const survey = await surveyVolumes(this.deps, [{ id, spec }])
+    const survey = await this.survey(id, spec, actor)
     const file = fileOfDeployed(spec, deployed)
     const decide = (tx: WriteTx, origin: Origin): Written => {
       const created = createService(tx, id, spec, { ...origin, file })
@@ -65,7 +70,7 @@ export class ServiceControl {
   ): Promise<WrittenService> {
     const [spec = given] = deployed.length > 0 ? await withInheritedVolumes(this.deps, [given]) : []
     const { id, spec: present, previousSpec = spec } = this.get(ref)
-    const survey = await surveyVolumes(this.deps, [{ id, spec: rollback ? previousSpec : spec }])
+    const survey = await this.survey(id, rollback ? previousSpec : spec, actor)
     const file = fileOfDeployed(spec, deployed)
     const intent = rollback ? { rolledBackServices: [present.name] } : { isFromFile: file !== undefined }
     const before = this.deps.store.view()
@@ -121,6 +126,15 @@ export class ServiceControl {
     await runSteps(steps, clock, () => store.nextTurn())
     return counts
   }
+
+  /** Asks the nodes about the service's volumes and ports. */
+  private async survey(id: ServiceId, spec: ServiceSpec, actor: Actor): Promise<Survey> {
+    const [ofVolumes, ofPorts] = await Promise.all([
+      surveyVolumes(this.deps, [{ id, spec }]),
+      warnOfHeldPorts(this.deps, [spec], actor),
+    ])
+    return { ...ofVolumes, portWarnings: ofPorts.get(spec.name) ?? [] }
+  }
 }
 
 /** Finds a service of which the actor is about to start tasks, without a new spec. */
@@ -131,9 +145,9 @@ function resolveToRun(tx: WriteTx, actor: Actor, ref: string): Service {
   return service
 }
 
-function answerOf({ service, warnings: ofSpec }: Written, { remarks }: VolumeSurvey): WrittenService {
+function answerOf({ service, warnings: ofSpec }: Written, { remarks, portWarnings }: Survey): WrittenService {
   const { warnings: ofVolumes = [], notices = [] } = remarks.get(service.spec.name) ?? {}
-  const warnings = [...ofSpec, ...ofVolumes]
+  const warnings = [...ofSpec, ...portWarnings, ...ofVolumes]
   return { ...service, ...(warnings.length > 0 && { warnings }), ...(notices.length > 0 && { notices }) }
 }
 

@@ -171,6 +171,8 @@ function decide(
 
 const bootIdLengthMax = 64
 const problemLengthMax = 300
+/** It has commands, which must not be cut off. */
+const proxyProblemLengthMax = 1000
 /** The longest spelling of an IPv6 address with a prefix is shorter. */
 const subnetLengthMax = 64
 
@@ -223,10 +225,10 @@ function sanitizeDescription({
       proxyFault: {
         ...proxyFault,
         cause: proxyFault.cause.slice(0, problemLengthMax),
-        remedy: proxyFault.remedy.slice(0, problemLengthMax),
+        remedy: proxyFault.remedy.slice(0, proxyProblemLengthMax),
       },
     }),
-    ...(proxyProblem !== undefined && { proxyProblem: proxyProblem.slice(0, problemLengthMax) }),
+    ...(proxyProblem !== undefined && { proxyProblem: proxyProblem.slice(0, proxyProblemLengthMax) }),
   }
 }
 

@@ -1,5 +1,6 @@
 import { addressesOf, httpRoutesOf, secretsOf, type HttpRoute } from '#model/http/http-route.js'
 import type { HttpSettings } from '#model/http/http-settings.js'
+import { proxyPortFlag } from '#model/http/own-proxy.js'
 import { isPredefinedNetwork } from '#model/network.js'
 import { isJobMode, Protocol, type PortConfig, type Service } from '#model/service.js'
 import { mention } from '#model/access/mention.js'
@@ -31,7 +32,7 @@ const publishedProxyPort = listing(function* (spec, context) {
   if (port === undefined) return
   const routed = httpRoutesOf(spec.labels).length > 0 ? spec : otherRouteOwner(context, 'any', '', () => true)?.spec
   if (!routed) return
-  yield `port '${port}' is already in use by the proxy for the HTTP routes of ${mention.quotedService(routed.name)}: publish another port, or move the proxy with "skep swarm update ${flagOf(port, ports)} PORT"`
+  yield `port '${port}' is already in use by the proxy for the HTTP routes of ${mention.quotedService(routed.name)}: publish another port, or move the proxy with "skep swarm update ${proxyPortFlag(port, ports)} PORT"`
 })
 
 const unreachableTasks = listing(function* ({ name, labels, mode, task }, { tx }) {
@@ -83,7 +84,7 @@ const takenProxyPort = listing(function* (spec, context) {
   const found = publisherOf(tx, ports, context)
   if (!found) return
   const { service, port } = found
-  yield `HTTP routes need port '${port}', which is already in use by ${mention.quotedService(service.spec.name)}. Remove the port there, or move the proxy with "skep swarm update ${flagOf(port, ports)} PORT"`
+  yield `HTTP routes need port '${port}', which is already in use by ${mention.quotedService(service.spec.name)}. Remove the port there, or move the proxy with "skep swarm update ${proxyPortFlag(port, ports)} PORT"`
 })
 
 /** Whether the spec fits the swarm's HTTP routes. */
@@ -114,5 +115,3 @@ function proxyPortAmong(ports: readonly PortConfig[], { httpPort, httpsPort }: P
       protocol === Protocol.tcp && (publishedPort === httpPort || publishedPort === httpsPort),
   )?.publishedPort
 }
-
-const flagOf = (port: number, { httpPort }: ProxyPorts): string => (port === httpPort ? '--http-port' : '--https-port')

@@ -1,8 +1,9 @@
+import { asSentence } from '#base/sentence.js'
 import type { EngineApi } from '#client/engine.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { httpRoutesOf } from '#model/http/http-route.js'
 import { routeUrl } from '#model/http/http-settings.js'
-import type { HttpProxyProblem, HttpRouteStatus } from '#model/http/http-status.js'
+import type { HttpRouteStatus } from '#model/http/http-status.js'
 import { escapeInLines } from './terminal-text.js'
 
 /** The URL of each HTTP route of a service, with the port of the tasks. */
@@ -18,7 +19,7 @@ export async function loadRouteUrls(api: EngineApi, specs: readonly (ServiceSpec
 
 /**
  * The closing lines of a deployment: `Service web answers at https://app.example.com`. A route that does not answer yet,
- * or that the command has not waited for, gets "will answer".
+ * or that the command has not waited for, gets "will answer", unless a proxy has a problem that only the user can end.
  */
 export async function routeLines(
   api: EngineApi,
@@ -27,24 +28,27 @@ export async function routeLines(
 ): Promise<string> {
   const urlsOf = await loadRouteUrls(api, specs)
   const routes = specs.flatMap((spec) => urlsOf(spec).map(({ url }) => ({ name: spec.Name, url })))
-  const asks = !detach && routes.length > 0
+  if (routes.length === 0) return ''
   // The deployment itself is done, whether or not these answer.
-  const [statuses, problems] = asks
-    ? await Promise.all([api.http.list(), api.http.listProxyProblems()]).catch(() => [])
-    : []
+  const [statuses, [problem]] = await Promise.all([
+    detach ? [] : api.http.list().catch(() => []),
+    api.http.listProxyProblems({ ports: true }).catch(() => []),
+  ])
   const lines = routes.map(({ name, url }) => {
-    const status = statuses?.find(({ URL }) => URL === url)
-    const condition = status ? conditionOf(status, problems ?? []) : ''
+    const subject = name ? `Service ${name}` : 'The service'
+    if (problem) return `${subject} has the route ${url}, but the proxy on ${problem.NodeName} has a problem.\n`
+    const status = statuses.find(({ URL }) => URL === url)
+    const condition = status ? conditionOf(status) : ''
     const verb = condition === undefined ? 'answers' : 'will answer'
-    return `${name ? `Service ${name}` : 'The service'} ${verb} at ${url}${condition ?? ''}\n`
+    return `${subject} ${verb} at ${url}${condition ?? ''}\n`
   })
+  if (problem) lines.push(`${asSentence(problem.Error)}\n`)
   return escapeInLines(lines.join(''))
 }
 
 /** What has to happen before the route answers, as the end of a sentence. Undefined if it does. */
-function conditionOf(route: HttpRouteStatus, [problem]: readonly HttpProxyProblem[]): string | undefined {
+function conditionOf(route: HttpRouteStatus): string | undefined {
   if (route.Error) return ` once this is fixed: ${route.Error}`
-  if (problem) return ` once the proxy on ${problem.NodeName} works: ${problem.Error}`
   if (route.HealthyTasks === 0 && !route.Asleep) return ' once it has a healthy task'
   const own = route.Certificates.find(({ Name }) => Name === route.Name)
   const lacksCertificate = own?.State === 'expired' || (own?.State === 'pending' && own.Wildcard === undefined)

@@ -21,8 +21,9 @@ export class HttpRoutesClient {
     return this.client.json('GET', '/skep/v1/http/routes', { query: { tasks: false } })
   }
 
-  listProxyProblems(): Promise<HttpProxyProblem[]> {
-    return this.client.json('GET', '/skep/v1/http/proxy-problems')
+  /** With `ports`, the nodes are asked who has the proxy's ports, in case they have yet to report it. */
+  listProxyProblems(query: { ports?: true } = {}): Promise<HttpProxyProblem[]> {
+    return this.client.json('GET', '/skep/v1/http/proxy-problems', { query })
   }
 
   /** The root of the swarm's authority for private names. */

@@ -82,6 +82,7 @@ import { ManagerImages } from '#node/manager-images.js'
 import { KeptImages } from '#node/kept-images.js'
 import { LocalAgent } from '#node/local-agent.js'
 import { findNamedImage } from '#node/named-image.js'
+import { openPortKeeper } from '#node/ports/open-port-keeper.js'
 import { hostPorts } from '#node/beside-docker/docker-swarm.js'
 import { SwarmNode } from '#node/swarm-node.js'
 import { findVolumeDriver } from '#node/volume-drivers.js'
@@ -174,7 +175,18 @@ export async function startDaemon(
       ids,
       log: log.child({ part: 'volumes' }),
     })
-    const agent = scope.use(new LocalAgent({ parts, moments, config, clock, rng, log }))
+    const holders = scope.use(
+      await openPortKeeper({
+        parts,
+        execRoot,
+        findDockerRoot: () => docker.findDataRoot(),
+        isBeingReplaced: (containerId) => opened.takeovers?.findHold(containerId) !== undefined,
+        clock,
+        log: log.child({ part: 'network' }),
+      }),
+    )
+    const agent = scope.use(new LocalAgent({ parts, moments, holders, config, clock, rng, log }))
+    agent.answers.set(questions.portHolders, ({ claims, replacedProject }) => holders.listHeld(claims, replacedProject))
     const clusterEvents = new EventReader(clock)
     const users = new DaemonUsers({
       swarm: () => swarm,

@@ -33,6 +33,7 @@ import { Semaphore } from '#base/semaphore.js'
 import { Sequencer } from '#base/sequencer.js'
 import { newestContainerField } from '#model/containers/container-spec.js'
 import type { CsiRequest, CsiAnswer } from '#model/data/csi.js'
+import type { PortHolders } from '#model/hosts/port-holder.js'
 import type { Network } from '#model/network.js'
 import { describeDiskFault, type Node, type NodeDescription } from '#model/node.js'
 import { answerWaitMaxMs, Answers } from '#model/questions/question.js'
@@ -73,6 +74,7 @@ import { hostAddressesOf } from '#engine/network/host-addresses.js'
 interface LocalAgentDeps {
   parts: AgentHost
   moments: VolumeMoments
+  holders: PortHolders
   config: AgentSettings
   clock: Clock
   rng: Rng
@@ -156,6 +158,7 @@ export class LocalAgent implements AgentSide, Disposable {
     this.answers.set(questions.taskIdle, ({ taskId, ports }) => this.answerIdleness(taskId, ports))
     this.cluster = new ClusterNetworking({
       wake,
+      holders: deps.holders,
       controller: deps.parts.networks,
       tables: deps.parts.networkTables,
       clock: deps.clock,
@@ -170,6 +173,7 @@ export class LocalAgent implements AgentSide, Disposable {
     })
     this.proxy = new NodeProxy({
       wake,
+      holders: deps.holders,
       directory: proxyDirectoryOf(deps.config['exec-root']),
       tables: deps.parts.networkTables,
       environment: process.env,
@@ -183,6 +187,7 @@ export class LocalAgent implements AgentSide, Disposable {
     })
     this.challenges = new ChallengeServer({
       port: 53,
+      holders: deps.holders,
       listAddresses: listOuterAddresses,
       clock: deps.clock,
       log: deps.log.child({ part: 'http' }),

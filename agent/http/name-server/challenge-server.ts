@@ -1,7 +1,9 @@
 import { networkInterfaces } from 'node:os'
 import type { Clock, Timer } from '#base/clock.js'
+import { conflict } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { Sequencer } from '#base/sequencer.js'
+import { describeHolding, type PortHolders } from '#model/hosts/port-holder.js'
 import { dnsChallengeKeyPrefix, type DnsChallengeRow } from '#model/http/dns-challenge.js'
 import { answerQuery, zonesOf, type Zones } from './answers.js'
 import { listenForQueries, type ListenerDeps } from './listener.js'
@@ -11,6 +13,7 @@ export interface ChallengeServerDeps {
   port: number
   /** The addresses at which queries from outside can arrive. */
   listAddresses: () => string[]
+  holders?: PortHolders
   clock: Clock
   log: Logger
 }
@@ -70,12 +73,20 @@ export class ChallengeServer {
     for (const address of wanted) {
       if (listeners.get(address)) continue
       try {
+        this.requireUnheld(address)
         listeners.set(address, await listenForQueries({ ...deps, answer }, address))
       } catch (err) {
         if (!listeners.has(address)) deps.log.warn('cannot answer the DNS challenges of wildcards', { address, err })
         listeners.set(address, undefined)
       }
     }
+  }
+
+  private requireUnheld(address: string): void {
+    const { holders, port } = this.deps
+    const [udp, tcp] = (['udp', 'tcp'] as const).map((protocol) => holders?.waitFor({ protocol, address, port }))
+    const holder = udp ?? tcp
+    if (holder) throw conflict(`port ${port} ${describeHolding(holder)}`)
   }
 }
 

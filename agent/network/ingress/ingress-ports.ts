@@ -9,6 +9,7 @@ import { openSocket } from '#engine/kernel/socket.js'
 import type { HostKernel } from '#engine/network/host-kernel.js'
 import type { HeldPort } from '#engine/network/ports/port-allocator.js'
 import { ingressMark } from '#engine/network/firewall/ingress-marks.js'
+import type { PortHolders } from '#model/hosts/port-holder.js'
 import type { SleepState } from '#model/networks/network-table.js'
 import type { RefusedPort } from '../tables/cluster-tables.js'
 import { HeldRequests, type WakeService } from '../tables/held-requests.js'
@@ -27,6 +28,8 @@ export interface MeshPort extends IngressPort {
 export interface IngressPortsDeps {
   kernel: HostKernel
   wake: WakeService
+  /** Without it, any port that is free is taken. */
+  holders?: PortHolders | undefined
   clock: Clock
   rng: Rng
   log: Logger
@@ -121,6 +124,15 @@ export class IngressPorts {
     if (port.proxied || port.sleeper) taken.proxy ??= this.proxyOf(taken)
     for (const family of [4, 6] as const) {
       if (families.has(family)) continue
+      const claim = { protocol: port.protocol, address: anyAddress[family], port: port.port }
+      const holder = this.deps.holders?.waitFor(claim, { succeedsDocker: true })
+      if (holder) {
+        const cause = `address ${holder.state === 'present' ? 'already in use by' : 'kept for'} another program or container`
+        const reason = family === 6 ? `${cause} (only IPv6)` : cause
+        if (!refused.has(key))
+          refused.set(key, { port: `${port.port}/${port.protocol}`, serviceName: port.serviceName, reason, holder })
+        continue
+      }
       try {
         if (taken.proxy) taken.proxy.listen(this.openListener(taken, family))
         else taken.sockets.push(this.deps.kernel.holdPort(port.protocol, anyAddress[family], port.port))

@@ -1,3 +1,4 @@
+import type { PortHolder } from '#model/hosts/port-holder.js'
 import type { Trouble } from '#engine/network/repairs.js'
 import { isHttpNetwork } from '#model/http/http-network.js'
 import type { Network } from '#model/network.js'
@@ -51,6 +52,8 @@ export interface RefusedPort {
   port: string
   serviceName: string
   reason: string
+  /** Only admins may learn who it is, so the reason does not say. */
+  holder?: PortHolder
 }
 
 /** The port of a route, on which a serving task of this node does not listen. */

@@ -13,6 +13,8 @@ export interface HttpBackend {
   /** Needs no leader. */
   listRoutesWithoutTasks(): HttpRouteWithoutTasks[]
   listProxyProblems(): HttpProxyProblem[]
+  /** Also asks the nodes who has the proxy's ports, which they report only some time after the first route. */
+  foreseeProxyProblems(): Promise<HttpProxyProblem[]>
   /** The root of the swarm's authority. Throws `notFound` if the swarm never had a route. */
   readRoot(signal: AbortSignal): Promise<HttpRoot>
   /** The access log of this node's proxy. */

@@ -14,8 +14,10 @@ export function httpRoutes({ http, remote }: Pick<ApiDeps, 'http' | 'remote'>): 
     const routes = exchange.query.flag('tasks', true) ? await http.listRoutes() : http.listRoutesWithoutTasks()
     exchange.json(200, exchange.filter(routes, filterRoutes))
   }
-  const problems: Handler = async (exchange) =>
-    exchange.json(200, exchange.filter(http.listProxyProblems(), filterProxyProblems))
+  const problems: Handler = async (exchange) => {
+    const found = exchange.query.flag('ports', false) ? await http.foreseeProxyProblems() : http.listProxyProblems()
+    exchange.json(200, exchange.filter(found, filterProxyProblems))
+  }
   const root: Handler = async (exchange) => exchange.json(200, await http.readRoot(exchange.signal))
   const trace: Handler = async (exchange) => {
     const url = exchange.query.text('url')

@@ -10,6 +10,7 @@ import type { HttpRouteStatus } from '#model/http/http-status.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 import { extraDomainsIn } from '#pki/http-authority.js'
 import { resolveHostName } from '#sys/host-lookup.js'
+import { foreseeProxyProblems } from '../http/foreseen-problems.js'
 import { traceRoute } from '../http/route-trace.js'
 
 /** The leader creates the root a moment after the first route. */
@@ -43,6 +44,7 @@ export function httpBackend(
     listRoutesWithoutTasks: () => routeStatuses(view(), clock.nowMs()),
     readLog: (query) => proxy.readLog(query),
     listProxyProblems: () => proxyProblems(view()),
+    foreseeProxyProblems: () => foreseeProxyProblems({ askNode: swarm.control().askNode, clock }, view()),
     async readRoot(signal) {
       const services = findRoot() === undefined ? await swarm.control().listServices() : []
       if (services.some(({ spec }) => httpRoutesOf(spec.labels).length > 0))

@@ -1,6 +1,7 @@
 import { listSome } from '#base/list-some.js'
 import { asSentence } from '#base/sentence.js'
 import type { ClusterTables, Path } from '#agent/network/tables/cluster-tables.js'
+import { describeHolding, describeRelease, type PortHolder } from '#model/hosts/port-holder.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import { isEncrypted } from '#model/networks/encrypted-option.js'
 import { httpNetworkName } from '#model/http/http-network.js'
@@ -33,14 +34,23 @@ function portFindings(tables: ClusterTables): Finding[] {
   return tables
     .refusedPorts()
     .slice(0, namedMax)
-    .map(({ port, serviceName, reason }) => ({
+    .map(({ port, serviceName, reason, holder }) => ({
       ...findingWithCode(
         'port-taken',
         `Port ${port} cannot be published for ${mention.service(serviceName)}. ${asSentence(reason)}`,
       ),
-      Remedy: `Stop the program that "ss -tuanp sport = :${Number.parseInt(port, 10)}" shows on that host, or publish another port.`,
+      Remedy: portRemedy(port, holder),
       Key: port,
     }))
+}
+
+/** The holder is named here and not in the message, which also users who are no admins may read. */
+function portRemedy(port: string, holder: PortHolder | undefined): string {
+  if (!holder)
+    return `Stop the program that "ss -tuanp sport = :${Number.parseInt(port, 10)}" shows on that host, or publish another port.`
+  const next =
+    holder.state === 'gone' ? 'Wait until skep takes it' : `Publish another port, or ${describeRelease(holder)}`
+  return `The port ${describeHolding(holder)}. ${next}.`
 }
 
 function closedPortFindings(tables: ClusterTables): Finding[] {

@@ -64,7 +64,7 @@ export class DockerReader {
     return join(this.root, await this.findDataRoot(), 'volumes', name, '_data')
   }
 
-  private async findDataRoot(): Promise<string> {
+  async findDataRoot(): Promise<string> {
     const { root } = this
     const [dockerd] = this.isDockers(this.usualSocket) ? listDockerds(root) : []
     return dockerd ? readDataRoot(dockerd) : (await listDataRoots(root, readDockerRoot(this.deps.db)))[0]

@@ -25,6 +25,7 @@ import type {
   TracedPort,
   TraceRequest,
 } from '../networks/service-trace.js'
+import type { HeldClaim, PortClaim, PortHolder } from '../hosts/port-holder.js'
 import type { HostPort } from '../hosts/unreachable-host.js'
 import { json, type Form } from './question.js'
 
@@ -60,6 +61,18 @@ export const hostReport: Check<HostReport> = (value, path) => ({
   DataPathMtu: 0,
   Findings: [],
   ...reportFields(value, path),
+})
+
+export const portClaim = complete<PortClaim>({ protocol: oneOf('tcp', 'udp', 'sctp'), address: text, port: count })
+
+export const heldClaim = complete<HeldClaim>({
+  claim: portClaim,
+  holder: complete<PortHolder>({
+    kind: oneOf('container', 'docker-container', 'service', 'docker-service', 'unit', 'program'),
+    name: text,
+    state: oneOf('present', 'away', 'gone'),
+    hop: complete<PortHolder['hop']>({ from: texts, to: text }),
+  }),
 })
 
 export const traceRequest = complete<TraceRequest>({ service: text, network: maybe(text), container: maybe(text) })

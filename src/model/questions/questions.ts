@@ -1,4 +1,5 @@
 import { complete, count, flag, fraction, listOf, maybe, oneOf, orNull, text } from '../schema/json-check.js'
+import type { PortClaim } from '../hosts/port-holder.js'
 import type { DigestComparison, ImageQuery, TagReading } from '../images/followed-image.js'
 import type { KeepImageRequest } from '../images/pinned-image.js'
 import type { LoginCheck } from '../images/registry-login.js'
@@ -30,6 +31,19 @@ export const questions = {
   }),
   /** Whether another host answers the node at one of these ports. */
   probeHost: question({ kind: 'probe-host', body: json(host.hostPorts), answer: json(flag) }),
+  /** Which of these ports the node would leave to others. A stack is about to replace the project. */
+  portHolders: question({
+    kind: 'port-holders',
+    since: '0.5.0',
+    timeoutMs: 2_000,
+    body: json(
+      complete<{ claims: PortClaim[]; replacedProject?: string | undefined }>({
+        claims: listOf(host.portClaim),
+        replacedProject: maybe(text),
+      }),
+    ),
+    answer: json(listOf(host.heldClaim), 256 * 1024),
+  }),
   /** Has the node open a tunnel to the manager with this id. */
   tunnel: question({ kind: 'tunnel', body: plainText, answer: nothing }),
   /** Has the node connect to a manager, which relays a stream from another node. */

@@ -591,6 +591,7 @@ export function fakeDeps(): FakeDeps {
       listRoutes: async () => [],
       listRoutesWithoutTasks: () => [],
       listProxyProblems: () => [],
+      foreseeProxyProblems: async () => [],
       readRoot: noState,
       readLog: noState,
       trace: noState,

@@ -27,6 +27,11 @@ const released: Record<keyof typeof questions, [kind: string, body: string, answ
     `{"Service":{"ID":"s","Name":"web","EndpointMode":"vip"},"From":{"NodeID":"n","Hostname":"h","DataPathAddress":""},"Networks":[],"Ports":[{"Protocol":"tcp","PublishedPort":8,"TargetPort":80,"PublishMode":"ingress","Check":${check}}],"Problems":[]}`,
   ],
   probeHost: ['probe-host', '[{"host":"192.0.2.1","port":2377}]', 'false'],
+  portHolders: [
+    'port-holders',
+    '{"claims":[{"protocol":"tcp","address":"::","port":80}],"replacedProject":"blog"}',
+    '[{"claim":{"protocol":"tcp","address":"::","port":80},"holder":{"kind":"unit","name":"a.service","state":"away","hop":{"from":["127.0.0.1"],"to":"127.0.0.1"}}}]',
+  ],
   tunnel: ['tunnel', 'manager1', ''],
   peer: ['peer', '{"managerId":"m","ticket":"t"}', ''],
   taskIdle: ['task-idle', '{"taskId":"t","ports":[80]}', '3000'],

@@ -124,7 +124,8 @@ export class PortAllocator {
   }
 }
 
-function clash(a: string, b: string): boolean {
+/** Whether two sockets cannot have one port at these addresses. */
+export function clash(a: string, b: string): boolean {
   if (a.includes(':') !== b.includes(':')) return false
   return a === b || isWildcard(a) || isWildcard(b)
 }

@@ -4,6 +4,7 @@ import type { ContainerSummary } from '#model/engine-api/container.js'
 import type { Network } from '#model/engine-api/network.js'
 import { isRunning } from '#model/hosts/docker-contents.js'
 import { serviceNameLabel } from '#model/hosts/migration.js'
+import { isWebPort } from '#model/http/own-proxy.js'
 import { containersOf, type ProjectContainer } from '../../compose/observed.js'
 import type { StackFile } from '../load.js'
 import { nodeNetworks, ofStack } from '../names.js'
@@ -71,8 +72,6 @@ export function proxiesOf({ neighbours }: ReplacedProject): ContainerSummary[] {
       !Mounts.some(({ Source = '' }) => Source.endsWith('.sock')),
   )
 }
-
-const isWebPort = (port: number | undefined): boolean => port === 80 || port === 443
 
 function unlessRefused(thrown: unknown): undefined {
   if (kindOf(thrown) === 'forbidden' || kindOf(thrown) === 'notFound') return undefined

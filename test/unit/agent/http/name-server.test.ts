@@ -10,6 +10,7 @@ import { ChallengeServer } from '#agent/http/name-server/challenge-server.js'
 import { RateLimit } from '#agent/http/name-server/rate-limit.js'
 import { nullLogger } from '#base/log.js'
 import { LengthPrefixed, withLength } from '#engine/network/dns/tcp-frames.js'
+import type { PortClaim, PortHolder } from '#model/hosts/port-holder.js'
 import { dnsChallengeKeyPrefix, type DnsChallengeRow } from '#model/http/dns-challenge.js'
 import { eventually } from '#test/support/eventually.js'
 import { freePort } from '#test/support/free-port.js'
@@ -129,6 +130,21 @@ describe('the name server for challenges', () => {
     await once(other.close(), 'close')
     await clock.advance(10_000)
     assert.deepEqual(await eventually('it answers', () => lookUp(first)), row.texts)
+  })
+
+  it('leaves a free port to the container that has had it', async () => {
+    const away: PortHolder = { kind: 'container', name: 'dns', state: 'away', hop: { from: [], to: '' } }
+    const waitFor = ({ address }: PortClaim): PortHolder | undefined => (address === first ? away : undefined)
+    server = new ChallengeServer({
+      port,
+      listAddresses: () => [first, second],
+      holders: { waitFor },
+      clock,
+      log: nullLogger,
+    })
+    await serve()
+    assert.deepEqual(await lookUp(second), row.texts)
+    await assert.rejects(lookUp(first), { code: 'ECONNREFUSED' })
   })
 
   it('answers over TCP, and closes connections that are idle, too long or over the rate', async () => {

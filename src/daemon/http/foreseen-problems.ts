@@ -1,0 +1,21 @@
+import { askHolders, claimsOfProxy } from '#manager/control/held-ports.js'
+import { httpSettingsIn } from '#manager/http/rules/http-settings.js'
+import { proxyProblems } from '#manager/http/status.js'
+import type { ReadTx } from '#manager/store/store.js'
+import { describeHolding } from '#model/hosts/port-holder.js'
+import type { HttpProxyProblem } from '#model/http/http-status.js'
+import { proxyPortRemedy } from '#model/http/own-proxy.js'
+import { nodeName } from '#model/node.js'
+import type { AskDeps } from '#model/questions/question.js'
+
+/** The problems that the nodes have reported, and those that they will report because a port of the proxy is held. */
+export async function foreseeProxyProblems(deps: AskDeps, view: ReadTx): Promise<HttpProxyProblem[]> {
+  const settings = httpSettingsIn(view)
+  const problems = proxyProblems(view)
+  for (const { node, claim, holder } of await askHolders(deps, view, claimsOfProxy(settings))) {
+    if (problems.some(({ NodeID }) => NodeID === node.id)) continue
+    const error = `port ${claim.port} ${describeHolding(holder)}: ${proxyPortRemedy(claim.port, holder, settings)}`
+    problems.push({ NodeID: node.id, NodeName: nodeName(node), Error: error })
+  }
+  return problems
+}
