@@ -73,7 +73,8 @@ describe('builds beside tasks on the real kernel', function () {
 
   it('fails a build that needs the memory of a task, even if its shell ignores that', async () => {
     const task = await startTask(hold(75))
-    await eventually('the memory is taken', () => heldBy(task) >= 74)
+    // The limit comes from the statistics of the "host", which can lag behind the task's.
+    await eventually('the memory is taken', () => heldBy(task) >= 74 && heldBy('') >= 74)
     assert.deepEqual(await build(`${touch(20)} 2>/dev/null && cat /proc/self/oom_score_adj`), {
       exitCode: 0,
       output: '1000\n',
