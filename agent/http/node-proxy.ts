@@ -95,6 +95,12 @@ export class NodeProxy {
     return this.process.isRunning
   }
 
+  /** The ports of the HAProxy that runs, which are not the wanted ones if those are taken. */
+  get openPorts(): number[] {
+    const { ports, isRunning } = this.process
+    return ports && isRunning ? [ports.httpPort, ports.httpsPort] : []
+  }
+
   /** Undefined unless the tables have routes, without which no open request can be assigned to its service. */
   get requests(): RequestMeter | undefined {
     return this.reader && this.ensureMeter()

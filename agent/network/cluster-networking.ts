@@ -83,6 +83,7 @@ export class ClusterNetworking implements Disposable {
       return paths.blocked.filter(({ nodeId }) => tables.peers.has(nodeId) && !tables.lost.has(nodeId))
     }
     tables.troubles = () => this.listTroubles()
+    tables.openPorts = () => this.ingress.openPorts
     tables.refusedPorts = () => this.ingress.refusedPorts
     controller.watch(this.balancer)
     controller.watch(this.ingress)

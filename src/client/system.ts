@@ -1,8 +1,10 @@
+import { errorCodeOf, StatusError } from '#base/errors.js'
 import type { AuditLine, AuditQuery } from '#model/access/audit-json.js'
 import type { DoctorReport } from '#model/monitoring/doctor-report.js'
 import type { ContainerSummary } from '#model/engine-api/container.js'
 import type { AuthConfig, BuildCache, ImageSummary } from '#model/engine-api/image.js'
 import type { EventMessage, SystemInfo, SystemVersion } from '#model/engine-api/system.js'
+import { openPortsSince, type OpenPortsReport } from '#model/monitoring/open-ports.js'
 import type { ProblemsJson } from '#model/monitoring/problem-json.js'
 import type { Volume } from '#model/engine-api/volume.js'
 import type { Duplex } from 'node:stream'
@@ -55,6 +57,19 @@ export class SystemClient {
   /** Not in Docker's API: looks for faults of the host and, on a manager, of all others. */
   doctor(signal?: AbortSignal): Promise<DoctorReport> {
     return this.client.json('GET', '/skep/v1/doctor', signal && { signal })
+  }
+
+  /** Not in Docker's API: the ports that are open on the host and, on a manager, on all others. */
+  async openPorts(signal?: AbortSignal): Promise<OpenPortsReport> {
+    try {
+      return await this.client.json('GET', '/skep/v1/open-ports', signal && { signal })
+    } catch (thrown) {
+      if (errorCodeOf(thrown) !== 'no-route') throw thrown
+      throw new StatusError(
+        'unsupported',
+        `this daemon cannot list open ports: upgrade it to ${openPortsSince} or later`,
+      )
+    }
   }
 
   /** Not in Docker's API: the problems that the leader keeps, and the restarts of services. Needs a manager. */

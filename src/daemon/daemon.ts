@@ -60,6 +60,8 @@ import { DaemonMetrics } from './metrics/daemon-metrics.js'
 import { parseMetricsAddress, serveMetrics } from './metrics/server.js'
 import { DockerReader } from './migration/docker-reader.js'
 import { NodeMigration } from './migration/node-migration.js'
+import { listHostPorts } from './open-ports/host-ports.js'
+import { reportOpenPorts } from './open-ports/swarm-ports.js'
 import { findInheritedPath, Takeovers } from './projects/takeovers.js'
 import { WriterGuard } from './projects/writer-guard.js'
 import { reload } from './reload.js'
@@ -382,6 +384,8 @@ export async function startDaemon(
       questions.buildLog,
       ({ id, offset }) => swarm.membership?.manager?.buildLogs.read(id, offset) ?? null,
     )
+    const portDeps = { config, parts, agent, swarm }
+    agent.answers.set(questions.openPorts, () => listHostPorts(portDeps))
     agent.answers.set(questions.clock, () => clock.nowMs())
     const authorization = new AuthorizationPlugins({ plugins: parts.plugins, clock, log })
     parts.managedPlugins.onDisabled((name) => authorization.remove(name))
@@ -446,6 +450,7 @@ export async function startDaemon(
         engineId: id,
         clock,
         doctor,
+        listOpenPorts: async (signal) => reportOpenPorts(await listHostPorts(portDeps), { swarm, clock }, signal),
         areSchedulesHeld: () => schedules.areHeld(),
         authorization,
         metrics: () => metrics.read(),

@@ -90,7 +90,7 @@ export function acceptsConnection(clock: Clock, netns: string, address: string, 
 }
 
 /** The kernel prints an address as words of 32 bits in the host's byte order. */
-function decodeAddress(hex: string): string {
+export function decodeAddress(hex: string): string {
   const bytes = Buffer.concat((hex.match(/.{8}/g) ?? []).map((word) => nativeU32(parseInt(word, 16))))
   const isMapped = bytes.toString('hex').startsWith('00000000000000000000ffff')
   return formatAddress(isMapped ? bytes.subarray(12) : bytes)

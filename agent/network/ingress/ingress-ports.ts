@@ -10,6 +10,7 @@ import type { HostKernel } from '#engine/network/host-kernel.js'
 import type { HeldPort } from '#engine/network/ports/port-allocator.js'
 import { ingressMark } from '#engine/network/firewall/ingress-marks.js'
 import type { PortHolders } from '#model/hosts/port-holder.js'
+import type { OpenPort } from '#model/monitoring/open-ports.js'
 import type { SleepState } from '#model/networks/network-table.js'
 import type { RefusedPort } from '../tables/cluster-tables.js'
 import { HeldRequests, type WakeService } from '../tables/held-requests.js'
@@ -18,6 +19,7 @@ import { TcpProxy } from '#engine/network/ports/tcp-proxy.js'
 
 /** A published port of the ingress network, and how to serve it. */
 export interface MeshPort extends IngressPort {
+  serviceId: string
   serviceName: string
   /** Whether connections go through the daemon, which adds a PROXY protocol header. */
   proxied: boolean
@@ -93,6 +95,21 @@ export class IngressPorts {
     this.refused = refused
     this.setSleepers(wanted.values())
     return ours
+  }
+
+  /** The ports that this node has, for `doctor --ports`. */
+  get open(): OpenPort[] {
+    return [...this.taken.values()].flatMap(({ port, families, proxy }) =>
+      [...families].map((family) => ({
+        Address: anyAddress[family],
+        Port: port.port,
+        Protocol: port.protocol,
+        Kind: 'ingress' as const,
+        Name: port.serviceName,
+        ServiceID: port.serviceId,
+        ...(!proxy && !port.backends.some(({ address }) => familyOf(address) === family) && { HasNoTask: true }),
+      })),
+    )
   }
 
   /** Releases all ports. Connections through the daemon end only with `now`. */

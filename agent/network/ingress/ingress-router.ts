@@ -6,6 +6,7 @@ import type { NetworkController } from '#engine/network/controller.js'
 import type { SandboxWatcher } from '#engine/network/sandbox-watchers.js'
 import { gatewayEndpoint } from '#engine/network/endpoint.js'
 import type { Endpoint } from '#engine/network/endpoint.js'
+import type { OpenPort } from '#model/monitoring/open-ports.js'
 import { backendsOf } from '../vip/backends.js'
 import { ReturnRoutes } from './return-routes.js'
 import type { DatagramPort } from './return-routes.js'
@@ -136,6 +137,10 @@ export class IngressRouter implements SandboxWatcher, Disposable {
   applyAll(): Promise<void> {
     this.returnRoutes.update()
     return this.reconcileIf(() => true)
+  }
+
+  get openPorts(): OpenPort[] {
+    return this.held.open
   }
 
   get refusedPorts(): RefusedPort[] {
@@ -278,6 +283,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
         ports.set(`${protocol}/${publishedPort}`, {
           protocol,
           port: publishedPort,
+          serviceId,
           serviceName: name,
           backends,
           proxied: protocol === 'tcp' && proxyProtocolPorts.includes(publishedPort),

@@ -1,5 +1,6 @@
 import type { PortHolder } from '#model/hosts/port-holder.js'
 import type { Trouble } from '#engine/network/repairs.js'
+import type { OpenPort } from '#model/monitoring/open-ports.js'
 import { isHttpNetwork } from '#model/http/http-network.js'
 import type { Network } from '#model/network.js'
 import type { HttpRow, NetworkEndpoint, NetworkPeer, NetworkService } from '#model/networks/network-table.js'
@@ -81,7 +82,8 @@ export class ClusterTables {
   nodeCount = 0
   /** The parts of the tables that this node could not apply. Set by the code that updates the kernel. */
   troubles: () => readonly Trouble[] = () => []
-  /** These two are set like `troubles`. */
+  /** These three are set like `troubles`. */
+  openPorts: () => readonly OpenPort[] = () => []
   closedPorts: () => readonly ClosedPort[] = () => []
   refusedPorts: () => readonly RefusedPort[] = () => []
   /** Set like `troubles`. Returns what the last probes have found, and starts the next ones. */

@@ -1,5 +1,6 @@
 import type { DoctorReport } from '#model/monitoring/doctor-report.js'
 import type { SystemInfo, SystemVersion } from '#model/engine-api/system.js'
+import type { OpenPortsReport } from '#model/monitoring/open-ports.js'
 import type { ProblemsJson } from '#model/monitoring/problem-json.js'
 import type { RegistryAccess } from '../registry-auth.js'
 
@@ -13,6 +14,8 @@ export interface SystemBackend {
   metrics(): Promise<{ contentType: string; text: string }>
   /** Looks for faults of this host and, on a manager, of all others. `seesService` selects the routes whose names it looks up. */
   examine(signal: AbortSignal, seesService: (id: string) => boolean): Promise<DoctorReport>
+  /** The ports that are open on this host and, on a manager, on all others. */
+  listOpenPorts(signal: AbortSignal): Promise<OpenPortsReport>
   /** The swarm's problems, from this manager's copy of the store. Throws Docker's error on other hosts. */
   listProblems(): ProblemsJson
   /** The total size of all image layers, each counted once. */

@@ -1,6 +1,7 @@
 import { messageOf } from '#base/errors.js'
 import type { SwarmInfo } from '#model/engine-api/swarm.js'
 import type { SystemInfo } from '#model/engine-api/system.js'
+import { filterOpenPorts } from '../access/filters/open-ports.js'
 import { filterProblems, filterReport } from '../access/filters/problems.js'
 import { filterHostInfo, filterSwarm } from '../access/filters/system.js'
 import type { ApiDeps } from '../backends.js'
@@ -25,6 +26,7 @@ export function systemRoutes(
     { method: 'POST', path: '/auth', handle: handlers.auth },
     // Not in Docker's API.
     { method: 'GET', path: '/skep/v1/doctor', handle: handlers.doctor },
+    { method: 'GET', path: '/skep/v1/open-ports', handle: handlers.openPorts },
     { method: 'GET', path: '/skep/v1/problems', handle: handlers.problems },
   ]
 }
@@ -93,10 +95,13 @@ function systemHandlers({ system, swarm }: Pick<ApiDeps, 'system' | 'swarm'>) {
     exchange.json(200, exchange.filter(report, filterReport))
   }
 
+  const openPorts: Handler = async (exchange) =>
+    exchange.json(200, exchange.filter(await system.listOpenPorts(exchange.signal), filterOpenPorts))
+
   const problems: Handler = async (exchange) =>
     exchange.json(200, exchange.filter(system.listProblems(), filterProblems))
 
-  return { ping, pong, version, info, auth, metrics, doctor, problems }
+  return { ping, pong, version, info, auth, metrics, doctor, openPorts, problems }
 }
 
 /** The `Swarm` header of a ping: the state, and the role of an active node. */

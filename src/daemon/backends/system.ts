@@ -34,6 +34,7 @@ export interface SystemDeps {
   engineId: string
   clock: Clock
   doctor: Doctor
+  listOpenPorts: SystemBackend['listOpenPorts']
   areSchedulesHeld: () => boolean
   authorization: AuthorizationPlugins
   metrics: () => Promise<MetricsText>
@@ -59,6 +60,7 @@ export function systemBackend(deps: SystemDeps): SystemBackend {
     version: async () => systemVersion(deps.tools, deps.config['min-api-version'] ?? apiVersionMin),
     metrics: deps.metrics,
     examine: (signal, seesService) => deps.doctor.examineAll(signal, seesService),
+    listOpenPorts: deps.listOpenPorts,
     listProblems: () => deps.doctor.listProblems(),
     layersBytes: async () => layersBytes(deps.parts),
     authenticate: async (auth, signal) => {

@@ -16,6 +16,7 @@ import {
   type Check,
 } from '../schema/json-check.js'
 import { pinnedImage, type ImageBuild, type NamedImage } from '../images/pinned-image.js'
+import type { HostOpenPorts, OpenPort } from '../monitoring/open-ports.js'
 import type { SubjectJson } from '../monitoring/problem-json.js'
 import type {
   ServiceTrace,
@@ -73,6 +74,26 @@ export const heldClaim = complete<HeldClaim>({
     state: oneOf('present', 'away', 'gone'),
     hop: complete<PortHolder['hop']>({ from: texts, to: text }),
   }),
+})
+
+export const hostOpenPorts = complete<HostOpenPorts>({
+  Hostname: text,
+  NodeID: text,
+  Addresses: texts,
+  Ports: listOf(
+    complete<OpenPort>({
+      Address: text,
+      Port: count,
+      Protocol: text,
+      Kind: anyWord(),
+      Name: text,
+      ServiceID: maybe(text),
+      Allow: maybe(texts),
+      Credential: maybe(text),
+      HasNoTask: maybe(flag),
+    }),
+  ),
+  Unknown: maybe(text),
 })
 
 export const traceRequest = complete<TraceRequest>({ service: text, network: maybe(text), container: maybe(text) })

@@ -3,6 +3,7 @@ import type { PortClaim } from '../hosts/port-holder.js'
 import type { DigestComparison, ImageQuery, TagReading } from '../images/followed-image.js'
 import type { KeepImageRequest } from '../images/pinned-image.js'
 import type { LoginCheck } from '../images/registry-login.js'
+import { openPortsSince } from '../monitoring/open-ports.js'
 import { buildLogsSince, type BuildLogPart } from '../stacks/source-build.js'
 import type { VolumeRemoval } from '../stacks/stack.js'
 import { maintenanceSince, type MaintenanceState } from '../stacks/stack-maintenance.js'
@@ -24,6 +25,13 @@ export const questions = {
   /** The node's time. */
   clock: question({ kind: 'clock', body: nothing, answer: json(fraction) }),
   doctor: question({ kind: 'doctor', body: nothing, answer: json(host.hostReport, 256 * 1024) }),
+  openPorts: question({
+    kind: 'open-ports',
+    since: openPortsSince,
+    timeoutMs: 20_000,
+    body: nothing,
+    answer: json(host.hostOpenPorts, 1024 * 1024),
+  }),
   trace: question({
     kind: 'trace',
     body: json(host.traceRequest),

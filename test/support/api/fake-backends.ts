@@ -23,6 +23,7 @@ import { Queue } from '#base/queue.js'
 import { listenOnUnixSocket } from '#engine/kernel/unix-listener.js'
 import { BuildCommandError } from '#model/builds/dockerfile-error.js'
 import type { DoctorReport } from '#model/monitoring/doctor-report.js'
+import type { OpenPortsReport } from '#model/monitoring/open-ports.js'
 import type { ProblemsJson } from '#model/monitoring/problem-json.js'
 import type { BuildMessage } from '#model/engine-api/build.js'
 import type { AuthConfig, ImageInspect } from '#model/engine-api/image.js'
@@ -436,6 +437,11 @@ export class FakeSwarm implements SwarmBackend {
 export class FakeSystem implements SystemBackend {
   report: DoctorReport = { Hosts: [], Between: [] }
   problems: ProblemsJson = { Problems: [], Restarts: [] }
+  openPorts: OpenPortsReport = { Hosts: [], Notes: [] }
+
+  async listOpenPorts() {
+    return this.openPorts
+  }
 
   listProblems() {
     return this.problems

@@ -21,6 +21,11 @@ const released: Record<keyof typeof questions, [kind: string, body: string, answ
     '',
     '{"Hostname":"h","NodeID":"n","DataPathMtu":1500,"Findings":[{"Check":"disk","Level":"ok","Message":"m"}]}',
   ],
+  openPorts: [
+    'open-ports',
+    '',
+    '{"Hostname":"h","NodeID":"n","Addresses":["192.0.2.1"],"Ports":[{"Address":"::","Port":80,"Protocol":"tcp","Kind":"ingress","Name":"web","ServiceID":"s","Allow":["fd00::/8"],"Credential":"c","HasNoTask":true}],"Unknown":"u"}',
+  ],
   trace: [
     'trace',
     '{"service":"web","container":"c"}',

@@ -27,7 +27,7 @@ export async function topContainer(
   return selectProcesses(await listProcesses(args, pids), new Set(pids))
 }
 
-function processesOf(context: EngineContext, container: Container): number[] {
+export function processesOf(context: EngineContext, container: Container): number[] {
   const { cgroups } = context
   if (!cgroups.mode.isForbidden) return cgroups.processes(cgroupPath(context, container))
   const { process } = container.record.state

@@ -10,6 +10,7 @@ import { decodeFailure } from '#model/monitoring/failure-json.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { escapeInLines } from '../../terminal-text.js'
+import { openPortsText } from './open-ports.js'
 
 export const doctor = verb({
   name: 'doctor',
@@ -17,12 +18,22 @@ export const doctor = verb({
   summary: 'Find problems with hosts, networking and services',
   details:
     'Checks the host of the daemon, even if the daemon is not running. On a manager, also checks every node, the tasks and updates of every service, and the proxies, DNS names and certificates of HTTP routes. Exits with 1 if there is a problem. Warnings do not change the exit code.',
-  flags: { format: flag.string('Format the output: "text" or "json"', { default: 'text' }) },
+  flags: {
+    format: flag.string('Format the output: "text" or "json"', { default: 'text' }),
+    ports: flag.bool('List the open ports of every node instead, and exit with 1 if those of a node are unknown'),
+  },
   async run({ context, flags }) {
     if (flags.format !== 'text' && flags.format !== 'json')
       throw invalid(`invalid format "${flags.format}": use text or json`)
+    const print = <T>(report: T, asText: (report: T) => string): void =>
+      void context.stdout.write(flags.format === 'json' ? `${JSON.stringify(report, undefined, 4)}\n` : asText(report))
+    if (flags.ports) {
+      const ports = await context.api.system.openPorts(context.signal)
+      print(ports, openPortsText)
+      return ports.Hosts.some(({ Unknown }) => Unknown !== undefined) ? 1 : 0
+    }
     const report = await examine(context)
-    context.stdout.write(flags.format === 'json' ? `${JSON.stringify(report, undefined, 4)}\n` : doctorText(report))
+    print(report, doctorText)
     return findingsOf(report).some(({ Level: level }) => level === 'problem') ? 1 : 0
   },
 })
