@@ -2,6 +2,7 @@ import { rfc3339 } from '#base/clock.js'
 import type { HttpLogEntry } from '#model/http/http-log.js'
 import { openRetries } from './proxy-attempts.js'
 import { routeField } from './proxy-maps.js'
+import { maintenanceMark } from './proxy-pages.js'
 
 /**
  * The end in milliseconds, `ROUTE,SERVICE`, `TASKS,OPEN_RETRIES` (see proxy-attempts.ts), status, milliseconds in all
@@ -26,6 +27,8 @@ export interface LoggedRequest {
   taskId: string
   /** The tasks of the earlier attempts. */
   failedTaskIds: readonly string[]
+  /** Whether the maintenance page has kept the request from the tasks. */
+  isMaintenance: boolean
   status: number
   latencyMs: number
   durationMs: number
@@ -53,6 +56,7 @@ export function parseRequest(text: string, offset: number): LoggedRequest | unde
     target: fields[2] ?? '',
     taskId,
     failedTaskIds: lastOffset === 0 ? noTasks : tasks.split('+').slice(0, -1).filter(isTask),
+    isMaintenance: tasks === maintenanceMark,
     status: hasClientLeft || termination === 'CC' ? clientLeftStatus : status,
     latencyMs: Math.max(0, durationMs - Math.max(0, bodyMs)),
     durationMs,
@@ -95,6 +99,7 @@ export function completeEntry(request: LoggedRequest, line: string): HttpLogEntr
     TaskID: request.taskId,
     ...(request.failedTaskIds.length > 0 && { FailedTaskIDs: [...request.failedTaskIds] }),
     Termination: request.termination,
+    ...(request.isMaintenance && { Maintenance: true as const }),
   }
 }
 

@@ -6,10 +6,11 @@ import { idSource } from '#base/id.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import { Sequencer } from '#base/sequencer.js'
-import type { ClusterTables } from '#agent/network/tables/cluster-tables.js'
+import { httpPartKey, type ClusterTables } from '#agent/network/tables/cluster-tables.js'
 import { Repairs, type Part } from '#engine/network/repairs.js'
 import type { HttpLogPage, HttpLogQuery } from '#model/http/http-log.js'
 import type { ProxyFault } from '#model/node.js'
+import type { MaintenanceState } from '#model/stacks/stack-maintenance.js'
 import { AccessLog } from './access-log.js'
 import { ProxyConfigurator } from './proxy-configurator.js'
 import { ProxyError } from './proxy-error.js'
@@ -101,6 +102,15 @@ export class NodeProxy {
     return ports && isRunning ? [ports.httpPort, ports.httpsPort] : []
   }
 
+  /** Whether new requests follow this state of a stack's maintenance. Without routes, all do. */
+  serves({ stack, digest }: MaintenanceState): boolean {
+    const { isComplete, http } = this.deps.tables
+    if (isComplete && !http) return digest === ''
+    return (
+      this.applied !== undefined && this.process.isRunning && (this.applied.stacks?.get(stack)?.digest ?? '') === digest
+    )
+  }
+
   /** Undefined unless the tables have routes, without which no open request can be assigned to its service. */
   get requests(): RequestMeter | undefined {
     return this.reader && this.ensureMeter()
@@ -182,9 +192,13 @@ export class NodeProxy {
     const { isComplete, http: table } = this.deps.tables
     if (isComplete && table) {
       this.reader ??= new ProxyStateReader(nodeId, () => this.deps.onHost(listAddresses))
-      await this.serve(this.reader.read(table))
+      await this.serve(this.reader.read(table, this.isUnplugged))
     } else if (isComplete || !this.ports) await this.stop()
     else await this.ensureRunning(this.ports)
+  }
+
+  private get isUnplugged(): boolean {
+    return this.deps.tables.httpTroubles.some(({ key }) => key === httpPartKey)
   }
 
   private async serve(state: ProxyState): Promise<void> {
@@ -288,6 +302,7 @@ export class NodeProxy {
     process.limitOutput()
     if (failure ? this.deps.clock.monotonicMs() >= failure.retryAtMs : process.isStopping) await this.attempt()
     else if (!failure && this.ports && !process.isRunning) this.fail(process.describeEnd())
+    else if (this.applied && Boolean(this.applied.isUnplugged) !== this.isUnplugged) await this.attempt()
     this.report(this.updateProblem)
     if (this.ports) this.ensureMeter().readLog()
   }

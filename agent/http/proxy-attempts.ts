@@ -2,6 +2,7 @@ import { idleTimeoutDefaultMs } from '#model/http/http-route.js'
 import { relayServers, relaySocket } from './proxy-backends.js'
 import { mapFiles } from './proxy-maps.js'
 import { noAnswerRules, withUploadFilter } from './proxy-no-answer.js'
+import { noTaskPageRules, type PageFiles } from './proxy-pages.js'
 import { probeRules, probeScript, probeSection } from './proxy-probes.js'
 import { page, section } from './proxy-syntax.js'
 
@@ -64,7 +65,7 @@ const isUnserved = (status: number): string => `{ var(txn.unserved) -m int ${sta
 const isRelayed = `{ srv_id le ${relayServers.length} }`
 
 /** The settings of all backends with tasks. They come last, because most requests leave the rules early to save CPU. */
-export const attemptSettings = [
+export const attemptSettings = (pages: PageFiles): string[] => [
   'balance roundrobin',
   'retries 1',
   'option redispatch 1',
@@ -82,6 +83,7 @@ export const attemptSettings = [
   `http-request set-var(txn.tasks) ${slot},concat(:,txn.turn),${lookUp} if { sc2_http_req_cnt,sub(1),mod(txn.turn),set-var(txn.turn) -m found }`,
   `http-request allow if ${hasTask} !${isTroubled}`,
   'http-request lua.choose',
+  ...noTaskPageRules(pages, isUnserved(503)),
   ...([503, 504] as const).map((status) => `http-request return ${page(status)} if ${isUnserved(status)}`),
   `http-response allow unless ${isRelayed}`,
   `http-response set-var(txn.later) res.fhdr(${tasksHeader})`,

@@ -9,9 +9,11 @@ import {
   relaySections,
 } from './proxy-attempts.js'
 import { frontend, type FrontendInput } from './proxy-frontend.js'
+import { healthScript, healthScriptFile } from './proxy-health.js'
 import { loginScript, loginScriptFile, withLoginSections } from './proxy-logins.js'
 import { idOf } from './proxy-maps.js'
 import { noAnswerLoadLines, noAnswerScripts } from './proxy-no-answer.js'
+import { pageSection, type PageFiles } from './proxy-pages.js'
 import { wakeScript, wakeScriptFile } from './proxy-sleep.js'
 import { page, section } from './proxy-syntax.js'
 
@@ -24,6 +26,7 @@ export const scripts: Record<string, string> = {
   [attemptScriptFile]: attemptScript,
   [wakeScriptFile]: wakeScript,
   [loginScriptFile]: loginScript,
+  [healthScriptFile]: healthScript,
   ...noAnswerScripts,
 }
 
@@ -36,6 +39,7 @@ export interface MainConfigInput extends FrontendInput {
   clientTimeoutMs: number
   /** The slots whose backends compress. Their own files say so, but a change has to cause a reload. */
   compressingSlots: readonly number[]
+  pages: PageFiles
 }
 
 export interface MainConfig {
@@ -70,6 +74,7 @@ export function renderMainConfig(input: MainConfigInput): MainConfig {
       `lua-load-per-thread ${attemptScriptFile}`,
       `lua-load-per-thread ${wakeScriptFile}`,
       `lua-load-per-thread ${loginScriptFile}`,
+      `lua-load-per-thread ${healthScriptFile}`,
       ...noAnswerLoadLines,
     ]),
     section('defaults proxy', commonSettings(input.clientTimeoutMs)),
@@ -81,12 +86,13 @@ export function renderMainConfig(input: MainConfigInput): MainConfig {
         `server current unix@run/handover-${scheme}.sock send-proxy-v2`,
       ]),
     ),
+    pageSection(input.pages),
     ...relaySections(),
-    section('defaults kept', [...backendSettings(), ...attemptSettings, 'http-reuse always']),
+    section('defaults kept', [...backendSettings(), ...attemptSettings(input.pages), 'http-reuse always']),
     section('defaults fresh', [
       ...backendSettings(),
       ...freshAttemptRules,
-      ...attemptSettings,
+      ...attemptSettings(input.pages),
       'http-reuse never',
       'option http-server-close',
     ]),
@@ -98,12 +104,13 @@ export function renderMainConfig(input: MainConfigInput): MainConfig {
 
 /**
  * The headers of a message share one buffer with those that the proxy adds, and with HAProxy's index of them. HAProxy copies
- * the whole buffer for each request that it may repeat, so spare room costs CPU.
+ * the whole buffer for each request that it may repeat, so spare room costs CPU. A user's page has to fit too.
  */
-function bufferSettings({ settings, headerNames }: MainConfigInput): string[] {
+function bufferSettings({ settings, headerNames, pages }: MainConfigInput): string[] {
   const indexBytes = 1024
   const addedBytes = 1024 + (headerNames.length > 0 ? headersLengthMax + indexBytes : 0)
-  const bytes = (settings.headerBytesMax ?? headerBytesDefault) + indexBytes + addedBytes
+  const pageBytes = [...pages.values()].map(({ length }) => length)
+  const bytes = Math.max(settings.headerBytesMax ?? headerBytesDefault, ...pageBytes) + indexBytes + addedBytes
   return [`tune.bufsize ${bytes}`, `tune.maxrewrite ${addedBytes}`]
 }
 

@@ -70,7 +70,7 @@ export class ProxyConfigurator {
     const { worker, rejection } = this
     if (worker?.mainId === plan.main.id && plan.routing.slotsNeeded <= worker.slotCount) {
       this.files.writeMain(plan.main.text)
-      this.files.writeLastGood(plan.main.text)
+      this.files.writeLastGood(plan)
       if (await this.updateWorker(plan)) return
     } else if (
       rejection?.mainId === plan.main.id &&
@@ -146,7 +146,7 @@ export class ProxyConfigurator {
       throw thrown
     }
     this.rejection = undefined
-    this.files.writeLastGood(plan.main.text)
+    this.files.writeLastGood(plan)
   }
 
   /** Returns whether the alerts name a certificate. HAProxy's OpenSSL refuses some that Node.js takes, such as weak keys. */

@@ -12,6 +12,7 @@ import {
 import { scripts } from './proxy-config.js'
 import { mapFiles, mapNames } from './proxy-maps.js'
 import { noAnswerLines } from './proxy-no-answer.js'
+import { pageDirectory, pageFile } from './proxy-pages.js'
 import type { ProxyPlan } from './proxy-plan.js'
 
 const mainFile = 'haproxy.cfg'
@@ -34,9 +35,9 @@ export class ProxyFiles {
   constructor(private readonly directory: string) {}
 
   /** Writes all files that have changed, except the main file. */
-  writeData({ routing, servers, maps, certificates }: ProxyPlan, slotCount: number): void {
+  writeData({ routing, servers, maps, pages, certificates }: ProxyPlan, slotCount: number): void {
     if (this.slotCount === undefined)
-      for (const name of [backendDirectory, certificateDirectory]) this.makeDirectory(name)
+      for (const name of [backendDirectory, certificateDirectory, pageDirectory]) this.makeDirectory(name)
     for (let slot = 0; slot < slotCount; slot++) {
       const ofSlot = servers.get(slot) ?? noServers
       this.update(`${backendDirectory}/${slot}.cfg`, ofSlot, () =>
@@ -46,6 +47,7 @@ export class ProxyFiles {
     if (slotCount !== this.slotCount) this.prune(backendDirectory, (name) => Number.parseInt(name, 10) < slotCount)
     this.slotCount = slotCount
     for (const [file, script] of Object.entries(scripts)) this.update(file, script, () => script)
+    for (const [id, page] of pages.files) this.update(pageFile(id), id, () => page)
     this.update(openRetriesFile, '', () => '')
     for (const name of mapNames) {
       const entries = maps[name]
@@ -58,9 +60,12 @@ export class ProxyFiles {
     this.update(mainFile, text, () => text)
   }
 
-  /** Records a main file that HAProxy has loaded. */
-  writeLastGood(text: string): void {
+  /** Records a main file that HAProxy has loaded. Until then, the one before it needs its pages. */
+  writeLastGood({ main: { text }, pages }: ProxyPlan): void {
+    if (this.sources.get(lastGoodFile) === text) return
     this.update(lastGoodFile, text, () => text)
+    const paths = new Set([...pages.files.keys()].map(pageFile))
+    this.prune(pageDirectory, (name) => paths.has(`${pageDirectory}/${name}`))
   }
 
   restoreLastGood(): void {
@@ -88,7 +93,7 @@ export class ProxyFiles {
     this.prune(certificateDirectory, (name) => files.has(`${certificateDirectory}/${name}`))
   }
 
-  private update(path: string, source: unknown, render: () => string): void {
+  private update(path: string, source: unknown, render: () => string | Uint8Array): void {
     if (this.sources.get(path) === source) return
     const temporary = join(this.directory, path.replace(/[^/]+$/, '.new'))
     writeFileSync(temporary, render(), { mode: 0o640 })

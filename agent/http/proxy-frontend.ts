@@ -4,15 +4,16 @@ import { certificateListFile } from './proxy-certificates.js'
 import { challengeRules, type ChallengeInput } from './proxy-challenge.js'
 import { clientAddressOf, clientOf, connectionLines, forwardingRules } from './proxy-forwarding.js'
 import { responseHeaderRules } from './proxy-headers.js'
+import { healthRules } from './proxy-health.js'
 import { accessRules, stripAuthRules } from './proxy-logins.js'
 import { mapFiles, routeField, routeFlags } from './proxy-maps.js'
+import { maintenanceRules, pageBackendRule } from './proxy-pages.js'
 import { redirectRules } from './proxy-redirects.js'
 import { wakeRules } from './proxy-sleep.js'
 import type { ProxySettings } from './proxy-state.js'
 import { hasFlag, page, section } from './proxy-syntax.js'
 import type { UserLists } from './proxy-users.js'
 
-const healthPath = '/.well-known/skep/health'
 const stickyCookie = 'skep_task'
 
 export interface FrontendInput extends ChallengeInput {
@@ -48,6 +49,7 @@ export function frontend(input: FrontendInput): string {
     `set-var(txn.hsts) ${routeField('hstsSeconds')} if https ${hasFlag('hsts')}`,
     ...redirectRules(settings),
     ...accessRules(input.users, clientAddressOf(settings)),
+    ...maintenanceRules(),
     ...wakeRules(),
     ...stripAuthRules,
     ...optionRules(),
@@ -81,23 +83,13 @@ export function frontend(input: FrontendInput): string {
     '.endif',
     `http-response add-header set-cookie "${stickyCookie}=%[${answeringTask}]; Path=%[var(txn.cookie_path)]; HttpOnly; SameSite=Lax" if { var(txn.cookie_path) -m found } !{ ${answeringTask},strcmp(txn.task) eq 0 }`,
     ...responseHeaderRules(input.headerNames).map((rule) => `http-after-response ${rule}`),
+    pageBackendRule,
     `use_backend %[${routeField('readingBackend')}] if routed ${isRepeatable}`,
     ...otherBackendRules(`use_backend %[${routeField('otherBackend')}] if routed`),
     'use_backend handover-https if tls',
     'default_backend handover-http',
   ])
 }
-
-const asksForHealth = `{ var(txn.path) -m str ${healthPath} }`
-const healthAnswer = (status: number, text: string): string =>
-  `return status ${status} content-type text/plain string "${text}\\n" hdr cache-control no-store if ${asksForHealth}`
-
-/** Load balancers ask under any name, and so often that their checks would fill the log. */
-const healthRules = [
-  `set-log-level silent if ${asksForHealth}`,
-  `${healthAnswer(503, 'drained')} { str(drained),map_str(${mapFiles.node}) -m found }`,
-  healthAnswer(200, 'ok'),
-]
 
 const wildcardOfHost = `var(txn.host),regsub("^[^.]+","*")`
 const lookUpRoute = `concat(,txn.path,/),map_beg(${mapFiles.routes})`

@@ -73,7 +73,7 @@ function checkingRules(users: UserLists): string[] {
 export function accessRules(users: UserLists, client: string): string[] {
   const allows = hasFlag('allows')
   return [
-    `set-var(txn.digits) '${client},hex,regsub("^(?:0{20}FFFF)?(.{8})$","v4-\\1"),regsub("^(.{32})$","v6-\\1")' if ${hasFlag('allows', 'authenticates')}`,
+    `set-var(txn.digits) '${client},hex,regsub("^(?:0{20}FFFF)?(.{8})$","v4-\\1"),regsub("^(.{32})$","v6-\\1")' if ${hasFlag('allows', 'authenticates', 'maintenance')}`,
     `return ${page(403)} if ${allows} !{ ${routeField('allowedId')},concat(:,txn.digits),map_beg(${mapFiles.allowed}) -m found }`,
     `set-var(txn.users) ${routeField('usersId')} if ${hasFlag('authenticates')}`,
     // Browsers send no password with a preflight. The task must not take an unchecked one for a login.

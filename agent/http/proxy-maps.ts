@@ -16,13 +16,15 @@ export const mapFiles = {
   ordered: 'ordered.map',
   /** The IDs of the services whose requests wait for the daemon's answer. */
   sleepers: 'sleepers.map',
+  /** The ID of the user's page, by the slot. */
+  pages: 'pages.map',
   /** The tasks of each slot, in the order in which they get requests. */
   turns: 'turns.map',
   /** `name/path/` to the fields of the route. The longest prefix wins. */
   routes: 'routes.map',
   /** The backends whose requests wait for a server, with the end of the wait. */
   held: 'held.map',
-  /** It has the key `drained` while this node is drained. */
+  /** What the health path needs to know about this node. */
   node: 'node.map',
   /** The slot of each pool, kept in HAProxy for the next start of the daemon. */
   slots: 'slots.map',
@@ -31,7 +33,7 @@ export const mapFiles = {
 export type MapName = keyof typeof mapFiles
 export const mapNames = Object.keys(mapFiles) as MapName[]
 export type ProxyMaps = Record<MapName, ReadonlyMap<string, string>>
-export type RouteMaps = Omit<ProxyMaps, 'node' | 'held' | 'turns' | 'ordered' | 'sleepers'>
+export type RouteMaps = Omit<ProxyMaps, 'node' | 'held' | 'turns' | 'ordered' | 'sleepers' | 'pages'>
 
 /** The fields of an entry of the map of routes, separated by `|`. */
 const routeFields = [
@@ -48,6 +50,8 @@ const routeFields = [
   'serviceId',
   'redirectsTo',
   'headers',
+  'retryAfterSeconds',
+  'passingId',
 ] as const
 
 type RouteField = (typeof routeFields)[number]
@@ -72,10 +76,11 @@ export const routeFlags = {
   authenticates: 'u',
   ownTimeout: 't',
   maySleep: 'z',
+  maintenance: 'm',
 } as const
 
 /** A name for any text that is safe in the configuration. */
-export const idOf = (text: string): string => digestOf(text).slice(7, 31)
+export const idOf = (text: string | Uint8Array): string => digestOf(text).slice(7, 31)
 
 /** Whether the texts of the route are safe in a map and a command. The parser of labels lets no others through. */
 export function isSafeRoute({ serviceId, route }: ProxyRoute): boolean {
@@ -131,14 +136,16 @@ function entriesOf(served: ProxyRoute, pool: Pool): RouteEntries {
     entry: routeEntry(served, pool, name !== route.name),
     guardedRank: isGuarded && name === route.name ? String(rankOf(route)) : undefined,
   }))
-  const id = allowedIdOf(route)
-  const allowed = route.allowedSubnets.flatMap(leadingDigits).map((digits) => `${id}:${digits}`)
+  const allowed = [route, served.maintenance].flatMap((list) => {
+    const id = allowedIdOf(list)
+    return list?.allowedSubnets.flatMap(leadingDigits).map((digits) => `${id}:${digits}`) ?? []
+  })
   const entries = { slot: pool.slot, names, allowed }
   knownEntries.set(served, entries)
   return entries
 }
 
-function routeEntry({ serviceId, route, maySleep }: ProxyRoute, pool: Pool, redirects: boolean): string {
+function routeEntry({ serviceId, route, maySleep, maintenance }: ProxyRoute, pool: Pool, redirects: boolean): string {
   const target = route.redirectsTo ?? (redirects ? route.name : undefined)
   const flags = [
     route.https === 'redirect' && routeFlags.httpsOnly,
@@ -156,6 +163,7 @@ function routeEntry({ serviceId, route, maySleep }: ProxyRoute, pool: Pool, redi
     route.basicAuthSecret !== undefined && routeFlags.authenticates,
     route.idleTimeoutMs !== idleTimeoutDefaultMs && routeFlags.ownTimeout,
     maySleep && routeFlags.maySleep,
+    maintenance && routeFlags.maintenance,
   ]
   const [kept, fresh] = backendNames(pool.slot)
   const fields: Record<RouteField, string | number> = {
@@ -173,6 +181,8 @@ function routeEntry({ serviceId, route, maySleep }: ProxyRoute, pool: Pool, redi
     serviceId,
     redirectsTo: target === undefined ? '-' : hostOf(target),
     headers: route.responseHeaders?.map(encodeHeader).join('') ?? '-',
+    retryAfterSeconds: maintenance?.retryAfterSeconds ?? '-',
+    passingId: allowedIdOf(maintenance),
   }
   return routeFields.map((name) => fields[name]).join('|')
 }
@@ -186,8 +196,8 @@ const encodeHeader = ({ name, value }: ResponseHeader): string =>
 /** Of two routes that match a request, the one with the higher rank serves it: an exact name, then the longer path. */
 const rankOf = ({ name, path }: HttpRoute): number => (name.startsWith('*') ? 0 : 1000) + path.length
 
-const allowedIdOf = ({ allowedSubnets }: HttpRoute): string =>
-  allowedSubnets.length === 0 ? '-' : idOf(allowedSubnets.join())
+const allowedIdOf = (list: Pick<HttpRoute, 'allowedSubnets'> | undefined): string =>
+  list?.allowedSubnets.length ? idOf(list.allowedSubnets.join()) : '-'
 
 /**
  * The hexadecimal prefixes that the subnet's addresses begin with: 10.0.0.0/7 gives `v4-0A` and `v4-0B`. HAProxy's own

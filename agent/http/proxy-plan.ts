@@ -3,8 +3,10 @@ import { assignPools, serversOf, type Pool, type Servers } from './proxy-backend
 import { buildCertificateFiles, defaultCertificateFile, type CertificateFiles } from './proxy-certificates.js'
 import { orderedEntries } from './proxy-challenge.js'
 import { renderMainConfig, type MainConfig } from './proxy-config.js'
+import { nodeEntries } from './proxy-health.js'
 import { planHolds, type Holds } from './proxy-hold.js'
 import { buildMaps, isSafeRoute, type ProxyMaps, type RouteMaps } from './proxy-maps.js'
+import { planPages, type Pages } from './proxy-pages.js'
 import { sleeperEntries } from './proxy-sleep.js'
 import type { ProxyState } from './proxy-state.js'
 import { turnEntries } from './proxy-turns.js'
@@ -19,6 +21,7 @@ export interface ProxyPlan {
   servers: ReadonlyMap<number, Servers>
   holds: Holds
   maps: ProxyMaps
+  pages: Pages
   certificates: { files: CertificateFiles; problems: string[] }
   users: ReturnType<typeof buildUserLists>
 }
@@ -52,6 +55,7 @@ export function planProxy(state: ProxyState, context: PlanContext, previous?: Pr
   const unchanged = (...parts: (keyof ProxyState)[]): ProxyPlan | undefined =>
     parts.every((part) => previous?.state[part] === state[part]) ? previous : undefined
   const routing = unchanged('routes')?.routing ?? planRouting(state, context)
+  const pages = unchanged('routes', 'pages')?.pages ?? planPages(state, routing.pools)
   const users = unchanged('users')?.users ?? buildUserLists(state.users)
   const certificates =
     unchanged('certificates', 'defaultCertificate')?.certificates ??
@@ -76,19 +80,20 @@ export function planProxy(state: ProxyState, context: PlanContext, previous?: Pr
     clientTimeoutMs: routing.clientTimeoutMs,
     headerNames: routing.headerNames,
     compressingSlots: routing.compressingSlots,
+    pages: pages.files,
   })
   const holds = planHolds({ pools: routing.pools, servers }, state.tasks, context, previous)
-  const node = unchanged('isDrained')?.maps.node ?? new Map(state.isDrained ? [['drained', '1']] : [])
   const ordered = unchanged('orderedNames')?.maps.ordered ?? orderedEntries(state)
   const maps = {
     ...routing.maps,
-    node,
+    node: nodeEntries(state, previous?.maps.node),
+    pages: pages.entries,
     ordered,
     held: holds.entries,
     turns: turnEntries(servers, previous),
     sleepers: sleeperEntries(state, previous?.maps.sleepers),
   }
-  return { state, main, routing, servers, holds, maps, certificates, users }
+  return { state, main, routing, servers, holds, maps, pages, certificates, users }
 }
 
 function planRouting(state: ProxyState, { slots, occupiedSlots }: PlanContext): Routing {

@@ -16,7 +16,7 @@ export const probeRules = [
   '.endif',
 ]
 
-const probeSocket = 'unix@run/probe.sock'
+export const probeSocket = 'unix@run/probe.sock'
 
 /** It connects to the address in the PROXY header. A socket of Lua would try four times, with pauses. */
 export const probeSection =

@@ -1,5 +1,6 @@
 import { heldForMs } from '#model/services/sleep.js'
 import { mapFiles, routeField, routeFlags } from './proxy-maps.js'
+import { ownPageRules } from './proxy-pages.js'
 import type { ProxyState } from './proxy-state.js'
 
 export const wakeScriptFile = 'wake.lua'
@@ -40,6 +41,7 @@ export function wakeRules(): string[] {
   return [
     `set-var(txn.sleeper) ${routeField('serviceId')} if { var(txn.flags) -m sub ${routeFlags.maySleep} }`,
     `lua.wake if { var(txn.sleeper),map_str(${mapFiles.sleepers}) -m found }`,
+    ...ownPageRules(`{ var(txn.wake) -m str ${Object.keys(refusals).join(' ')} }`),
     ...Object.entries(refusals).map(
       ([outcome, text]) =>
         `return status 503 content-type text/plain string "503: ${text}\\n" hdr cache-control no-store hdr retry-after 30 if { var(txn.wake) -m str ${outcome} }`,

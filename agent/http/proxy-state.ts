@@ -1,5 +1,6 @@
 import type { HttpRoute } from '#model/http/http-route.js'
 import type { OwnPorts, SleepState } from '#model/networks/network-table.js'
+import type { MaintenanceRules } from '#model/stacks/stack-maintenance.js'
 
 /**
  * Everything that a node's proxy serves. No part of it is changed in place. A list or map that is the same object as in
@@ -9,12 +10,20 @@ export interface ProxyState {
   settings: ProxySettings
   /** Whether the health path tells load balancers to avoid this node. */
   isDrained?: boolean
+  /** Whether the host lacks its device on the proxies' network, and so reaches no task. */
+  isUnplugged?: boolean
+  /** If there are any, the health path fails while none of them answers. */
+  witnesses?: readonly HealthWitness[]
   /** Of two routes with one name and path, the earlier one is served. */
   routes: readonly ProxyRoute[]
   /** By the ID of the service. */
   tasks: ReadonlyMap<string, readonly ProxyTask[]>
   /** The services that may sleep and have no serving task, by ID. Their requests wait for the daemon's answer. */
   sleepers?: ReadonlyMap<string, SleepState>
+  /** The users' maintenance pages, by the ID of the service. They also answer while it has no task. */
+  pages?: ReadonlyMap<string, Uint8Array>
+  /** The digests of the stacks' rows from which pages and rules of maintenance were read, by the stack's name. */
+  stacks?: ReadonlyMap<string, { digest: string }>
   /** Of two certificates with one name, the earlier one is served. */
   certificates: readonly ProxyCertificate[]
   /** For clients that send no name or an unknown one. Without it their handshake fails. */
@@ -41,6 +50,14 @@ export interface ProxyRoute {
   serviceId: string
   route: HttpRoute
   maySleep?: boolean
+  /** Present while the route is behind the maintenance page. */
+  maintenance?: MaintenanceRules
+}
+
+/** A task on another node, with a port on which it listens. */
+export interface HealthWitness {
+  address: string
+  port: number
 }
 
 export interface ProxyTask {

@@ -82,7 +82,8 @@ export class RequestMeter {
       if (text === '') break
       for (let offset = 0; offset < text.length; offset = text.indexOf('\n', offset) + 1 || text.length) {
         const request = parseRequest(text, offset)
-        if (request && request.target !== '-') this.count(request, this.position + offset >= this.backlogEnd)
+        if (request && request.target !== '-' && !request.isMaintenance)
+          this.count(request, this.position + offset >= this.backlogEnd)
       }
       this.position += text.length
     }

@@ -9,6 +9,8 @@ import {
   type SleepState,
 } from '#model/networks/network-table.js'
 import { preferReachable, type ClusterNetwork } from '#agent/network/tables/cluster-tables.js'
+import { chooseWitnesses } from './health-witnesses.js'
+import { pagesOf, readStackPages, stackPageOf, type StackPages } from './maintenance-reader.js'
 import type { ProxyRoute, ProxySettings, ProxyState, ProxyTask } from './proxy-state.js'
 import { SecretRowReader } from './secret-row-reader.js'
 import { withCanaryWeights } from './task-weights.js'
@@ -28,6 +30,7 @@ interface ServiceTasks {
 export class ProxyStateReader {
   private last: { table: ClusterNetwork; version: number; lost: string; state: ProxyState } | undefined
   private services = new Map<string, ServiceTasks>()
+  private stacks: StackPages = new Map()
   private readonly secrets = new SecretRowReader()
 
   constructor(
@@ -35,17 +38,25 @@ export class ProxyStateReader {
     private readonly listHostAddresses: () => readonly string[],
   ) {}
 
-  read(table: ClusterNetwork): ProxyState {
+  read(table: ClusterNetwork, isUnplugged = false): ProxyState {
     const { last } = this
     const lost = [...table.lost].join()
-    if (last?.table === table && last.version === table.version && last.lost === lost) return last.state
-    const routes = last && this.hasSameRoutes(table) ? last.state.routes : routesOf(table)
+    const isSame = last?.table === table && last.version === table.version && last.lost === lost
+    if (isSame && Boolean(last.state.isUnplugged) === isUnplugged) return last.state
+    const stacks = readStackPages(table.httpRows, this.stacks)
+    const same = stacks === this.stacks && this.hasSameRoutes(table) ? last?.state : undefined
+    this.stacks = stacks
+    const routes = same?.routes ?? routesOf(table, stacks)
     if (last?.lost !== lost) this.services.clear()
     this.services = new Map([...table.services].map(([id, service]) => [id, this.readTasks(table, service)]))
     const state: ProxyState = {
       settings: JSON.parse(must(table.httpRows.get(httpSettingsKey), 'settings come with routes')) as ProxySettings,
       ...(table.httpRows.has(drainedRowKey(this.nodeId)) && { isDrained: true }),
+      ...(isUnplugged && { isUnplugged }),
+      witnesses: chooseWitnesses(table, routes, this.nodeId),
       routes,
+      pages: same?.pages ?? pagesOf(table.services.values(), stacks),
+      stacks,
       tasks: new Map([...this.services].map(([id, { tasks }]) => [id, tasks])),
       sleepers: this.readSleepers(),
       ...this.secrets.read(table.httpRows, routes, this.listHostAddresses),
@@ -56,9 +67,9 @@ export class ProxyStateReader {
 
   private hasSameRoutes({ services }: ClusterNetwork): boolean {
     if (services.size !== this.services.size) return false
-    for (const [id, { http, sleep }] of services) {
+    for (const [id, { http, sleep, stack }] of services) {
       const known = this.services.get(id)?.service
-      if (known?.http?.label !== http?.label || !known?.sleep !== !sleep) return false
+      if (known?.http?.label !== http?.label || !known?.sleep !== !sleep || known?.stack !== stack) return false
     }
     return true
   }
@@ -93,11 +104,14 @@ export class ProxyStateReader {
 }
 
 /** The routes of older services come first. */
-function routesOf({ services }: ClusterNetwork): ProxyRoute[] {
+function routesOf({ services }: ClusterNetwork, stacks: StackPages): ProxyRoute[] {
   const ageOf = ({ http }: NetworkService): number => http?.createdAtMs ?? 0
   return [...services.values()]
     .sort((a, b) => ageOf(a) - ageOf(b) || (a.serviceId < b.serviceId ? -1 : 1))
-    .flatMap(routesOfService)
+    .flatMap((service) => {
+      const maintenance = stackPageOf(stacks, service)?.rules
+      return maintenance ? routesOfService(service).map((one) => ({ ...one, maintenance })) : routesOfService(service)
+    })
 }
 
 const knownRoutes = new WeakMap<NetworkService, ProxyRoute[]>()

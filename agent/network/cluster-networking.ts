@@ -20,7 +20,7 @@ import { listPaths } from './probed-paths.js'
 import { VipBalancer } from './vip/vip-balancer.js'
 import { macOfNode } from '#engine/network/drivers/overlay/data-path.js'
 import type { Reachable } from '#engine/network/drivers/overlay/forwarding.js'
-import type { ClusterTables, TableRow, Touched } from './tables/cluster-tables.js'
+import { httpPartKey, type ClusterTables, type TableRow, type Touched } from './tables/cluster-tables.js'
 import type { WakeService } from './tables/held-requests.js'
 import { Repairs, type Part, type Trouble } from '#engine/network/repairs.js'
 import { isNodeLocal, nodeLocalSpec, storedNetwork } from './tables/stored-network.js'
@@ -42,7 +42,6 @@ export interface ClusterNetworkingDeps {
 const tableWaitMs = 10_000
 /** How long to wait for a removed network's tasks to end. Most tasks take less. */
 const nameWaitMs = 60_000
-const httpPartKey = 'network of the HTTP proxy'
 const refusedPortsKey = 'refused ports'
 
 /**

@@ -7,6 +7,7 @@ import { Dependencies } from '#agent/dependencies.js'
 import { ContainerExecutor } from '#agent/executor/container-executor.js'
 import { TemporaryError } from '#agent/executor/controller.js'
 import { ChallengeServer, listOuterAddresses } from '#agent/http/name-server/challenge-server.js'
+import { answerMaintenance } from '#agent/http/maintenance-answer.js'
 import { NodeProxy } from '#agent/http/node-proxy.js'
 import { proxyDirectoryOf } from '#agent/http/proxy-directory.js'
 import { KeptLogs } from '#agent/logs/kept-logs.js'
@@ -185,6 +186,7 @@ export class LocalAgent implements AgentSide, Disposable {
       rng: deps.rng,
       log: deps.log.child({ part: 'http' }),
     })
+    this.answers.set(questions.maintenance, (state) => answerMaintenance(this.proxy, state, deps.clock))
     this.challenges = new ChallengeServer({
       port: 53,
       holders: deps.holders,

@@ -73,6 +73,9 @@ export interface Path {
   isOpen(): Promise<boolean>
 }
 
+/** The key of the trouble of a host that lacks its device on the network of the HTTP proxies. */
+export const httpPartKey = 'network of the HTTP proxy'
+
 /** The tables that the managers sent to this node, in memory. */
 export class ClusterTables {
   readonly networks = new Map<string, ClusterNetwork>()

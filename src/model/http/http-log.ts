@@ -22,6 +22,8 @@ export interface HttpLogEntry {
   FailedTaskIDs?: string[]
   /** The first two letters of HAProxy's "session state at disconnection": `--` for a normal end. */
   Termination: string
+  /** Present if the maintenance page has answered. The metrics do not count such a request. */
+  Maintenance?: true
 }
 
 export interface HttpLogQuery {

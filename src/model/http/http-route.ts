@@ -175,6 +175,9 @@ export function secretsOf({ basicAuthSecret, certificateSecret }: HttpRoute): st
 /** Where authorities fetch the tokens of HTTP-01 challenges (RFC 8555, section 8.3). */
 export const challengePath = '/.well-known/acme-challenge'
 
+/** Where every proxy answers for itself, under any name. */
+export const healthPath = '/.well-known/skep/health'
+
 export const isChallengeRoute = ({ path }: HttpRoute): boolean => `${path}/`.startsWith(`${challengePath}/`)
 
 export const isWildcardName = (name: string): boolean => name.startsWith('*.')

@@ -41,6 +41,7 @@ const released: Record<keyof typeof questions, [kind: string, body: string, answ
   peer: ['peer', '{"managerId":"m","ticket":"t"}', ''],
   taskIdle: ['task-idle', '{"taskId":"t","ports":[80]}', '3000'],
   buildLog: ['build-log', '{"id":"b","offset":0}', '{"output":"a\\n","offset":2,"message":""}'],
+  maintenance: ['maintenance', `{"stack":"shop","digest":"${id}"}`, '"served"'],
   namedImage: [
     'named-image',
     'web:1',

@@ -61,8 +61,9 @@ function select(ref: string, routes: readonly HttpRouteStatus[]): Pick<HttpLogQu
   throw invalid(`"${ref}" is neither a service with a route nor a route's name: "skep http ls" lists them`)
 }
 
-/** HAProxy does not say which of the two causes it was. */
-function explainRefusal({ Termination, Method, Status }: NodeLogEntry): string[] {
+function explainRefusal({ Termination, Method, Status, Maintenance }: NodeLogEntry): string[] {
+  if (Maintenance) return ['(maintenance page)']
+  // HAProxy does not say which of the two causes it was.
   const causes = 'is malformed, or its headers exceed --http-max-header-size'
   if (Termination === 'PR' && Method === '<BADREQ>') return [`(the request ${causes})`]
   return Termination === 'PH' && Status === 502 ? [`(the response ${causes})`] : []
