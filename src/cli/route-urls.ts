@@ -49,6 +49,7 @@ export async function routeLines(
 /** What has to happen before the route answers, as the end of a sentence. Undefined if it does. */
 function conditionOf(route: HttpRouteStatus): string | undefined {
   if (route.Error) return ` once this is fixed: ${route.Error}`
+  if (route.Maintenance) return ' once its maintenance has ended'
   if (route.HealthyTasks === 0 && !route.Asleep) return ' once it has a healthy task'
   const own = route.Certificates.find(({ Name }) => Name === route.Name)
   const lacksCertificate = own?.State === 'expired' || (own?.State === 'pending' && own.Wildcard === undefined)

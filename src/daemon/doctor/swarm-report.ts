@@ -11,6 +11,7 @@ import { problemKindOf, type ProblemCode } from '#model/monitoring/problem-codes
 import { findingOf } from '#model/monitoring/problem-json.js'
 import { isAsleep } from '#model/services/sleep.js'
 import { ok } from './finding.js'
+import { maintenanceFindings } from './maintenance-findings.js'
 
 const routeChecks = new Set(['proxy', 'route', 'certificate', 'name'])
 /** These faults keep clients from services whose tasks run. */
@@ -61,7 +62,11 @@ export function swarmReport(
   return {
     Hosts,
     Between: [...passedBetween(tx, Hosts, between), ...between],
-    Services: isTrafficBroken ? services : [...passedOfServices(tx, services, faults), ...services],
+    Services: [
+      ...(isTrafficBroken ? [] : passedOfServices(tx, services, faults)),
+      ...maintenanceFindings(tx),
+      ...services,
+    ],
   }
 }
 

@@ -37,7 +37,8 @@ export function timelineEntryOf({ Type, Action, Actor, timeNano = 0 }: EventMess
   const category = categoryOf(event)
   if (category === 'routine') return undefined
   const [label, text] = describe(event)
-  const kind = Action === 'deploy' ? 'stack' : Action === 'certificate' ? 'route' : (subject ?? event.table)
+  const isOfStack = Action === 'deploy' || Action === 'maintenance'
+  const kind = isOfStack ? 'stack' : Action === 'certificate' ? 'route' : (subject ?? event.table)
   return {
     timeMs: event.timeMs,
     category,
@@ -62,6 +63,8 @@ function describe({ table, action, attributes }: ClusterEvent): Wording {
       return describeUpdate(attributes)
     case 'deploy':
       return describeDeployment(attributes)
+    case 'maintenance':
+      return describeMaintenance(attributes)
     case 'problem':
       return state === 'ended' ? ['resolved', `Was: ${message}`] : [level, message]
     default: {
@@ -83,6 +86,11 @@ function describeDeployment({ revision, outcome = '', rollbackTo, commit, messag
   const failure = reason === undefined ? failureOfRevision({ outcome: outcome as RevisionOutcome, message }) : undefined
   const why = reason ?? (failure ? describeRevisionFailure(failure) : message)
   return [outcome === 'running' ? 'deploying' : outcome, why ? `${text}: ${why}` : text]
+}
+
+function describeMaintenance({ state, allow, page }: Attributes): Wording {
+  const facts = [allow && `${allow.replaceAll(',', ', ')} may pass`, page && `the page was ${page}`]
+  return [`maintenance ${state}`, facts.filter(Boolean).join('; ')]
 }
 
 function describeUpdate(attributes: Attributes): Wording {

@@ -83,7 +83,8 @@ export function filterReport(scope: Scope, { Hosts, Between, Services }: DoctorR
 export function filterFindings<T extends Finding>(scope: Scope, findings: T[]): T[] {
   const seen = findings.flatMap((finding): T[] => {
     const { Level, Check, Code = 'host-fault', Subject } = finding
-    if (Level === 'ok') return scope.seesAllStacks || publicChecks.includes(Check) ? [finding] : []
+    if (Level === 'ok' && Subject?.Kind !== 'stack')
+      return scope.seesAllStacks || publicChecks.includes(Check) ? [finding] : []
     // Doctor looks up only the names of the user's routes.
     if (Check === 'name') return [finding]
     const visibility = visibilityOf(scope, Code, Subject)

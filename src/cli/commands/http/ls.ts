@@ -23,7 +23,8 @@ const listing: Listing<Row> = {
     Port: { header: 'PORT', value: ({ route }) => String(route.Port) },
     Tasks: {
       header: 'TASKS',
-      value: ({ route }) => (route.Asleep ? 'asleep' : `${route.HealthyTasks}/${route.DesiredTasks}`),
+      value: ({ route }) =>
+        `${route.Asleep ? 'asleep' : `${route.HealthyTasks}/${route.DesiredTasks}`}${route.Maintenance ? ' (maintenance)' : ''}`,
     },
     Certificate: { header: 'CERTIFICATE', value: ({ certificate }) => certificate?.Source ?? '' },
     State: { header: 'STATE', value: ({ certificate }) => certificate?.State ?? '' },

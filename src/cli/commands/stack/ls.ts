@@ -42,7 +42,10 @@ function columnsAt(nowMs: number): Columns<Row> {
     Services: { header: 'SERVICES', value: ({ services }) => String(services) },
     Status: {
       header: 'STATUS',
-      value: ({ health, details }) => [health?.label, ...listSourceNotes(details, nowMs)].filter(Boolean).join(', '),
+      value: ({ health, details }) =>
+        [health?.label, details?.Maintenance && 'in maintenance', ...listSourceNotes(details, nowMs)]
+          .filter(Boolean)
+          .join(', '),
     },
     Updated: text('UPDATED', ({ Revisions: [newest] }) => newest && ago(newest.CreatedAt, nowMs)),
     Source: text('SOURCE', ({ Source: source }) => source && describeSource(source)),

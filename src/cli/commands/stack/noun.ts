@@ -21,6 +21,7 @@ import { grant, grants, revoke } from './grants.js'
 import { history } from './history.js'
 import { hold, resume } from './hold.js'
 import { ls } from './ls.js'
+import { maintenance } from './maintenance.js'
 import { protect, unprotect } from './protect.js'
 import { rollback } from './rollback.js'
 import { withConfiguredFormat } from '../../options/configured.js'
@@ -121,6 +122,7 @@ export const stack = noun('stack', 'Manage Swarm stacks', [
   hold,
   logs,
   ls,
+  maintenance,
   protect,
   ps,
   resume,

@@ -6,6 +6,7 @@ import { withFindings, type Health } from '#model/monitoring/health.js'
 export function routeHealth(route: HttpRouteStatus, findings: readonly ObjectFinding[] = []): Health {
   const { Error: error, Asleep, HealthyTasks, DesiredTasks } = route
   if (error !== undefined) return { tone: 'bad', label: 'not served' }
+  if (route.Maintenance) return { tone: 'idle', label: 'maintenance' }
   if (Asleep) return { tone: 'idle', label: 'asleep' }
   const tone = HealthyTasks === 0 ? 'bad' : HealthyTasks < DesiredTasks ? 'warning' : 'good'
   const problems = findings.filter(({ Level, UsedBy }) => Level === 'problem' && !UsedBy)

@@ -5,6 +5,7 @@ import { describeSource, shortCommit } from '#model/stacks/revision-text.js'
 import { describeDifferences, describeSourceState, hasDrifted, restoreRemedy } from '#model/stacks/source-text.js'
 import type { StackJson } from '#model/stacks/stack-history.js'
 import type { ExpiryJson } from '#model/stacks/stack-lifetime.js'
+import { describeVisitors, endMaintenanceCommand } from '#model/stacks/stack-maintenance.js'
 import type { SourceSummaryJson } from '#model/stacks/stack-source.js'
 import { Facts, Section } from '../components/layout.js'
 import { Time } from '../components/time.js'
@@ -13,12 +14,12 @@ import { isViewer } from '../live/rights.js'
 
 /** For the stack's page. Its history says all there is about a stack that only people deploy. */
 export function DeploymentFacts({ stack }: { stack: StackJson }): VNode | null {
-  const { Name: name, Source: source, Commit: commit, Hold: hold, Expiry: expiry } = stack
+  const { Name: name, Source: source, Commit: commit, Hold: hold, Expiry: expiry, Maintenance: maintenance } = stack
   const hasMessage =
     source?.State === 'failed' || source?.State === 'waiting for approval' || source?.State === 'unreadable'
   const skip = !hasMessage || isViewer.value
   const { value: details } = useCall('stack.source', name, { version: JSON.stringify(source), skip })
-  if (!source && !hold && !expiry) return null
+  if (!source && !hold && !expiry && !maintenance) return null
   const newest = stack.Revisions.at(-1)
   const running = source?.Running
   const facts = {
@@ -46,6 +47,14 @@ export function DeploymentFacts({ stack }: { stack: StackJson }): VNode | null {
           {hold.Reason}
         </div>
         By {hold.By}, <Time at={hold.Since} />. End it with <code>skep stack resume {name}</code>
+      </>
+    ),
+    Maintenance: maintenance && (
+      <>
+        <div class="stack-hold" data-tone="warning">
+          The page is shown to {describeVisitors(maintenance.Allow)}
+        </div>
+        By {maintenance.By}, <Time at={maintenance.Since} />. End it with <code>{endMaintenanceCommand(name)}</code>
       </>
     ),
     Expires: expiry && <Expiry {...expiry} />,
@@ -81,6 +90,11 @@ export function DeploymentLines({ stack }: { stack: StackJson }): VNode {
       {expiry?.At !== undefined && (
         <div>
           Expires <Expiry {...expiry} />
+        </div>
+      )}
+      {stack.Maintenance && (
+        <div class="stack-hold" data-tone="warning">
+          Maintenance page turned on <Time at={stack.Maintenance.Since} />
         </div>
       )}
       {hold && (

@@ -9,7 +9,9 @@ import { decisionsSince, type Decisions } from '#model/services/decision.js'
 import type { NodeId } from '#model/ids.js'
 import { noLoad } from '#model/monitoring/request-figures.js'
 import type { Service, ServiceSpec, TaskSpec } from '#model/service.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
+import { setTestMaintenance } from '#test/support/cluster/maintenance.js'
 import { TestManager } from '#test/support/cluster/manager-loops.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import { controlFixture } from '../../control/fixture.js'
@@ -121,6 +123,16 @@ describe('automatic scaling', () => {
       '70s scaled from 4 to 2: no more were needed for 30s, and CPU is at 0% (target 50%)',
     ])
     assert.equal(swarm.running.length, 2)
+  })
+
+  it('keeps its replicas through a maintenance, and for a whole down-after beyond it', async () => {
+    await using swarm = await Swarm.with(byCpu, { labels: { ...routed.labels, [stackLabel]: 'shop' } })
+    await swarm.pass(20, 0.2)
+    await setTestMaintenance(swarm.manager.store, 'shop', true)
+    assert.deepEqual(await swarm.pass(60, 0), [])
+    await setTestMaintenance(swarm.manager.store, 'shop', false)
+    assert.deepEqual(await swarm.pass(25), [])
+    assert.match((await swarm.pass(10)).join(), /scaled from 4 to 2/)
   })
 
   it('says that a step down deletes a volume that only the image declares', async () => {

@@ -5,8 +5,10 @@ import type { StoreLoop } from '#manager/store/store-loop.js'
 import type { Control } from '#model/control.js'
 import { defaultUpdateConfig } from '#model/defaults.js'
 import type { Service, ServiceSpec } from '#model/service.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
+import { setTestMaintenance } from '#test/support/cluster/maintenance.js'
 import { TestManager, testNode } from '#test/support/cluster/manager-loops.js'
 import { containerSpec, secret, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import { controlFixture, refused } from '../../control/fixture.js'
@@ -376,6 +378,21 @@ describe('a canary with a time and a limit', () => {
     await swarm.pass(10)
     assert.equal(swarm.state, 'v2 v2 v2 completed')
     assert.deepEqual(swarm.decisions, ['promoted the canary: 1 of its 100 requests failed in 1m0s'])
+  })
+
+  it('does not count the time in which a maintenance page keeps visitors away', async () => {
+    await using swarm = await Swarm.atCanary(judged, {
+      labels: { 'skep.canary': judged, ...route, [stackLabel]: 'shop' },
+    })
+    swarm.answer('v2', 100)
+    await setTestMaintenance(swarm.manager.store, 'shop', true)
+    await swarm.pass(90)
+    assert.deepEqual(swarm.decisions, ['cannot decide about the canary yet: its stack is in maintenance'])
+    await setTestMaintenance(swarm.manager.store, 'shop', false)
+    await swarm.pass(30)
+    assert.equal(swarm.state, 'v1 v1 v2 waiting')
+    await swarm.pass(45)
+    assert.equal(swarm.state, 'v2 v2 v2 completed')
   })
 
   it('says why it waits without figures or requests, and writes nothing more', async () => {

@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { kindOf, messageOf } from '#base/errors.js'
 import { splitWords } from '#base/words.js'
+import type { StoreOptions } from '#manager/store/memory-store.js'
 import { wireChangeCodec } from '#manager/store/wire-codec.js'
 import type { Actor } from '#model/access/actor.js'
 import type { ChangeRequest } from '#model/stacks/change-plan.js'
@@ -71,8 +72,8 @@ export async function refusalOf(work: Promise<unknown>): Promise<string> {
 }
 
 /** `ci` deploys `app` and `pr-*`. The names of the other stack, `app_eu`, begin like those of `app`. */
-export async function startTeam() {
-  const { control, store, clock, ids } = controlFixture(createTestStore({ codec: wireChangeCodec }), {
+export async function startTeam(options: StoreOptions = {}) {
+  const { control, store, clock, ids } = controlFixture(createTestStore({ codec: wireChangeCodec, ...options }), {
     images: { isComplete: true, holdersOf: () => ['node'] },
   })
   await store.update((tx) => {
