@@ -1,5 +1,6 @@
 import { parseSubnet, prefixText } from '#model/networks/subnet.js'
 import type { ProxySettings } from './proxy-state.js'
+import { hasFlag, page } from './proxy-syntax.js'
 
 // The frontend finds out a request's client, scheme, host and port once, and writes all forwarding headers from these four.
 
@@ -16,6 +17,9 @@ const scopeOf = ({ trustedProxies }: ProxySettings): string => (trustedProxies.l
 
 /** HAProxy's expression for the client's address as text. It is `unknown` if a trusted proxy sent an unreadable one. */
 export const clientOf = (settings: ProxySettings): string => `var(${scopeOf(settings)}.client)`
+
+/** HAProxy's expression for the scheme that the client used. */
+export const schemeOf = (settings: ProxySettings): string => `var(${scopeOf(settings)}.scheme)`
 
 /** HAProxy's expression for the client as an IP address. It has no value for an unknown client. */
 export const clientAddressOf = ({ trustedProxies }: ProxySettings): string =>
@@ -41,7 +45,7 @@ export function connectionLines(settings: ProxySettings): string[] {
   return [
     'acl tls ssl_fc',
     'acl tls so_name https',
-    `acl https var(${scopeOf(settings)}.scheme) -m str https`,
+    `acl https ${schemeOf(settings)} -m str https`,
     'acl trusted var(sess.trusted) -m found',
     ...subnetAcl('trusted_peer src', trustedProxies),
     ...subnetAcl('trusted_client var(txn.client)', trustedProxies),
@@ -58,10 +62,13 @@ export function forwardingRules({ trustedProxies }: ProxySettings): string[] {
     'set-var(txn.scheme) var(sess.scheme)',
     'set-var(txn.client) var(sess.client)',
     'set-var(txn.address) src',
-    ...onlyIf('!trusted', directRules),
+    ...onlyIf('!trusted', [...directRules, vendorHeadersRule]),
     ...onlyIf('trusted', [...translationRules, ...clientRules, ...originRules, ...rewritingRules]),
   ]
 }
+
+/** The frontend's rule for `trusted-proxy-only`. No connection is trusted in a swarm without trusted proxies. */
+export const trustedOnlyRule = `return ${page(403)} if ${hasFlag('trustedOnly')} !trusted`
 
 /** Adds a condition to rules whose own conditions have no `||`. */
 const onlyIf = (condition: string, rules: readonly string[]): string[] =>
@@ -78,6 +85,18 @@ const directRules = [
   // With the scheme's port appended, `a:8443:443` gives 8443 and `a:443` gives 443. The bracket ends an IPv6 address.
   `add-header x-forwarded-port '%[req.fhdr(host),concat(:,sess.port),field(-1,"]"),field(2,:)]'`,
 ]
+
+/**
+ * The headers in which CDNs and balancers describe a visitor. A swarm without trusted proxies passes them on: it cannot tell
+ * its CDN from a client, and its programs have no other way to learn the visitor's address.
+ */
+const vendorHeaders = [
+  'cf-(connecting-ip(v6)?|pseudo-ipv4|ipcountry|visitor|access-authenticated-user-email)',
+  '(true|fastly|x|x-cluster)-client-ip',
+  'cloudfront-viewer-address',
+  'x-azure-clientip',
+]
+const vendorHeadersRule = `del-header '^(${vendorHeaders.join('|').replaceAll('-', '[-_]')})$' -m reg`
 
 const has = (header: string): string => `{ req.fhdr(${header}) -m found }`
 

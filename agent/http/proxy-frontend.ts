@@ -2,7 +2,7 @@ import { accessLogFormat } from './access-log-format.js'
 import { answeringTask, attemptIdLine, isRepeatable, otherBackendRules } from './proxy-attempts.js'
 import { certificateListFile } from './proxy-certificates.js'
 import { challengeRules, type ChallengeInput } from './proxy-challenge.js'
-import { clientAddressOf, clientOf, connectionLines, forwardingRules } from './proxy-forwarding.js'
+import { clientAddressOf, clientOf, connectionLines, forwardingRules, trustedOnlyRule } from './proxy-forwarding.js'
 import { responseHeaderRules } from './proxy-headers.js'
 import { healthRules } from './proxy-health.js'
 import { accessRules, stripAuthRules } from './proxy-logins.js'
@@ -13,6 +13,7 @@ import { wakeRules } from './proxy-sleep.js'
 import type { ProxySettings } from './proxy-state.js'
 import { hasFlag, page, section } from './proxy-syntax.js'
 import type { UserLists } from './proxy-users.js'
+import { visitRules } from './proxy-visits.js'
 
 const stickyCookie = 'skep_task'
 
@@ -42,10 +43,14 @@ export function frontend(input: FrontendInput): string {
     // Each rule costs CPU, so the common request leaves here: an exact name, a plain path, and a route without options.
     `allow if https { var(txn.route) -m beg ${routeFlags.httpsOnly}| } plain_path !bad_host || { var(txn.route) -m beg -- -| } plain_path !bad_host`,
     ...challengeRules(input),
+    ...lateLookUpRules,
+    ...visitRules(settings),
     ...healthRules,
     ...routeRules(),
     ...ambiguousPathRules(),
-    `return ${page(404)} if https ${hasFlag('httpOnly')}`,
+    trustedOnlyRule,
+    // Behind a trusted proxy that ends TLS, a route needs no certificate to serve visitors who use HTTPS.
+    `return ${page(404)} if tls https ${hasFlag('httpOnly')}`,
     `set-var(txn.hsts) ${routeField('hstsSeconds')} if https ${hasFlag('hsts')}`,
     ...redirectRules(settings),
     ...accessRules(input.users, clientAddressOf(settings)),
@@ -95,12 +100,15 @@ const wildcardOfHost = `var(txn.host),regsub("^[^.]+","*")`
 const lookUpRoute = `concat(,txn.path,/),map_beg(${mapFiles.routes})`
 
 /** The routes of IPv6 addresses and wildcards. */
+const lateLookUpRules = [
+  `set-var(txn.host) 'req.fhdr(host),lower,regsub(":[0-9]*$","")' if { var(txn.host) -m beg [ } !{ req.fhdr(host) -m sub / }`,
+  `set-var(txn.route) var(txn.host),${lookUpRoute} unless routed`,
+  `set-var(txn.route) '${wildcardOfHost},${lookUpRoute}' unless routed`,
+]
+
 function routeRules(): string[] {
   return [
     `return ${page(400)} if bad_host || !{ var(txn.path) -m beg / }`,
-    `set-var(txn.host) 'req.fhdr(host),lower,regsub(":[0-9]*$","")' if { var(txn.host) -m beg [ } !{ req.fhdr(host) -m sub / }`,
-    `set-var(txn.route) var(txn.host),${lookUpRoute} unless routed`,
-    `set-var(txn.route) '${wildcardOfHost},${lookUpRoute}' unless routed`,
     `return ${page(404)} unless routed`,
     `set-var(txn.flags) ${routeField('flags')}`,
   ]

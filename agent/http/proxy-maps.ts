@@ -10,7 +10,7 @@ import type { ProxyRoute } from './proxy-state.js'
 export const mapFiles = {
   /** `ID:v4-HEX` for the leading digits of allowed addresses. The ID names a list of subnets. */
   allowed: 'allowed.map',
-  /** `name/path/` in lower case to the rank of the route, for routes with allowed addresses or authentication. */
+  /** `name/path/` in lower case to the rank of the route, for routes that refuse some clients. */
   guarded: 'guarded.map',
   /** The names for which the swarm orders certificates. */
   ordered: 'ordered.map',
@@ -73,6 +73,7 @@ export const routeFlags = {
   sticky: 's',
   hsts: 'h',
   allows: 'a',
+  trustedOnly: 'c',
   authenticates: 'u',
   ownTimeout: 't',
   maySleep: 'z',
@@ -130,7 +131,7 @@ function entriesOf(served: ProxyRoute, pool: Pool): RouteEntries {
   const known = knownEntries.get(served)
   if (known?.slot === pool.slot) return known
   const { route } = served
-  const isGuarded = route.allowedSubnets.length > 0 || route.basicAuthSecret !== undefined
+  const isGuarded = route.allowedSubnets.length > 0 || route.basicAuthSecret !== undefined || route.isTrustedOnly
   const names = namesOf(route).map((name) => ({
     key: `${hostOf(name)}${route.path}/`,
     entry: routeEntry(served, pool, name !== route.name),
@@ -160,6 +161,7 @@ function routeEntry({ serviceId, route, maySleep, maintenance }: ProxyRoute, poo
     route.isSticky && routeFlags.sticky,
     route.hstsSeconds !== undefined && routeFlags.hsts,
     route.allowedSubnets.length > 0 && routeFlags.allows,
+    route.isTrustedOnly && routeFlags.trustedOnly,
     route.basicAuthSecret !== undefined && routeFlags.authenticates,
     route.idleTimeoutMs !== idleTimeoutDefaultMs && routeFlags.ownTimeout,
     maySleep && routeFlags.maySleep,

@@ -21,7 +21,7 @@ import { withoutExternalVolumeLabels } from './external-volumes.js'
 import { checkFeatures } from './features.js'
 import { followWarnings } from './followed-images.js'
 import { hostnameWarnings } from './hostnames.js'
-import { routeFormChecks, routeSecretChecks, routeWarnings } from './http-routes.js'
+import { checkNodesKnowRoutes, routeFormChecks, routeSecretChecks, routeWarnings } from './http-routes.js'
 import { networkChecks, withNetworkIds } from './networks.js'
 import { olderSecretWarnings } from './older-secrets.js'
 import { routeConflictChecks } from './route-conflicts.js'
@@ -50,7 +50,12 @@ const formChecks: readonly FormCheck[] = [
 ]
 
 /** In a rollback these checks only warn, because a rollback is how users get out of a bad update. */
-const mendableChecks: readonly Check[] = [...routeSecretChecks, checkBackupSecrets, checkStartOrder]
+const mendableChecks: readonly Check[] = [
+  ...routeSecretChecks,
+  checkNodesKnowRoutes,
+  checkBackupSecrets,
+  checkStartOrder,
+]
 
 /** For an external volume of a stack file these checks only warn, because files with any labels there have to deploy. */
 const volumeLabelChecks: readonly Check[] = [settingFaults, checkBackupLabels, checkCopyLabels, checkBackupSecrets]

@@ -1,5 +1,6 @@
 import type { ServiceSpec } from '#model/service.js'
-import { featuresIn, labelSetsOf, type Feature } from '#model/settings/settings.js'
+import type { Feature } from '#model/settings/setting.js'
+import { featuresIn, labelSetsOf } from '#model/settings/settings.js'
 import { forEach, type Check } from './check.js'
 import { checkManagersHave, managersBefore, useRelease } from '../store/releases.js'
 import type { WriteTx } from '../store/store.js'

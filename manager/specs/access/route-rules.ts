@@ -24,6 +24,7 @@ const optionsRule = fields<HttpRoute>({
   isSticky: open,
   hstsSeconds: open,
   allowedSubnets: open,
+  isTrustedOnly: open,
   stripsAuth: open,
   passesPreflights: open,
   idleTimeoutMs: open,

@@ -47,6 +47,8 @@ export interface HttpRoute {
   hstsSeconds?: number
   /** The subnets of the clients that may ask, in canonical form. Empty allows all. */
   allowedSubnets: string[]
+  /** Whether only connections of the swarm's trusted proxies are admitted. `allowedSubnets` is about their clients. */
+  isTrustedOnly?: true
   /** The name of a secret with lines of `USER:HASH`. */
   basicAuthSecret?: string
   /** Whether the task gets the user's name instead of the `Authorization` header. */
@@ -136,6 +138,7 @@ const newerOptions = new Set([
   'compress',
   'strip-auth',
   'pass-preflight',
+  'trusted-proxy-only',
 ])
 
 /** The names of the headers that the routes set or remove, sorted. */
@@ -177,6 +180,9 @@ export const challengePath = '/.well-known/acme-challenge'
 
 /** Where every proxy answers for itself, under any name. */
 export const healthPath = '/.well-known/skep/health'
+
+/** Older nodes cannot read a label with this option, and serve none of its routes. */
+export const trustedOnlyFeature = { name: 'the route option trusted-proxy-only', since: '0.5.0', isForAgents: true }
 
 export const isChallengeRoute = ({ path }: HttpRoute): boolean => `${path}/`.startsWith(`${challengePath}/`)
 
@@ -267,6 +273,7 @@ const routeOptions = new Map<string, ReadOption>([
     }),
   ],
   ['allow', (value = '', _, route) => ({ allowedSubnets: withSubnet(route.allowedSubnets, value) })],
+  ['trusted-proxy-only', switchOn({ isTrustedOnly: true })],
   ['basic-auth', (value, key) => ({ basicAuthSecret: parseSecretName(key, value) })],
   ['strip-auth', switchOn({ stripsAuth: true })],
   ['pass-preflight', switchOn({ passesPreflights: true })],

@@ -42,6 +42,7 @@ function lostAccessRules(old: HttpRoute, next: HttpRoute, name: string): string[
   const losesPassword = old.basicAuthSecret !== undefined && next.basicAuthSecret === undefined
   return [
     ...lostAllowList(old.allowedSubnets, next.allowedSubnets, name),
+    ...(old.isTrustedOnly && !next.isTrustedOnly ? [`the trusted-proxy-only of ${name}`] : []),
     ...(losesPassword ? [`the basic-auth of ${name}`] : []),
     ...(old.stripsAuth && !next.stripsAuth && !losesPassword ? [`the strip-auth of ${name}`] : []),
   ]

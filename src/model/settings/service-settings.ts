@@ -3,7 +3,7 @@ import { parseBool } from '#base/values.js'
 import { atLargestScale, autoscaleLabel, autoscaleOf, parseAutoscale } from '../services/autoscale.js'
 import { canaryLabel, parseCanary, type CanarySettings } from '../services/canary.js'
 import { clusterLabel, clusterOf, parseCluster } from '../services/service-cluster.js'
-import { httpLabel, httpRoutesOf, parseHttpRoutes } from '../http/http-route.js'
+import { httpLabel, httpRoutesOf, parseHttpRoutes, trustedOnlyFeature } from '../http/http-route.js'
 import { deploysNewImages, followedTagOf, followLabel, parseFollow } from '../images/followed-image.js'
 import { explainZone, zoneOf } from '../jobs/cron.js'
 import { proxyProtocolLabelPrefix, proxyProtocolPorts } from '../networks/network-table.js'
@@ -64,6 +64,7 @@ export const serviceSettings = {
     flag: { name: 'http' },
     composeKey: 'x-http',
     feature: { name: 'an HTTP route', isUsed: (_, labels) => httpRoutesOf(labels).length > 0 },
+    laterFeatures: (labels) => (httpRoutesOf(labels).some((route) => route.isTrustedOnly) ? [trustedOnlyFeature] : []),
     isNotInherited: true,
     lost: lostRoutes,
   }),

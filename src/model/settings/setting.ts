@@ -38,6 +38,8 @@ export interface Setting<Value = unknown> extends DeclaredLabel {
    * the flag. `isUsed` exempts values that older managers treat correctly, and `false` exempts all.
    */
   feature?: { name?: string; isUsed?(text: string, labels: Labels): boolean } | false
+  /** The parts of the value that came after `since`. */
+  laterFeatures?(labels: Labels): Feature[]
   /** Agents act on the label, so a task that uses the feature goes only to nodes that have `since`. */
   isForAgents?: true
   /** The jobs that skep derives from a service, such as that of `pre_start`, do not get the label. */
@@ -51,6 +53,14 @@ export interface Setting<Value = unknown> extends DeclaredLabel {
    * `labels` are those before the change.
    */
   lost?(old: Value | undefined, next: Value | undefined, labels: Labels): string[]
+}
+
+/** Something that older releases would ignore. */
+export interface Feature {
+  /** As users know it. */
+  name: string
+  since: string
+  isForAgents?: boolean
 }
 
 /** A flag of `service create` and `service update`. For a volume: of `volume create` and `volume update`, and of `--mount`. */

@@ -1,7 +1,7 @@
 import { containerSettings } from './container-settings.js'
 import { scheduleSettings } from './schedule-settings.js'
 import { serviceSettings } from './service-settings.js'
-import type { Carrier, Setting } from './setting.js'
+import type { Carrier, Feature, Setting } from './setting.js'
 import { volumeSettings } from './volume-settings.js'
 import type { Labels } from '../data/backup-labels.js'
 import type { ServiceSpec as ServiceSpecJson } from '../engine-api/swarm.js'
@@ -66,20 +66,13 @@ export function usesIn(sets: readonly LabelSet[]): SettingUse[] {
   )
 }
 
-/** Something that older releases would ignore. */
-export interface Feature {
-  /** As users know it. */
-  name: string
-  since: string
-  isForAgents?: boolean
-}
-
 /** The features that these labels use, the newest first. */
 export function featuresIn(sets: readonly LabelSet[]): Feature[] {
   const used = usesIn(sets).flatMap(({ setting, label, text, labels }): Feature[] => {
     const { feature = {}, flag, since, isForAgents = false } = setting
     if (feature === false || feature.isUsed?.(text, labels) === false) return []
-    return [{ name: feature.name ?? (flag ? `--${flag.name}` : `the label ${label}`), since, isForAgents }]
+    const name = feature.name ?? (flag ? `--${flag.name}` : `the label ${label}`)
+    return [{ name, since, isForAgents }, ...(setting.laterFeatures?.(labels) ?? [])]
   })
   const distinct = [...new Map(used.map((feature) => [feature.name, feature])).values()]
   return distinct.sort((a, b) => Number(isAtLeast(b.since, a.since)) - Number(isAtLeast(a.since, b.since)))
