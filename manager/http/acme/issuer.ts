@@ -28,6 +28,7 @@ import {
   wantsAcme,
   type Authority,
 } from './schedule.js'
+import { httpSettingsIn } from '../rules/http-settings.js'
 import type { WriteTx } from '../../store/store.js'
 import type { LoopDeps } from '../../store/store-loop.js'
 
@@ -184,7 +185,19 @@ export class Issuer {
       const node = nodes.find(({ status }) => status.address === address)
       return node && nodeName(node)
     }
-    const deps = { resolve: (name: string) => network.resolve(name), ports: [...ports], nodeAt, clock, signal }
+    const front = {
+      // `settings` keeps its trusted proxies when they change.
+      hasFront: httpSettingsIn(store.view()).trustedProxies.length > 0,
+      hasOtherPort: settings.httpPort !== network.challengePort,
+    }
+    const deps = {
+      resolve: (name: string) => network.resolve(name),
+      ports: [...ports],
+      nodeAt,
+      ...front,
+      clock,
+      signal,
+    }
     const problem = await checkName(deps, record.id, { token: ids.hexId().slice(0, 43), thumbprint })
     // One node that is down must not let a certificate expire.
     if (problem && !(problem.isPartial && isUrgent(record, clock.nowMs()))) throw new NameUnreachable(problem.message)

@@ -5,7 +5,9 @@ import { unlessAborted } from '#base/abort.js'
 import { TimeLimit, type Clock } from '#base/clock.js'
 import { errnoOf, messageOf } from '#base/errors.js'
 import { readAtMost } from '#base/streams.js'
+import { describeAnswer } from '#model/http/front-answers.js'
 import { version } from '#sys/version.js'
+import { explainFront, ownProxyRemedy, silentFrontRemedy } from './front-advice.js'
 import { printable } from './problem.js'
 
 export interface NameCheckDeps {
@@ -15,6 +17,10 @@ export interface NameCheckDeps {
   ports: readonly number[]
   /** The name of the node that has this address. */
   nodeAt: (address: string) => string | undefined
+  /** Whether the swarm trusts a proxy in front of it. */
+  hasFront: boolean
+  /** Whether the swarm's proxies leave the authority's port to another server. */
+  hasOtherPort: boolean
   clock: Clock
   signal: AbortSignal
 }
@@ -26,7 +32,13 @@ export interface NameProblem {
   isPartial: boolean
 }
 
-type Outcome = { kind: 'answered' } | { kind: 'closed' | 'noRoute' | 'otherServer'; reason: string }
+interface Failure {
+  /** `silent` has accepted the connection, and `front` is a CDN or proxy. */
+  kind: 'closed' | 'silent' | 'noRoute' | 'otherServer' | 'front'
+  reason: string
+}
+
+type Outcome = { kind: 'answered' } | Failure
 
 const timeoutMs = 10_000
 const addressesMax = 16
@@ -71,18 +83,24 @@ export async function checkName(
   const [first] = hasAnswer || telling.length > 0 ? telling : failures
   if (!first) return undefined
   return {
-    message: describeFailure(name, first, deps.nodeAt(first.address), hasAnswer),
-    isPartial: hasAnswer && failures.every(({ kind }) => kind !== 'otherServer'),
+    message: describeFailure(deps, name, first, hasAnswer),
+    isPartial: hasAnswer && failures.every(({ kind }) => kind !== 'otherServer' && kind !== 'front'),
   }
 }
 
 function describeFailure(
+  { nodeAt, hasFront, hasOtherPort }: NameCheckDeps,
   name: string,
-  { address, kind, reason }: { address: string; kind: Outcome['kind']; reason: string },
-  node: string | undefined,
+  { address, kind, reason }: Failure & { address: string },
   doOthersAnswer: boolean,
 ): string {
+  if (kind === 'front') return `${name} is behind a CDN or proxy ${reason}`
+  const node = nodeAt(address)
   const subject = name === address ? `${name} is` : `${name} points to ${address}, which is`
+  if (node !== undefined && hasOtherPort && kind === 'otherServer')
+    return `${subject} node ${node}, but ${reason}: ${ownProxyRemedy}`
+  if (node === undefined && kind === 'silent')
+    return `${subject} no node's address, and ${reason}: ${silentFrontRemedy}`
   if (node !== undefined) {
     const remedy = kind === 'otherServer' ? 'stop that server' : 'open the port in its firewall'
     return `${subject} node ${node}, but ${reason}: ${remedy}, and run "skep doctor" there`
@@ -90,13 +108,15 @@ function describeFailure(
   const record = isIP(address) === 6 ? 'AAAA' : 'A'
   const remedy =
     name === address ? 'forward the port to a node' : `correct the ${record} record, or forward the port to a node`
+  if (hasFront && kind === 'otherServer')
+    return `${subject} no node's address, and ${reason}: if that is your CDN or proxy, ${ownProxyRemedy}`
   const behindNat = doOthersAnswer
     ? ''
     : '. If the nodes cannot reach their own public address, use "skep swarm update --acme-skip-check"'
   return `${subject} no node's address, and ${reason}: ${remedy}${behindNat}`
 }
 
-/** The outcome on the first port, unless another port answers. */
+/** The outcome on the first port that is open, unless another port answers correctly. */
 async function checkAddress(
   deps: NameCheckDeps,
   name: string,
@@ -105,14 +125,15 @@ async function checkAddress(
   thumbprint: string,
 ): Promise<Outcome> {
   const { ports, clock, signal } = deps
-  let first: Outcome | undefined
+  let first: Failure | undefined
   for (const port of ports) {
     using limit = new TimeLimit(clock, timeoutMs, () => new Error('timeout'), signal)
     const url = new URL(`http://${isIP(name) === 6 ? `[${name}]` : name}:${port}/.well-known/acme-challenge/${token}`)
     const outcome = await fetchToken({ ...deps, signal: limit.signal }, url, address, `${token}.${thumbprint}`)
     signal.throwIfAborted()
     if (outcome.kind === 'answered') return outcome
-    first ??= outcome
+    // Behind a proxy, the swarm's own port is usually closed, and the proxy's answer says more.
+    if (!first || (first.kind === 'closed' && outcome.kind !== 'closed')) first = outcome
   }
   return first ?? { kind: 'answered' }
 }
@@ -128,26 +149,33 @@ async function fetchToken(
   const { signal } = deps
   const port = url.port || (url.protocol === 'https:' ? '443' : '80')
   let response: IncomingMessage
+  let isConnected = false
   try {
-    response = await get(url, address, signal)
+    response = await get(url, address, signal, () => (isConnected = true))
   } catch (thrown) {
+    if (isConnected && signal.aborted) return { kind: 'silent', reason: `its port ${port} is open but does not answer` }
     return describeConnectionFailure(thrown, port, signal.aborted)
   }
   const { statusCode = 0, headers } = response
   const body = await readAtMost(response, answerBytesMax, () => new Error('too long')).catch(() => '')
   if (statusCode === 200 && body.toString().trimEnd() === expected) return { kind: 'answered' }
-  const { location, server } = headers
+  const answer = { status: statusCode, headers }
+  const front = explainFront(answer, deps.hasFront)
+  const { location } = headers
   const isRedirect = statusCode >= 300 && statusCode < 400 && location !== undefined && URL.canParse(location, url.href)
   const next = isRedirect && redirects < redirectsMax ? new URL(location, url) : undefined
   if (next && /^https?:$/.test(next.protocol)) {
     if (next.hostname === url.hostname) return fetchToken(deps, next, address, expected, redirects + 1)
     // Authorities follow no redirect to an address or to an unusual port.
     const isName = isIP(next.hostname) === 0 && !next.hostname.startsWith('[')
-    if (isName && (next.port === '' || deps.ports.includes(Number(next.port))))
-      return fetchFromOtherName(deps, next, expected, redirects + 1)
+    if (isName && (next.port === '' || deps.ports.includes(Number(next.port)))) {
+      const outcome = await fetchFromOtherName(deps, next, expected, redirects + 1)
+      // A CDN's login page has another name.
+      return outcome.kind === 'answered' || front === undefined ? outcome : { kind: 'front', reason: front }
+    }
   }
-  const facts = `status ${statusCode}${server === undefined ? '' : ` from ${printable(String(server), 40)}`}`
-  return { kind: 'otherServer', reason: `another server answers on its port ${port} (${facts})` }
+  if (front !== undefined) return { kind: 'front', reason: front }
+  return { kind: 'otherServer', reason: `another server answers on its port ${port} (${describeAnswer(answer)})` }
 }
 
 /** The first address of the name that accepts a connection decides. */
@@ -161,7 +189,7 @@ async function fetchFromOtherName(
   let reason = 'no address is found'
   for (const address of addresses.toSorted().slice(0, addressesMax)) {
     const outcome = await fetchToken(deps, url, address, expected, redirects)
-    if (outcome.kind === 'answered') return outcome
+    if (outcome.kind === 'answered' || outcome.kind === 'front') return outcome
     reason = outcome.reason
     if (outcome.kind === 'otherServer') break
   }
@@ -178,7 +206,7 @@ function describeConnectionFailure(thrown: unknown, port: string, isLate: boolea
   return { kind: 'otherServer', reason: `another server answers on its port ${port} (${code})` }
 }
 
-function get(url: URL, address: string, signal: AbortSignal): Promise<IncomingMessage> {
+function get(url: URL, address: string, signal: AbortSignal, onConnect: () => void): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     const options = {
       hostname: address,
@@ -191,6 +219,7 @@ function get(url: URL, address: string, signal: AbortSignal): Promise<IncomingMe
       url.protocol === 'https:'
         ? httpsRequest(url, { ...options, rejectUnauthorized: false })
         : httpRequest(url, options)
+    request.once('socket', (socket) => socket.once('connect', onConnect))
     request.once('response', resolve).on('error', reject)
     // An answer that switches protocols only closes the request.
     request.once('close', () => reject(new Error('closed'))).end()

@@ -27,6 +27,8 @@ describe('the check of a name before an order', () => {
         resolve: async () => addresses,
         ports: [port],
         clock,
+        hasFront: false,
+        hasOtherPort: false,
         signal: new AbortController().signal,
         nodeAt: (address) => (address === '127.0.0.1' ? 'h1' : undefined),
         ...deps,
@@ -69,9 +71,38 @@ describe('the check of a name before an order', () => {
     assert.match((await check(['127.0.0.1']))?.message ?? '', /which is node h1, but its port \d+ is closed/)
   })
 
-  it('gives up on a silent address, and names the way out for nodes behind NAT', async () => {
+  it('names the way out for nodes behind NAT', async () => {
+    assert.match((await check(['127.0.0.2']))?.message ?? '', /is closed.*--acme-skip-check/)
+  })
+
+  it('names the ways out behind a CDN, and advises neither another record nor to skip the check', async () => {
+    let answer: [status: number, headers: Record<string, string>]
+    await listen('127.0.0.2', (_, response) => response.writeHead(...answer).end())
+    const cases: [typeof answer, RegExp, Partial<NameCheckDeps>?][] = [
+      [[526, { server: 'cloudflare' }], /wants a valid certificate.*status 526 from cloudflare.*verification off/],
+      [[521, {}], /is refused by its origin/],
+      [[403, { 'cf-ray': '1' }], /refuses or redirects the challenge/],
+      [[401, {}], /without a login/, { hasFront: true }],
+      [[302, { 'cf-ray': '1', location: `//login.test:${port}/` }], /without a login/],
+      [[404, { via: '1.1 edge' }], /make the swarm its origin/],
+      [[404, {}], /if that is your CDN or proxy/, { hasFront: true }],
+      [[404, {}], /which is node h2/, { hasOtherPort: true, nodeAt: () => 'h2' }],
+    ]
+    for (const [given, cause, deps] of cases) {
+      answer = given
+      const message = (await check(['127.0.0.2'], deps))?.message ?? ''
+      assert.match(message, cause)
+      assert.match(message, /acme-challenge\/\* on to the swarm by plain HTTP.*cert=SECRET/)
+      assert.doesNotMatch(message, /record|skip-check|stop that server/)
+    }
+  })
+
+  it('gives up on a server that accepts the connection and stays silent', async () => {
     await listen('127.0.0.2', () => void clock.advance(10_000))
-    assert.match((await check(['127.0.0.2']))?.message ?? '', /nothing answers on its port.*--acme-skip-check/)
+    assert.match(
+      (await check(['127.0.0.2']))?.message ?? '',
+      /is open but does not answer: if that is a CDN.*firewalls/,
+    )
   })
 
   it('stops reading an endless answer', async () => {
