@@ -356,6 +356,7 @@ export async function startDaemon(
     })
     migration.recover()
     const doctor = new Doctor({
+      ids,
       migration,
       writerGuard,
       audit,
@@ -430,7 +431,7 @@ export async function startDaemon(
       managerImages,
       networks,
       takeovers,
-      http: httpBackend(swarm, agent.proxy, clock),
+      http: httpBackend(swarm, agent.proxy, { clock, ids }),
       volumes: parts.volumes,
       standbys,
       copies,

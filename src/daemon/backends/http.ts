@@ -2,6 +2,7 @@ import type { HttpBackend } from '#api/http/backend.js'
 import { must } from '#base/assert.js'
 import { delay, type Clock } from '#base/clock.js'
 import { notFound } from '#base/errors.js'
+import type { IdSource } from '#base/id.js'
 import { proxyProblems, routeStatuses } from '#manager/http/status.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { httpAuthorityId } from '#model/http/http-certificate.js'
@@ -12,6 +13,7 @@ import { extraDomainsIn } from '#pki/http-authority.js'
 import { resolveHostName } from '#sys/host-lookup.js'
 import { foreseeProxyProblems } from '../http/foreseen-problems.js'
 import { traceRoute } from '../http/route-trace.js'
+import { usualPorts } from '../http/visit.js'
 
 /** The leader creates the root a moment after the first route. */
 const rootWaitMs = 10_000
@@ -21,7 +23,7 @@ const rootPollMs = 50
 export function httpBackend(
   swarm: Pick<SwarmNode, 'membership' | 'control'>,
   proxy: Pick<HttpBackend, 'readLog'>,
-  clock: Clock,
+  { clock, ids }: { clock: Clock; ids: IdSource },
 ): HttpBackend {
   const view = (): ReadTx => {
     // This throws the reason if the node is no manager.
@@ -58,7 +60,7 @@ export function httpBackend(
     },
     async trace(url, signal) {
       const statuses = await listRoutes()
-      return traceRoute({ view: view(), statuses, lookUp: resolveHostName, clock, signal }, url)
+      return traceRoute({ view: view(), statuses, lookUp: resolveHostName, usualPorts, clock, ids, signal }, url)
     },
   }
 }

@@ -1,6 +1,7 @@
 import { must } from '#base/assert.js'
 import { withTimeout, type Clock } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
+import type { IdSource } from '#base/id.js'
 import { Semaphore } from '#base/semaphore.js'
 import { asSentence } from '#base/sentence.js'
 import type { BackupStatus } from '#model/data/backup-status.js'
@@ -47,6 +48,7 @@ import { lossFindings } from './loss-findings.js'
 import { memoryFindings } from './memory-findings.js'
 import { supersededFindings } from './move-findings.js'
 import { nameFindings } from './name-findings.js'
+import { usualPorts } from '../http/visit.js'
 import { networkFindings } from './network-findings.js'
 import { pressureFindings, unstartedCheckFindings } from './pressure-findings.js'
 import { noLeaderFinding, quorumFindings } from './quorum-findings.js'
@@ -70,6 +72,7 @@ interface DoctorDeps {
   writerGuard: { listFindings(): Promise<Finding[]> }
   users: { readonly portFailure: string | undefined }
   clock: Clock
+  ids: IdSource
 }
 
 /** The most nodes to ask at once. */
@@ -140,7 +143,12 @@ export class Doctor {
     const faults = await runSteps(judgeSwarm({ tx, nowMs: clock.nowMs(), answers, requests, services }), clock, () =>
       store.nextTurn(),
     )
-    const ofNames = await nameFindings({ lookUp: resolveHostName, clock }, tx, signal, seesService)
+    const ofNames = await nameFindings(
+      { lookUp: resolveHostName, usualPorts, clock, ids: this.deps.ids },
+      tx,
+      signal,
+      seesService,
+    )
     return swarmReport(tx, faults, answers, ofNames)
   }
 

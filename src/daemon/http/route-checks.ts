@@ -1,7 +1,9 @@
 import { X509Certificate } from 'node:crypto'
 import { hostname } from 'node:os'
+import type { ServiceRoute } from '#manager/http/status.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { wildcardOf } from '#model/http/http-certificate.js'
+import { namesOf } from '#model/http/http-route.js'
 import { fallbackCertificateName } from '#model/http/http-secret-rows.js'
 import { nodeName } from '#model/node.js'
 import { isAddressOfThisHost } from './route-probes.js'
@@ -35,4 +37,15 @@ export function isOfSwarm(tx: ReadTx, name: string, served: X509Certificate | un
 }
 
 export const recordRemedy = 'add an A or AAAA record with the address of a node'
-export const foreignAddressRemedy = "correct the name's record, or forward the port to a node"
+
+/** The name itself comes before its wildcard, and a longer path before a shorter one. */
+export function findRoute(routes: readonly ServiceRoute[], name: string, path: string): ServiceRoute | undefined {
+  const onPath = routes
+    .filter(({ route }) => `${path}/`.startsWith(`${route.path}/`))
+    .sort((a, b) => b.route.path.length - a.route.path.length)
+  const wildcard = wildcardOf(name)
+  return (
+    onPath.find(({ route }) => namesOf(route).includes(name)) ??
+    onPath.find(({ route }) => namesOf(route).includes(wildcard))
+  )
+}

@@ -1,13 +1,15 @@
 import type { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
-import { request, type IncomingMessage } from 'node:http'
-import { connect, type Socket } from 'node:net'
+import { request, type IncomingHttpHeaders, type IncomingMessage } from 'node:http'
+import { connect } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { connect as connectTls } from 'node:tls'
 import { unlessAborted } from '#base/abort.js'
 import { TimeLimit, type Clock } from '#base/clock.js'
 import { errnoOf, messageOf } from '#base/errors.js'
+import { readAtMost } from '#base/streams.js'
 import { isAddressName } from '#model/http/http-route.js'
+import { version } from '#sys/version.js'
 
 export interface ProbeDeps {
   /** The addresses of a name as this host's programs get them. Empty if it has none. */
@@ -15,10 +17,17 @@ export interface ProbeDeps {
   clock: Clock
 }
 
-/** The result of a probe, or the reason for its failure in a few words. */
-export type Probed<T> = { value: T } | { failure: string }
+export interface ProbeFailure {
+  /** The reason in a few words. */
+  failure: string
+  /** What is lacking: a route from this host, the connection with its TLS handshake, or an answer on it. */
+  stage: 'route' | 'connection' | 'answer'
+}
+
+export type Probed<T> = { value: T } | ProbeFailure
 
 const timeoutMs = 3_000
+const bodyBytesMax = 1_024
 
 export function isAddressOfThisHost(address: string): boolean {
   const own = Object.values(networkInterfaces()).flatMap((list) => list ?? [])
@@ -34,47 +43,47 @@ export function resolveName(deps: ProbeDeps, name: string, signal: AbortSignal):
   })
 }
 
-export interface Target {
-  name: string
-  address: string
-  port: number
-  usesTls: boolean
+export interface Reply {
+  status: number
+  headers: IncomingHttpHeaders
+  /** Empty if it is longer than any answer of the proxy itself. */
+  body: string
+  certificate: X509Certificate | undefined
 }
 
-/** Connects, and returns the server's certificate if the target uses TLS. */
-export function probePort(
+export const portOf = ({ port, protocol }: URL): number => Number(port) || (protocol === 'https:' ? 443 : 80)
+
+/** Sends one request for the URL to the address. */
+export async function probeRequest(
   deps: ProbeDeps,
-  target: Target,
+  { method, url, address: host }: { method: string; url: URL; address: string },
   signal: AbortSignal,
-): Promise<Probed<X509Certificate | undefined>> {
-  return probe(deps, signal, (limit) => withConnection(target, limit, async (_, certificate) => certificate))
-}
-
-/** The status of the answer to a HEAD request. */
-export function probeAnswer(deps: ProbeDeps, target: Target, url: URL, signal: AbortSignal): Promise<Probed<number>> {
-  return probe(deps, signal, (limit) =>
-    withConnection(target, limit, async (socket) => {
-      const options = { method: 'HEAD', path: url.pathname, headers: { Host: url.host } }
+): Promise<Probed<Reply>> {
+  const [name, port] = [url.hostname.replace(/^\[|\]$/g, ''), portOf(url)]
+  // The caller judges the certificate, and nothing confidential is sent.
+  const secured =
+    url.protocol === 'https:'
+      ? connectTls({ host, port, rejectUnauthorized: false, ...(!isAddressName(name) && { servername: name }) })
+      : undefined
+  const socket = (secured ?? connect({ host, port })).on('error', () => undefined)
+  let isConnected = false
+  try {
+    const result = await probe(deps, signal, async (limit) => {
+      await once(socket, secured ? 'secureConnect' : 'connect', { signal: limit })
+      isConnected = true
+      const certificate = secured?.getPeerX509Certificate()
+      const options = {
+        method,
+        path: url.pathname + url.search,
+        headers: { Host: url.host, 'User-Agent': `skep/${version}` },
+      }
       const sent = request({ ...options, createConnection: () => socket }).on('error', () => undefined)
       const [response] = (await once(sent.end(), 'response', { signal: limit })) as [IncomingMessage]
-      return response.statusCode ?? 0
-    }),
-  )
-}
-
-async function withConnection<T>(
-  { name, address: host, port, usesTls }: Target,
-  signal: AbortSignal,
-  use: (socket: Socket, certificate: X509Certificate | undefined) => Promise<T>,
-): Promise<T> {
-  // The caller compares the certificate with the store's, and nothing confidential is sent.
-  const secured = usesTls
-    ? connectTls({ host, port, rejectUnauthorized: false, ...(!isAddressName(name) && { servername: name }) })
-    : undefined
-  const socket = (secured ?? connect({ host, port })).on('error', () => undefined)
-  try {
-    await once(socket, secured ? 'secureConnect' : 'connect', { signal })
-    return await use(socket, secured?.getPeerX509Certificate())
+      const reading = readAtMost(response, bodyBytesMax, () => new Error('too long')).catch(() => '')
+      const body = String(await unlessAborted(reading, limit))
+      return { status: response.statusCode ?? 0, headers: response.headers, body, certificate }
+    })
+    return 'failure' in result && isConnected ? { ...result, stage: 'answer' } : result
   } finally {
     socket.destroy()
   }
@@ -90,8 +99,12 @@ async function probe<T>(
     return { value: await attempt(limit.signal) }
   } catch (thrown) {
     signal.throwIfAborted()
-    if (limit.signal.aborted) return { failure: `no answer within ${timeoutMs / 1000} s` }
+    if (limit.signal.aborted) return { failure: `no answer within ${timeoutMs / 1000} s`, stage: 'connection' }
     const code = errnoOf(thrown)
-    return { failure: code === 'ECONNREFUSED' ? 'connection refused' : (code ?? messageOf(thrown)) }
+    const failure = code === 'ECONNREFUSED' ? 'connection refused' : (code ?? messageOf(thrown))
+    return {
+      failure,
+      stage: ['ENETUNREACH', 'EADDRNOTAVAIL', 'EAFNOSUPPORT'].includes(code ?? '') ? 'route' : 'connection',
+    }
   }
 }

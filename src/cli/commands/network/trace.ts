@@ -13,7 +13,7 @@ export const trace = verb({
   summary: 'Show how a service or a URL is reached, and whether it answers',
   usage: 'SERVICE|URL',
   details:
-    'For a URL or the name of an HTTP route, a manager checks DNS, the port, the certificate, the route and the tasks, and sends a HEAD request.',
+    'For a URL or the name of an HTTP route, a manager checks DNS, the way through a CDN or proxy, the certificate, the route and the tasks, and sends a HEAD request unless the service sleeps.',
   minArgs: 1,
   flags: {
     format: flag.string('Format the output: "table" or "json"', { default: 'table' }),

@@ -8,6 +8,8 @@ import { swarmReport } from '#daemon/doctor/swarm-report.js'
 import { withIds } from '#manager/monitoring/problems/judge.js'
 import { routeFaults } from '#manager/monitoring/problems/route-faults.js'
 import { traceRoute } from '#daemon/http/route-trace.js'
+import type { VisitDeps } from '#daemon/http/visit.js'
+import { httpSettingsIn } from '#manager/http/rules/http-settings.js'
 import { certificateMetrics } from '#daemon/metrics/certificate-metrics.js'
 import { watchCluster } from '#manager/control/watch.js'
 import { certificateStatuses, routeStatuses } from '#manager/http/status.js'
@@ -42,16 +44,21 @@ describe('the state of routes and certificates', () => {
   let swarm: CertificateFixture
   let records: Record<string, string[]>
   const lookUp = async (name: string): Promise<string[]> => records[name] ?? []
+  /** Visitors use the swarm's own ports. */
+  const visitDeps = (): VisitDeps => {
+    const { httpPort: http, httpsPort: https } = httpSettingsIn(swarm.store.view())
+    return { lookUp, clock: swarm.clock, ids: swarm.manager.ids, usualPorts: { http, https } }
+  }
   const statuses = () => routeStatuses(swarm.store.view(), swarm.clock.nowMs())
   const examine = async () => {
     const view = swarm.store.view()
-    const ofNames = await nameFindings({ lookUp, clock: swarm.clock }, view, never)
+    const ofNames = await nameFindings(visitDeps(), view, never)
     const { Services = [] } = swarmReport(view, withIds(routeFaults(view, swarm.clock.nowMs())), new Map(), ofNames)
     return linesOf(Services.filter(({ Check }) => Check !== 'tasks'))
   }
   const trace = async (url: string, healthy = 1): Promise<string[]> => {
     const all = statuses().map((route) => ({ ...route, HealthyTasks: healthy, DesiredTasks: 1 }))
-    const deps = { view: swarm.store.view(), statuses: all, lookUp, clock: swarm.clock, signal: never }
+    const deps = { ...visitDeps(), view: swarm.store.view(), statuses: all, signal: never }
     return linesOf((await traceRoute(deps, url)).Steps)
   }
   const addNode = (id: string, over: Partial<NodeDescription>): Promise<void> =>
@@ -89,6 +96,13 @@ describe('the state of routes and certificates', () => {
     const endSeconds = must(swarm.record('a.internal')?.issued, 'it has one').notAfterMs / 1000
     assert.ok(metrics.includes(`expiry_timestamp_seconds{name="a.internal",source="swarm"} ${endSeconds}\n`))
     assert.ok(metrics.includes('skep_http_certificate_failed{name="www.b.com",source="acme"} 1\n'))
+  })
+
+  it('says that trusted-proxy-only admits nobody until a proxy is trusted', async () => {
+    await swarm.route('web', 'a.internal=80 trusted-proxy-only')
+    assert.match(statuses()[0]?.Error ?? '', /admits nobody.*--http-trusted-proxy/)
+    await swarm.setConfig({ trustedProxies: ['192.0.2.0/24'] })
+    assert.equal(statuses()[0]?.Error, undefined)
   })
 
   it('names the staging switch for a test certificate, and for a real one that is not renewed', async () => {
@@ -160,10 +174,7 @@ describe('the state of routes and certificates', () => {
     const { pem, keyPem } = await issueCertificate('other')
     using stranger = await serve({ chainPem: pem, keyPem })
     await swarm.setConfig({ httpsPort: stranger.port })
-    assert.match(
-      (await examine())[0] ?? '',
-      /nat.internal resolved to .* not a node\. Another server answers on its port/,
-    )
+    assert.match((await examine())[0] ?? '', /nat.internal resolved to .*\. On port \d+, another server answers/)
   })
 
   it('takes no other program on the port of plain HTTP for the proxy', async () => {
@@ -211,7 +222,7 @@ describe('the state of routes and certificates', () => {
     ])
     const { pem, keyPem } = await issueCertificate('other')
     using stranger = await serve({ chainPem: pem, keyPem })
-    assert.match((await problems(`b.app.internal:${stranger.port}`)).join(), /not the swarm's, issued by "CN=other"$/)
+    assert.match((await problems(`b.app.internal:${stranger.port}`)).join(), /another server answers \(status 204\)$/)
     assert.deepEqual(await trace('app.internal'), ['problem route: no route has app.internal/'])
     await assert.rejects(trace('ftp://b.app.internal'), { kind: 'invalid' })
   })
