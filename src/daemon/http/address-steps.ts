@@ -60,11 +60,12 @@ function nodeRemedy(view: ReadTx, owner: AddressOwner | undefined): string {
 }
 
 /** Judges where a HEAD request has ended. */
-export function answerStep({ url, reply, isLoop }: Walk, address: string): Finding {
+export function answerStep({ url, reply, isLoop }: Walk, address: string, isInMaintenance: boolean): Finding {
   const request = `HEAD ${url.pathname.slice(0, 300)} at ${address}`
   if ('failure' in reply) return problem('answer', `${request}: ${reply.failure}`)
   const { status, headers } = reply.value
   const message = `${request}: status ${status}`
+  if (isInMaintenance && status === 503) return ok('answer', message)
   // A browser would send the cookie back, which may end the loop.
   if (isLoop && !headers['set-cookie'])
     return problem(

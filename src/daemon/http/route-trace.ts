@@ -11,6 +11,8 @@ import { nodeName } from '#model/node.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
 import { isAsleep } from '#model/services/sleep.js'
 import { whyNoTraffic } from '#model/services/traffic.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import { describeVisitors } from '#model/stacks/stack-maintenance.js'
 import { answerStep, portStep } from './address-steps.js'
 import { followRedirects } from './redirects.js'
 import { addressOwnersIn, findRoute, recordRemedy } from './route-checks.js'
@@ -64,13 +66,14 @@ export async function traceRoute(deps: RouteTraceDeps, text: string): Promise<Ht
   const judged = judgeVisits(view, site, visits, deps.clock.nowMs())
   url.port = String(judged[0]?.visit.port ?? proxyPort)
   const certificateName = namesOf(route).includes(name) ? name : wildcardOf(name)
-  const answers = await Promise.all(judged.map((one) => traceAnswer(deps, site, url, one)))
+  const answers = await Promise.all(judged.map((one) => traceAnswer(deps, site, url, one, status)))
   const steps = [
     nameStep,
     ...judged.map((one) => portStep(view, one, proxyPort, certificateName)),
     ...proxySteps(view),
     ...(site.usesTls ? certificateSteps(deps, certificateName, judged) : []),
     routeStep(found, name, status),
+    ...maintenanceSteps(found, status),
     tasksStep(view, found, status),
     ...answers.flat(),
   ]
@@ -103,6 +106,7 @@ async function traceAnswer(
   { name, routes }: Site,
   asked: URL,
   { visit, fault }: JudgedVisit,
+  status: HttpRouteStatus | undefined,
 ): Promise<Finding[]> {
   const { address, port, kind } = visit
   const url = new URL(asked)
@@ -113,7 +117,7 @@ async function traceAnswer(
   }
   if (!['reached', 'olderNode'].includes(kind) || fault?.level === 'problem' || !mayFollow(url)) return []
   const request = { method: 'HEAD', url, address, ports: webPorts(deps, deps.view), mayFollow } as const
-  return [answerStep(await followRedirects(deps, request, deps.signal), address)]
+  return [answerStep(await followRedirects(deps, request, deps.signal), address, status?.Maintenance !== undefined)]
 }
 
 /** Clients may reach other nodes than this host does, so a fault of any node's proxy is worth a warning. */
@@ -142,6 +146,12 @@ function routeStep({ route, service }: ServiceRoute, name: string, status: HttpR
   return status?.Error === undefined ? ok('route', message) : problem('route', `${message}, but ${status.Error}`)
 }
 
+function maintenanceSteps({ service }: ServiceRoute, status: HttpRouteStatus | undefined): Finding[] {
+  if (!status?.Maintenance) return []
+  const visitors = describeVisitors(status.Maintenance.Allow)
+  return [ok('maintenance', `stack ${service.spec.labels[stackLabel]} shows its maintenance page to ${visitors}`)]
+}
+
 function tasksStep(view: ReadTx, { service }: ServiceRoute, status: HttpRouteStatus | undefined): Finding {
   if (status?.Asleep) return ok('tasks', 'the service sleeps, and a request wakes it')
   const { HealthyTasks: healthy = 0, DesiredTasks: desired = 0 } = status ?? {}
@@ -153,7 +163,7 @@ function tasksStep(view: ReadTx, { service }: ServiceRoute, status: HttpRouteSta
     return `${taskStateName(state)}${node ? ` on ${nodeName(node)}` : ''}${reason === '' ? '' : ` (${reason})`}`
   })
   const message = `${healthy} of ${desired} take requests${tasks.length > 0 ? `: ${listSome(described)}` : ''}`
-  if (healthy > 0 && healthy >= desired) return ok('tasks', message)
+  if (status?.Maintenance || (healthy > 0 && healthy >= desired)) return ok('tasks', message)
   const { name } = service.spec
   const remedy = desired === 0 ? `skep service scale ${name}=1` : `"skep service ps ${name}" says why`
   return { ...problem('tasks', message, remedy), Level: healthy === 0 ? 'problem' : 'warning' }

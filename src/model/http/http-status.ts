@@ -66,7 +66,7 @@ export interface HttpTrace {
   URL: string
   /** The host name of the manager that traced. */
   From: string
-  /** Their checks are `route`, `name`, `port`, `certificate`, `answer` and `tasks`. */
+  /** Their checks are `route`, `name`, `port`, `certificate`, `maintenance`, `answer` and `tasks`. */
   Steps: Finding[]
 }
 

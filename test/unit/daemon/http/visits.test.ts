@@ -279,6 +279,18 @@ withPrograms(describe, 'haproxy')('a site as its visitors see it', () => {
     await expectFault('problem', /https=off answers 404/)
   })
 
+  it('takes the maintenance page for no fault, also without a task', async () => {
+    await serve(`${name}=PORT`)
+    answerAsTask = answer(503)
+    assert.match(await traceFaults(), /^problem answer: .*status 503/)
+    const view = swarm.store.view()
+    const Maintenance = { Allow: ['192.0.2.0/24'], RetryAfterSeconds: 300, By: 'root', Since: '' }
+    const statuses = routeStatuses(view, 0).map((one) => ({ ...one, HealthyTasks: 0, DesiredTasks: 1, Maintenance }))
+    const text = textOf((await traceRoute({ ...deps(), view, statuses, signal: never }, name)).Steps)
+    assert.match(text, /ok maintenance: .* to all visitors except 192.0.2.0\/24[^]*ok answer: .*status 503/)
+    assert.doesNotMatch(text, /^(problem|warning)/m)
+  })
+
   it('wakes no sleeping service', async () => {
     await serve(`${name}=PORT`)
     await swarm.write((tx) => {
