@@ -5,6 +5,7 @@ import { withPort } from '../../lab/lab-host.js'
 import { busyboxArchive, type ImageRecipe } from './busybox-image.js'
 import { eventually } from '../eventually.js'
 import { filesWithLibraries } from '../engine/host-files.js'
+import { tunnelImage } from '../http/lab-cdn.js'
 import { nginxImage } from './nginx-image.js'
 import { publicPostgres, publicPostgres18 } from './public-postgres.js'
 import { registryProgram } from '../registries/registry-process.js'
@@ -13,6 +14,7 @@ import { registryProgram } from '../registries/registry-process.js'
 const publicImages: Record<string, (name: string) => ImageRecipe | Promise<ImageRecipe>> = {
   busybox: publicBusybox,
   'busybox:1.36': publicBusybox,
+  'cloudflare/cloudflared': tunnelImage,
   'nginx:alpine': publicNginx,
   'nginx:stable-alpine': publicNginx,
   'postgres:17': publicPostgres,
@@ -71,7 +73,8 @@ export async function startWithPublicImages(lab: Lab, text: string): Promise<voi
   const images: ImageRecipe[] = []
   for (const [name, recipe] of Object.entries(publicImages)) {
     // The label gives each tag its own digest.
-    if (text.includes(name)) images.push({ ...(await recipe(`${mirror}/library/${name}`)), labels: { name } })
+    if (text.includes(name))
+      images.push({ ...(await recipe(`${mirror}/${name.includes('/') ? '' : 'library/'}${name}`)), labels: { name } })
   }
   if (images.length === 0) return
   const archive = join(lab.folder, 'public-images.tar')
