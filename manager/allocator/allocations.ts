@@ -12,7 +12,7 @@ import { TaskState } from '#model/task-state.js'
 import type { NetworkAttachment, Task } from '#model/task.js'
 import { familyOf } from '#base/ip-family.js'
 import type { ReadTx } from '../store/store.js'
-import { hostSubnetsOf, addressRestMs, Ipam } from './ipam.js'
+import { hostRoutesOf, hostSubnetsOf, addressRestMs, Ipam } from './ipam.js'
 import { PortSpace } from './ports.js'
 import { SharedAddresses } from './shared-addresses.js'
 import { endpointSpecOf, isAllocated, isReady } from './vip.js'
@@ -107,7 +107,7 @@ export class Allocations {
       network.ipam?.configs ?? spec.ipam?.configs ?? [],
       spec.ipv6Enabled,
       spec.name,
-      hostSubnetsOf(nodes),
+      [...hostSubnetsOf(nodes), ...hostRoutesOf(nodes)],
       spec.ingress ? 'ingress' : isHttpNetwork(spec) ? 'http' : undefined,
     )
     const ipam = {

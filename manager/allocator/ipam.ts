@@ -7,6 +7,7 @@ import {
   addressNumber,
   addressText,
   aggregate,
+  avoidRoutes,
   containsPrefix,
   firstFree,
   isSizeRequest,
@@ -157,7 +158,7 @@ export class Ipam {
    * Completes a network's configuration and reserves it: without a subnet, the network gets one from the pools for
    * IPv4, and one from the unique local addresses for IPv6. So does a subnet that only names a size.
    * Chosen subnets avoid `hosts`, the networks that nodes are
-   * connected to; the networks of nodes that are down only while others are free. Throws `conflict` for an overlap,
+   * connected to; routes, and the networks of nodes that are down, only while others are free. Throws `conflict` for an overlap,
    * `exhausted` when the pools are used up, and `invalid` for a contradiction.
    */
   addNetwork(
@@ -179,7 +180,8 @@ export class Ipam {
     const present = new Set(configs.map((config) => parseSubnet(config.subnet).family))
     const open = wanted.find((config) => config.subnet === '')
     if (!present.has(4)) {
-      const block = (purpose && this.freeLargeSubnet(hosts, purpose)) ?? this.freeSubnet(hosts)
+      const block =
+        (purpose && this.choose(hosts, (taken) => this.freeLargeSubnet(taken, purpose))) ?? this.freeSubnet(hosts)
       configs.unshift({ ...(open ?? emptyConfig), subnet: prefixText(block) })
     }
     if (ipv6 && !present.has(6)) configs.push({ ...emptyConfig, subnet: prefixText(this.freeIpv6Subnet(hosts)) })
@@ -211,8 +213,7 @@ export class Ipam {
    * from the end of a pool, because networks of hosts and subnets in users' files crowd at the start. Undefined if there
    * is room only for one of the usual size.
    */
-  private freeLargeSubnet(hosts: readonly HostSubnet[], purpose: 'ingress' | 'http'): Prefix | undefined {
-    const taken = this.takenPrefixes(hosts)
+  private freeLargeSubnet(taken: readonly Prefix[], purpose: 'ingress' | 'http'): Prefix | undefined {
     const pools = this.pools.map(parseSubnet).filter(({ family }) => family === 4)
     const spare = purpose === 'http' ? [parseSubnet(httpSpareRange)] : []
     for (
@@ -301,12 +302,12 @@ export class Ipam {
 
   /** A subnet of `length` bits, or with 0 of the usual size. `own` are the other subnets of its network. */
   private freeSubnet(hosts: readonly HostSubnet[], length = 0, own: readonly Prefix[] = []): Prefix {
-    for (const text of this.pools) {
-      const pool = parseSubnet(text)
-      if (pool.family !== 4) continue
-      const found = this.firstFree(pool, length || Math.max(this.subnetSize, pool.length), hosts, own)
-      if (found) return found
-    }
+    const bases = this.pools
+      .map(parseSubnet)
+      .filter(({ family }) => family === 4)
+      .map((base) => ({ base, length: length || Math.max(this.subnetSize, base.length) }))
+    const found = this.choose(hosts, (taken) => firstFree(bases, [...taken, ...own]))
+    if (found) return found
     const up = hosts.filter(({ down }) => !down)
     if (up.length < hosts.length) return this.freeSubnet(up, length, own)
     throw new StatusError(
@@ -318,7 +319,8 @@ export class Ipam {
   private freeIpv6Subnet(hosts: readonly HostSubnet[], length = 0, own: readonly Prefix[] = []): Prefix {
     const text = this.pools.find((pool) => pool.includes(':')) ?? 'fd5e:c3a1:7b00::/48'
     const pool = parseSubnet(text)
-    const found = this.firstFree(pool, length || Math.max(64, pool.length), hosts, own)
+    const bases = [{ base: pool, length: length || Math.max(64, pool.length) }]
+    const found = this.choose(hosts, (taken) => firstFree(bases, [...taken, ...own]))
     const up = hosts.filter(({ down }) => !down)
     if (!found && up.length < hosts.length) return this.freeIpv6Subnet(up, length, own)
     if (!found)
@@ -329,19 +331,15 @@ export class Ipam {
     return found
   }
 
-  /** The lowest free subnet of `length` bits in `pool`. */
-  private firstFree(
-    pool: Prefix,
-    length: number,
+  /** Lets `find` look for a subnet beside the networks, the hosts' subnets and as many of their routes as possible. */
+  private choose(
     hosts: readonly HostSubnet[],
-    own: readonly Prefix[],
+    find: (taken: readonly Prefix[]) => Prefix | undefined,
   ): Prefix | undefined {
-    return firstFree([{ base: pool, length }], [...this.takenPrefixes(hosts), ...own])
-  }
-
-  private takenPrefixes(hosts: readonly HostSubnet[]): Prefix[] {
-    this.taken ??= aggregate([...this.networks.values()].flat().map(({ block }) => block))
-    return [...hosts.map(({ block }) => block), ...this.taken]
+    const networks = (this.taken ??= aggregate([...this.networks.values()].flat().map(({ block }) => block)))
+    const connected = hosts.flatMap(({ block, isRoute }) => (isRoute ? [] : [block]))
+    const routes = hosts.flatMap(({ block, isRoute }) => (isRoute ? [block] : []))
+    return avoidRoutes(routes, (routed) => find([...routed, ...connected, ...networks]))
   }
 }
 
@@ -356,7 +354,7 @@ function readAddress(text: string): { family: 4 | 6; value: bigint } {
 function describeConflicts(pools: readonly string[], hosts: readonly HostSubnet[]): string {
   const blocks = pools.map(parseSubnet)
   const clashes = hosts
-    .filter(({ block }) => blocks.some((pool) => overlaps(pool, block)))
+    .filter(({ block, isRoute }) => !isRoute && blocks.some((pool) => overlaps(pool, block)))
     .sort((a, b) => a.block.length - b.block.length)
   if (clashes.length === 0) return ''
   const named = clashes.slice(0, hostsNamedMax).map(({ block, node }) => `${prefixText(block)} on ${node}`)
@@ -393,13 +391,24 @@ interface HostSubnet {
   node: string
   /** The node is down. It may come back, or never. */
   down: boolean
+  /** The host is not connected to it, but has a route there. */
+  isRoute?: boolean
 }
 
 /** The subnets of the nodes' hosts, each once. If several hosts share a subnet, one that is up is named. */
 export function hostSubnetsOf(nodes: readonly Node[]): HostSubnet[] {
+  return distinctSubnets(nodes, 'hostNetworks')
+}
+
+/** The further subnets that the nodes' hosts have routes to. */
+export function hostRoutesOf(nodes: readonly Node[]): HostSubnet[] {
+  return distinctSubnets(nodes, 'hostRoutes').map((subnet) => ({ ...subnet, isRoute: true }))
+}
+
+function distinctSubnets(nodes: readonly Node[], field: 'hostNetworks' | 'hostRoutes'): HostSubnet[] {
   const found = new Map<string, HostSubnet>()
   for (const node of nodes) {
-    for (const text of node.description?.hostNetworks?.subnets ?? []) {
+    for (const text of node.description?.[field]?.subnets ?? []) {
       const down = node.status.state === NodeState.down
       if (!found.has(text) || (found.get(text)?.down === true && !down))
         found.set(text, { block: parseSubnet(text), node: nodeName(node), down })

@@ -8,6 +8,7 @@ import { deepEqual, reportsEqual } from '#model/schema/equality.js'
 import { encryptionKeysMax } from '#model/networks/network-table.js'
 import {
   hostAddressesMax,
+  hostRoutesMax,
   hostSubnetsMax,
   restartEffect,
   type Node,
@@ -179,6 +180,7 @@ const subnetLengthMax = 64
 /** A node's description of its host, without malformed or oversized parts. */
 function sanitizeDescription({
   hostNetworks,
+  hostRoutes,
   hostAddresses,
   encryptionProblem,
   spaceProblem,
@@ -209,6 +211,7 @@ function sanitizeDescription({
     ...(hostNetworks && {
       hostNetworks: { subnets: hostNetworks.subnets.filter(isHostSubnet).slice(0, hostSubnetsMax) },
     }),
+    ...(hostRoutes && { hostRoutes: { subnets: hostRoutes.subnets.filter(isHostSubnet).slice(0, hostRoutesMax) } }),
     ...(hostAddresses && {
       hostAddresses: { addresses: hostAddresses.addresses.filter(isAddress).slice(0, hostAddressesMax) },
     }),

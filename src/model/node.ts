@@ -81,6 +81,8 @@ export interface NodeDescription {
    * `hostSubnetsMax`.
    */
   hostNetworks?: { subnets: string[] }
+  /** The further subnets that its host has routes to, in any table. Absent if there are none. At most `hostRoutesMax`. */
+  hostRoutes?: { subnets: string[] }
   /** The addresses of its host's interfaces, without link-local ones. Absent if unknown. At most `hostAddressesMax`. */
   hostAddresses?: { addresses: string[] }
   /** Why it cannot join encrypted networks. Absent if it can. */
@@ -177,6 +179,7 @@ export function storageDriverOn(node: Pick<Node, 'description'> | undefined, nam
 
 /** The most subnets of a host that are reported and stored. */
 export const hostSubnetsMax = 64
+export const hostRoutesMax = 128
 export const hostAddressesMax = 64
 
 /** A manager's part in the Raft group. */

@@ -1,18 +1,21 @@
 import { alignedDelayMs, type Clock, type Timer } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import { deepEqual } from '#model/schema/equality.js'
-import { hostAddressesMax, hostSubnetsMax, type NodeDescription } from '#model/node.js'
+import { hostAddressesMax, hostRoutesMax, hostSubnetsMax, type NodeDescription } from '#model/node.js'
 import type { EventMessage } from '#model/engine-api/system.js'
 import type { Subscription } from '#base/watch-queue.js'
 import type { SwarmAccess } from './agent-side.js'
 import type { HostOffers } from './host-offers.js'
 
 /** The changeable properties of a host that decide which tasks and networks of the swarm it can have. */
-export type HostFacts = Pick<NodeDescription, 'hostNetworks' | 'hostAddresses' | 'encryptionProblem'> & HostOffers
+export type HostFacts = Pick<NodeDescription, 'hostNetworks' | 'hostRoutes' | 'hostAddresses' | 'encryptionProblem'> &
+  HostOffers
 
 export interface HostWatchDeps {
   /** The subnets of the host's own interfaces, up to a limit. */
   subnets: (max: number) => string[]
+  /** The further subnets that it has routes to, up to a limit. */
+  routed?: (max: number) => string[]
   /** The addresses of the host. Undefined if skepd does not see them. */
   addresses?: () => string[] | undefined
   /** Why the host cannot join encrypted networks. Undefined if it can. */
@@ -98,10 +101,12 @@ export class HostWatch {
       const could = known?.hostNetworks !== undefined && known.encryptionProblem === undefined
       const problem = could ? undefined : await encryptionProblem()
       const addresses = this.deps.addresses?.()?.slice(0, hostAddressesMax)
+      const routed = this.deps.routed?.(hostRoutesMax) ?? []
       return {
         ...offered,
         ...(addresses && { hostAddresses: { addresses } }),
         hostNetworks: { subnets: subnets(hostSubnetsMax) },
+        ...(routed.length > 0 && { hostRoutes: { subnets: routed } }),
         ...(problem !== undefined && { encryptionProblem: problem }),
       }
     } catch (thrown) {

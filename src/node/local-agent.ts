@@ -205,7 +205,8 @@ export class LocalAgent implements AgentSide, Disposable {
     })
     const encryption = encryptionCheck({ wireguardPath: deps.config['wireguard-path'] ?? '', environment: process.env })
     this.host = new HostWatch({
-      subnets: (max) => deps.parts.networks.networks.subnetsOfHost(max),
+      subnets: (max) => deps.parts.networks.networks.surroundings.listSubnets(max),
+      routed: (max) => deps.parts.networks.networks.surroundings.listRouted(max),
       addresses: () => hostAddressesOf(deps.parts.networks.kernel),
       encryptionProblem: async () =>
         deps.parts.networks.kernel.isOutside(this.swarm?.dataPathAddress ?? '')

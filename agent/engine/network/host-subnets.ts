@@ -20,6 +20,8 @@ export interface HostLinks {
 /** RT_TABLE_MAIN and RTN_UNICAST of linux/rtnetlink.h. */
 const mainTable = 254
 const unicast = 1
+/** A tunnel may carry the routes of a whole country. */
+const directRoutesMax = 10_000
 /** Shorter prefixes mean "everywhere": tunnels for all traffic use such routes. */
 const shortestPrefix = { 4: 8, 6: 16 } as const
 /** Loopback and link-local prefixes, which every host has and which conflict with nothing. */
@@ -33,33 +35,26 @@ export function hostSubnets({ links, addresses, routes }: HostLinks, own: Readon
   const names = new Map(links.map(({ index, name }) => [index, name]))
   const isForeign = (index: number | undefined): boolean => index !== undefined && !own.has(names.get(index) ?? '')
   const direct = routes.filter(
-    (route) => route.table === mainTable && route.type === unicast && route.gateway === undefined,
+    (route) =>
+      route.table === mainTable && route.type === unicast && route.gateway === undefined && isForeign(route.index),
   )
   const found = [
     ...addresses
       .filter(({ index }) => isForeign(index))
       .map(({ address, prefixLength }) => `${address}/${prefixLength}`),
-    ...direct.filter(({ index }) => isForeign(index)).map(({ destination }) => destination),
+    ...direct.slice(0, directRoutesMax).map(({ destination }) => destination),
   ].map(parseSubnet)
   const kept: Prefix[] = []
   for (const prefix of found.sort(widestFirst)) {
-    if (prefix.length < shortestPrefix[prefix.family] || everyHost.some((one) => containsPrefix(one, prefix))) continue
-    if (!kept.some((wider) => containsPrefix(wider, prefix))) kept.push(prefix)
+    if (kept.length === max) break
+    if (isHostPrefix(prefix) && !kept.some((wider) => containsPrefix(wider, prefix))) kept.push(prefix)
   }
-  return kept.slice(0, max).map(prefixText)
+  return kept.map(prefixText)
 }
 
-/** All subnets that this host has an address in or a route to, without default routes. `except` is a device's index. */
-export function prefixesOnHost(links: Pick<Links, 'routes' | 'addresses'>, except: number | undefined): Prefix[] {
-  const routes = links
-    .routes()
-    .filter((route) => !route.destination.endsWith('/0') && (except === undefined || route.index !== except))
-    .map((route) => route.destination)
-  const addresses = links
-    .addresses()
-    .filter(({ index }) => index !== except)
-    .map((one) => `${one.address}/${one.prefixLength}`)
-  return [...routes, ...addresses].map(parseSubnet)
+/** False for a prefix that means "everywhere", or that every host has. */
+export function isHostPrefix(prefix: Prefix): boolean {
+  return prefix.length >= shortestPrefix[prefix.family] && !everyHost.some((one) => containsPrefix(one, prefix))
 }
 
 /** Throws `forbidden` for a subnet that overlaps one of this host's interfaces, or `invalid`. */
@@ -81,7 +76,7 @@ export function checkOnHost(links: Pick<Links, 'list' | 'addresses'>, subnets: r
   }
 }
 
-function widestFirst(a: Prefix, b: Prefix): number {
+export function widestFirst(a: Prefix, b: Prefix): number {
   if (a.length !== b.length) return a.length - b.length
   if (a.family !== b.family) return a.family - b.family
   return a.base < b.base ? -1 : a.base > b.base ? 1 : 0

@@ -7,6 +7,7 @@ import {
   addressText,
   containsAddress,
   containsPrefix,
+  avoidRoutes,
   firstFree,
   isSizeRequest,
   lastAddress,
@@ -100,8 +101,10 @@ export interface SubnetRequest {
   pools: readonly AddressPool[]
   /** Subnets of this host's other networks. They must never overlap. */
   inUse: readonly Prefix[]
-  /** The host's routes and addresses. They are avoided in a choice, but the user may give them. */
+  /** The subnets that the host is connected to. They are avoided in a choice, but the user may give them. */
   onHost: readonly Prefix[]
+  /** The subnets that it has routes to. They are avoided while others are free. */
+  routed?: readonly Prefix[]
   /** 40 random bits for a unique local IPv6 prefix (RFC 4193), if one must be generated. */
   uniqueLocalBits: () => bigint
 }
@@ -162,7 +165,9 @@ function chooseSubnet(family: 4 | 6, request: SubnetRequest, inUse: readonly Pre
     length === 0 ? bases : bases.filter(({ base }) => base.length <= length).map(({ base }) => ({ base, length }))
   if (length > 0 && fitting.length === 0)
     throw invalid(`invalid address pool: no default address pool has room for a /${length}: ask for a smaller subnet`)
-  const found = firstFree(fitting, [...inUse, ...request.onHost])
+  const found = avoidRoutes(request.routed ?? [], (routed) =>
+    firstFree(fitting, [...inUse, ...request.onHost, ...routed]),
+  )
   if (found) return found
   throw new StatusError(
     'exhausted',

@@ -26,14 +26,26 @@ const defaultRouteLengthMax = 3
 /** The actual state of a network namespace. Each list is read from the kernel once, when it is first needed. */
 export class NamespaceSnapshot {
   private devicesByName: Map<string, Link> | undefined
-  private addresses: Set<string> | undefined
-  private routes: { keys: Set<string>; familiesWithDefault: Set<4 | 6> } | undefined
+  private addressList: readonly Address[] | undefined
+  private routeList: readonly Route[] | undefined
+  private addressKeys: Set<string> | undefined
+  private routeKeys: Set<string> | undefined
+  private familiesWithDefault: Set<4 | 6> | undefined
   private rules: Set<string> | undefined
 
   constructor(private readonly links: Links) {}
 
   get devices(): ReadonlyMap<string, Link> {
     return (this.devicesByName ??= new Map(this.links.list().map((link) => [link.name, link])))
+  }
+
+  get addresses(): readonly Address[] {
+    return (this.addressList ??= this.links.addresses())
+  }
+
+  /** Of all tables. */
+  get routes(): readonly Route[] {
+    return (this.routeList ??= this.links.routes())
   }
 
   /** Describes the first difference. Additions of other programs are none. */
@@ -77,22 +89,14 @@ export class NamespaceSnapshot {
   }
 
   private hasRoute(route: Route): boolean {
-    return this.readRoutes().keys.has(routeKey(route))
+    return (this.routeKeys ??= new Set(this.routes.map(routeKey))).has(routeKey(route))
   }
 
   /** Whether any table has a route of this family to the internet. */
   hasDefaultRoute(family: 4 | 6): boolean {
-    return this.readRoutes().familiesWithDefault.has(family)
-  }
-
-  private readRoutes(): NonNullable<typeof this.routes> {
-    if (this.routes) return this.routes
-    const all = this.links.routes()
-    const defaults = all.filter(
-      ({ type, destination }) => type === unicast && Number(destination.split('/')[1]) <= defaultRouteLengthMax,
-    )
-    const familiesWithDefault = new Set(defaults.map(({ family }) => family))
-    return (this.routes = { keys: new Set(all.map(routeKey)), familiesWithDefault })
+    const isDefault = ({ type, destination }: Route): boolean =>
+      type === unicast && Number(destination.split('/')[1]) <= defaultRouteLengthMax
+    return (this.familiesWithDefault ??= new Set(this.routes.filter(isDefault).map((one) => one.family))).has(family)
   }
 
   hasRule(rule: Rule): boolean {
@@ -100,7 +104,7 @@ export class NamespaceSnapshot {
   }
 
   private hasAddress(address: Address): boolean {
-    return (this.addresses ??= new Set(this.links.addresses().map(addressKey))).has(addressKey(address))
+    return (this.addressKeys ??= new Set(this.addresses.map(addressKey))).has(addressKey(address))
   }
 }
 

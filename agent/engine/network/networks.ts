@@ -1,7 +1,7 @@
 import { conflict, invalid, kindOf, messageOf, notFound, internal, StatusError } from '#base/errors.js'
 import type { Clock } from '#base/clock.js'
 import { deepEqual } from '#model/schema/equality.js'
-import { httpDevice, httpNetworkName, isHttpNetwork } from '#model/http/http-network.js'
+import { httpNetworkName, isHttpNetwork } from '#model/http/http-network.js'
 import { ipFamilyOption, readIpFamilyOption } from '#model/networks/ip-family-options.js'
 import type { IdSource } from '#base/id.js'
 import type { Logger } from '#base/log.js'
@@ -21,11 +21,10 @@ import type { Forwarding } from './firewall/forwarding.js'
 import { IpvlanDriver } from './drivers/ipvlan-driver.js'
 import { MacvlanDriver } from './drivers/macvlan-driver.js'
 import type { HostKernel } from './host-kernel.js'
-import { hostSubnets, prefixesOnHost } from './host-subnets.js'
 import { defaultAddressPools, planSubnets } from './ipam.js'
 import type { HostTable } from './firewall/host-table.js'
-import { ingressDevice } from './firewall/ingress-marks.js'
 import type { LinkOpening, PortForward } from './firewall/host-ruleset.js'
+import { Surroundings } from './surroundings.js'
 import { NetworkTable } from './network-table.js'
 import { OverlayDriver } from './drivers/overlay/overlay-driver.js'
 import type { ParentDriver } from './drivers/parent-driver.js'
@@ -72,6 +71,7 @@ export class Networks {
   readonly overlayDriver: OverlayDriver
   /** Drivers whose containers are on a device of the host. */
   private readonly parentDrivers: ReadonlyMap<string, ParentDriver>
+  readonly surroundings: Surroundings
   private readonly table: NetworkTable
   /** Networks whose devices are being removed: their names and bridges are still taken. */
   private readonly leaving = new Set<string>()
@@ -82,6 +82,11 @@ export class Networks {
   private readonly awaiting = new Set<() => void>()
 
   constructor(private readonly deps: NetworksDeps) {
+    this.surroundings = new Surroundings({
+      kernel: deps.kernel,
+      networks: () => this.all(),
+      bridgeOf: (network) => (network.driver === this.bridgeDriver.name ? this.deviceOf(network) : undefined),
+    })
     this.table = new NetworkTable(deps.store)
     const lingering = new LingeringLinks(deps)
     const ended = new EndedNamespaces(deps, lingering)
@@ -488,8 +493,9 @@ export class Networks {
   /** The subnets from the IPAM plugin of the request. */
   private planByPlugin(spec: NetworkSpec, facts: NewNetworkFacts | undefined): Promise<PlannedPools> {
     if (!this.deps.plugins) throw notFound(`plugin ${JSON.stringify(spec.ipam?.driver)} not found`)
+    const { onHost, routed } = this.surroundings.listAvoided()
     return this.deps.plugins.ipam.requestPools(spec, {
-      taken: [...prefixesOf(this.all()), ...prefixesOnHost(this.deps.kernel.links, undefined)],
+      taken: [...prefixesOf(this.all()), ...onHost, ...routed],
       withoutGateway: facts?.withoutGateway ?? [],
     })
   }
@@ -522,8 +528,7 @@ export class Networks {
       hasGateway: (family) => !facts?.withoutGateway.includes(family) && (driver.hasGateway?.(network, family) ?? true),
       pools: this.deps.options.defaultAddressPools ?? defaultAddressPools,
       inUse: prefixesOf(this.all().filter(({ configOnly }) => !configOnly)),
-      // The addresses of a device of our own make way for the new ones.
-      onHost: prefixesOnHost(this.deps.kernel.links, this.isOwn(network) ? present?.index : undefined),
+      ...this.surroundings.listAvoided(this.isOwn(network) ? present?.name : undefined),
       uniqueLocalBits: () => (BigInt(this.deps.rng.below(0x100)) << 32n) | BigInt(this.deps.rng.below(0x1_0000_0000)),
     })
   }
@@ -553,16 +558,6 @@ export class Networks {
   /** The bridge of a network, or the device that its containers are on. */
   private deviceOf(network: StoredNetwork): string {
     return this.parentDrivers.get(network.driver)?.parentOf(network) ?? this.bridgeDriver.options(network).device
-  }
-
-  /** The subnets that this host is connected to, without its own networks: at most `max` of them. */
-  subnetsOfHost(max: number): string[] {
-    const { links } = this.deps.kernel
-    const bridges = this.all().filter(
-      ({ driver, adoptedDevice }) => driver === this.bridgeDriver.name && !adoptedDevice,
-    )
-    const own = new Set([ingressDevice, httpDevice, ...bridges.map((network) => this.deviceOf(network))])
-    return hostSubnets({ links: links.list(), addresses: links.addresses(), routes: links.routes() }, own, max)
   }
 
   /** The user's own bridge (`--bridge`) determines the subnet of the default network by its address. */

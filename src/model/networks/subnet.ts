@@ -83,6 +83,29 @@ export function overlaps(a: Prefix, b: Prefix): boolean {
   return a.family === b.family && a.base <= lastAddress(b) && b.base <= lastAddress(a)
 }
 
+/** The prefix of at most `length` bits that contains this one. */
+export function widenPrefix(prefix: Prefix, length: number): Prefix {
+  if (prefix.length <= length) return prefix
+  const bits = hostBits(prefix.family, length)
+  return { family: prefix.family, base: (prefix.base >> bits) << bits, length }
+}
+
+/**
+ * The subnet that `choose` finds beside as many of a host's routes as possible. The widest are given up first: a VPN's
+ * route to 10.0.0.0/8 leaves no room, and says less about the addresses in use than one to 10.0.1.0/24.
+ */
+export function avoidRoutes(
+  routes: readonly Prefix[],
+  choose: (avoided: readonly Prefix[]) => Prefix | undefined,
+): Prefix | undefined {
+  const sorted = routes.toSorted((a, b) => a.length - b.length)
+  for (const [at, { length }] of sorted.entries()) {
+    const found = length === sorted[at - 1]?.length ? undefined : choose(sorted.slice(at))
+    if (found) return found
+  }
+  return choose([])
+}
+
 /** Merges adjacent prefixes without changing which addresses they cover: 10.0.0.0/24 and 10.0.1.0/24 become 10.0.0.0/23. */
 export function aggregate(prefixes: readonly Prefix[]): Prefix[] {
   const merged: Prefix[] = []

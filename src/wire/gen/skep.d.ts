@@ -12030,6 +12030,9 @@ export namespace skep {
             /** NodeDescription hostNetworks. */
             hostNetworks?: (skep.v1.HostNetworks.$Properties|null);
 
+            /** NodeDescription hostRoutes. */
+            hostRoutes?: (skep.v1.HostNetworks.$Properties|null);
+
             /** NodeDescription hostAddresses. */
             hostAddresses?: (skep.v1.HostAddresses.$Properties|null);
 
@@ -12136,6 +12139,9 @@ export namespace skep {
 
                 /** NodeDescription hostNetworks */
                 hostNetworks?: (skep.v1.HostNetworks.$Properties|null);
+
+                /** NodeDescription hostRoutes */
+                hostRoutes?: (skep.v1.HostNetworks.$Properties|null);
 
                 /** NodeDescription hostAddresses */
                 hostAddresses?: (skep.v1.HostAddresses.$Properties|null);

@@ -18516,6 +18516,7 @@ export const skep = $root.skep = (() => {
             NodeDescription.prototype.dataPathAddress = null;
             NodeDescription.prototype.dataPathProbePort = null;
             NodeDescription.prototype.hostNetworks = null;
+            NodeDescription.prototype.hostRoutes = null;
             NodeDescription.prototype.hostAddresses = null;
             NodeDescription.prototype.encryptionProblem = null;
             NodeDescription.prototype.encryption = null;
@@ -18657,6 +18658,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.DiskFault.encode(message.diskFault, writer.uint32(490).fork(), _depth + 1).ldelim();
                 if (message.hostAddresses != null)
                     $root.skep.v1.HostAddresses.encode(message.hostAddresses, writer.uint32(602).fork(), _depth + 1).ldelim();
+                if (message.hostRoutes != null)
+                    $root.skep.v1.HostNetworks.encode(message.hostRoutes, writer.uint32(610).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -18788,6 +18791,12 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.hostNetworks = $root.skep.v1.HostNetworks.decode(reader, reader.size(), $undefined, _depth + 1, message.hostNetworks);
+                            continue;
+                        }
+                    case 76: {
+                            if (wireType !== 2)
+                                break;
+                            message.hostRoutes = $root.skep.v1.HostNetworks.decode(reader, reader.size(), $undefined, _depth + 1, message.hostRoutes);
                             continue;
                         }
                     case 75: {

@@ -435,6 +435,7 @@ export const anyNode = record<Node>(
         hostAddresses: record<NonNullable<NonNullable<Node['description']>['hostAddresses']>>({
           addresses: list(text),
         }),
+        hostRoutes: record<NonNullable<NonNullable<Node['description']>['hostRoutes']>>({ subnets: list(text) }),
         encryptionProblem: text,
         spaceProblem: text,
         diskProblem: text,
@@ -468,6 +469,7 @@ export const anyNode = record<Node>(
       'dataPathProbePort',
       'bootId',
       'hostNetworks',
+      'hostRoutes',
       'hostAddresses',
       'encryptionProblem',
       'spaceProblem',

@@ -160,6 +160,17 @@ describe('the allocator', () => {
     assert.deepEqual([subnetOf('a'), subnetOf('b'), subnetOf('c')], ['10.0.1.0/24', '10.0.4.0/24', '10.0.6.0/24'])
   })
 
+  it('chooses subnets that no host has a route to', async () => {
+    await using manager = await TestManager.lead(0)
+    const { description, ...rest } = testNode('h1')
+    const hostRoutes = { subnets: ['10.0.0.0/8', '10.0.0.0/23'] }
+    await manager.store.update((tx) =>
+      tx.create('node', { ...rest, ...(description && { description: { ...description, hostRoutes } }) }),
+    )
+    await addNetwork(manager, 'a')
+    assert.equal(manager.store.view().get('network', 'a')?.ipam?.configs[0]?.subnet, '10.0.2.0/24')
+  })
+
   it('uses the subnet of a host only if no other is free and the host is down', async () => {
     await using manager = await TestManager.lead(0)
     const hostOn = (id: string, state: 'down' | 'ready', subnet: string) => {

@@ -59,6 +59,20 @@ describe('subnets of networks', () => {
     assert.equal(httpOf(ipam(['10.20.0.0/16']), ['198.18.0.0/15']), '10.20.224.0/19')
   })
 
+  it("avoid the hosts' routes, and give up the widest if nothing else is free", () => {
+    const subnetOf = (routes: string[], purpose?: 'ingress' | 'http') => {
+      const hosts = routes.map((one) => ({ block: parseSubnet(one), node: 'n1', down: false, isRoute: true }))
+      return ipam().addNetwork('n', [], false, 'n', hosts, purpose)[0]?.subnet
+    }
+    assert.equal(subnetOf(['10.0.0.0/24', '10.0.1.7/32']), '10.0.2.0/24')
+    assert.equal(subnetOf(['10.0.0.0/8', '10.0.0.0/16']), '10.1.0.0/24')
+    assert.equal(subnetOf(['10.0.0.0/9', '10.128.0.0/9']), '10.0.0.0/24')
+    assert.equal(subnetOf(['10.255.200.0/24'], 'ingress'), '10.255.128.0/18')
+    assert.equal(subnetOf(['10.0.0.0/8', '10.255.0.0/16'], 'ingress'), '10.254.192.0/18')
+    assert.equal(subnetOf(['10.255.0.0/24'], 'http'), '10.254.0.0/16')
+    assert.equal(subnetOf(['10.0.0.0/8'], 'http'), '198.19.0.0/16')
+  })
+
   it('keep auxiliary addresses for those who ask for them', () => {
     const all = ipam()
     const auxAddresses = { web: '10.5.0.2' }
