@@ -95,6 +95,7 @@ clean_network() {
     fi
     ip link delete "$device" 2>/dev/null || true
   done
+  routers=
   for program in iptables-nft ip6tables-nft iptables-legacy ip6tables-legacy; do
     command -v $program >/dev/null || continue
     # Asking the old iptables would make its tables.
@@ -102,8 +103,13 @@ clean_network() {
       ip6*legacy) grep -qs filter /proc/net/ip6_tables_names || continue ;;
       *legacy) grep -qs filter /proc/net/ip_tables_names || continue ;;
     esac
-    $program -S FORWARD 2>/dev/null | grep '"skep: networks of containers"' | sed 's/^-A/-D/' |
-      while read -r rule; do eval "$program $rule"; done
+    rules=$($program -S 2>/dev/null || true)
+    case $rules in *'"skep: forward what '*) routers="$routers $program" ;; esac
+    printf '%s\n' "$rules" | grep -E '^-A FORWARD .*"skep: [a-z ]*" -j [A-Za-z0-9 /-]*$' | sed 's/^-A/-D/' | xargs -r -L 1 $program || true
+    # DOCKER-USER stays in force if it has rules, or Docker uses it.
+    if ! printf '%s\n' "$rules" | grep -qE '^(-A DOCKER-USER |-N DOCKER$)'; then
+      $program -D FORWARD -j DOCKER-USER 2>/dev/null && $program -X DOCKER-USER 2>/dev/null || true
+    fi
   done
   # The way back of the routing mesh.
   for family in -4 -6; do
@@ -117,9 +123,10 @@ clean_network() {
   for table in $(nft list tables inet | awk '$3 ~ /^skep(-|$)/ { print $3 }'); do nft delete table inet "$table"; done
 }
 
-# Turns off what skepd turned on, unless another program uses it: virtual machines or another engine.
+# Turns off what skepd turned on, unless another program uses it: virtual machines, a VPN or another engine.
 stop_forwarding() {
-  if { nft list ruleset | sed '/^table inet skep/,/^}/d'; iptables-legacy-save; } 2>/dev/null | grep -qi masquerade; then
+  case $1:$routers in ipv4:*iptables* | ipv6:*ip6tables*) accepts=yes ;; *) accepts= ;; esac
+  if [ -n "$accepts" ] || { nft list ruleset | sed '/^table inet skep/,/^}/d'; iptables-legacy-save; } 2>/dev/null | grep -qi masquerade; then
     echo "IP forwarding ($1) stays on: other programs on this host use it"
     return 0
   fi

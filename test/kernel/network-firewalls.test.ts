@@ -42,18 +42,18 @@ describe('a host whose firewall drops what is forwarded', function () {
       const ask = await start()
       assert.deepEqual(await ask(), both)
       assert.deepEqual(networks.firewall.others.names, [program])
-      assert.equal(lines(program).length, 2)
+      assert.equal(lines(program).length, 3)
 
       networks[Symbol.dispose]()
       networks = await host.controller()
       await networks.recover(new Set([id]))
-      assert.equal(lines(program).length, 2, 'another start of the daemon adds nothing')
+      assert.equal(lines(program).length, 3, 'another start of the daemon adds nothing')
 
       tool(program, '-F', 'FORWARD')
       assert.deepEqual(await ask(400), [undefined, undefined])
       await eventually('the rule is back', async () => {
         await host.clock.advance(5_000)
-        return lines(program).length === 2
+        return lines(program).length === 3
       })
       assert.deepEqual(await ask(), both)
 
@@ -66,11 +66,12 @@ describe('a host whose firewall drops what is forwarded', function () {
   it('gets no rule while its firewall lets everything pass, and one soon after that ends', async () => {
     const ask = await start()
     assert.deepEqual(await ask(), both)
-    assert.doesNotMatch(tool('nft', 'list', 'tables'), /table ip filter/)
+    assert.deepEqual(lines('iptables-nft'), ['-P FORWARD ACCEPT', '-A FORWARD -j DOCKER-USER'])
+    assert.deepEqual(networks.firewall.others.names, [])
     tool('iptables-nft', '-A', 'FORWARD', '-j', 'REJECT')
     await eventually('the rule is there', async () => {
       await host.clock.advance(200)
-      return lines('iptables-nft').length === 3
+      return lines('iptables-nft').length === 4
     })
     assert.deepEqual(await ask(), both)
   })
@@ -81,7 +82,7 @@ describe('a host whose firewall drops what is forwarded', function () {
     await host.controller({}, { ...nullLogger, warn: (text: string) => void warnings.push(text) })
     await eventually('its own change is looked at', async () => {
       await host.clock.advance(5_000)
-      return lines('iptables-nft').length === 2
+      return lines('iptables-nft').length === 3
     })
     const { PATH } = process.env
     process.env['PATH'] = '/none'
@@ -94,7 +95,7 @@ describe('a host whose firewall drops what is forwarded', function () {
     tool('iptables-nft', '-F', 'FORWARD')
     await eventually('the rule is back', async () => {
       await host.clock.advance(5_000)
-      return lines('iptables-nft').length === 2
+      return lines('iptables-nft').length === 3
     })
     assert.deepEqual(
       warnings.filter((text) => text.includes('firewall')),
@@ -158,6 +159,10 @@ describe('a host whose firewall drops what is forwarded', function () {
       const ask = await start()
       assert.deepEqual(await ask(), both)
       assert.deepEqual(networks.firewall.others.names, ['firewalld'])
+      const rule = ['DOCKER-USER', '-i', 'uplink0', '-j', 'DROP']
+      tool('iptables-nft', '-I', ...rule)
+      assert.deepEqual(await ask(400), [undefined, undefined])
+      tool('iptables-nft', '-D', ...rule)
       // As a reload does, which takes long.
       tool('firewall-cmd', '--zone=trusted', '--remove-interface=skep0')
       await eventually('the device is back', async () => {

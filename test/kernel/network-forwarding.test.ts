@@ -2,7 +2,10 @@ import { strict as assert } from 'node:assert'
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { createNetns, deleteNetns } from '#engine/kernel/netns.js'
+import { firewallFindings } from '#daemon/doctor/firewall-findings.js'
+import type { NetworkController } from '#engine/network/controller.js'
 import type { NetworkOptions } from '#engine/network/options.js'
+import { eventually } from '#test/support/eventually.js'
 import { NetworkHost } from '#test/support/networks/network-host.js'
 
 /** Runs `ip` and similar programs in a namespace. */
@@ -14,6 +17,7 @@ describe('a host between two networks', () => {
   let host: NetworkHost
   /** A neighbour on the other side. */
   let far: string
+  let networks: NetworkController
 
   beforeEach(async () => {
     host = new NetworkHost()
@@ -55,7 +59,7 @@ describe('a host between two networks', () => {
 
   /** Starts a daemon, and a container on a network with both families. */
   async function start(options: NetworkOptions = {}): Promise<string> {
-    const networks = await host.controller(options)
+    networks = await host.controller(options)
     await networks.recover(new Set())
     await networks.createNetwork({ name: 'both', enableIpv6: true })
     const { path } = await networks.createSandbox('1'.repeat(64))
@@ -115,6 +119,86 @@ describe('a host between two networks', () => {
       `add table ip other; add chain ip other out { type nat hook postrouting priority srcnat; }; add rule ip other out ${rule}`,
     )
     assert.equal(await host.ask(host.client, '198.51.100.2', 80), 'far 198.51.100.1')
+  })
+
+  const shell = (commands: string): string => tool(host.host, 'sh', '-ec', commands)
+  const findings = () => firewallFindings(networks.examineFirewall())
+  const inBoth = (rules: string, backend = 'nft'): string =>
+    shell(`for t in iptables-${backend} ip6tables-${backend}; do ${rules}; done`)
+  /** Waits until skepd has adapted its rules. */
+  async function settle(): Promise<void> {
+    await new Promise((resolve) => setImmediate(resolve))
+    networks.firewall.others.changed()
+    await networks.firewall.others.catchUp()
+  }
+
+  for (const backend of ['nft', 'legacy']) {
+    it(`forwards what a rule of iptables accepts, and nothing else (${backend})`, async () => {
+      await start()
+      await host.serve(host.client, 80, 'client')
+      inBoth('$t -A FORWARD -i uplink0 -j ACCEPT', backend)
+      await eventually('the rules are complete', async () => {
+        await host.clock.advance(5_000)
+        return inBoth('$t -S FORWARD', backend).match(/CONNMARK/g)?.length === 4
+      })
+      assert.deepEqual(await passes(), [true, true])
+      assert.equal(await host.ask(far, '192.0.2.2', 80, 300), undefined)
+
+      // Behind and before skepd's own rules.
+      for (const place of ['-A', '-I']) {
+        inBoth(`$t ${place} FORWARD -i uplink1 -j ACCEPT`, backend)
+        await settle()
+        assert.equal(await host.ask(far, '192.0.2.2', 80), 'client 198.51.100.2', place)
+        inBoth('$t -D FORWARD -i uplink1 -j ACCEPT', backend)
+      }
+      assert.equal(inBoth('$t -S FORWARD', backend).match(/CONNMARK/g)?.length, 4)
+
+      inBoth('$t -F FORWARD', backend)
+      assert.deepEqual(await passes(300), [false, false], 'a flush opens nothing, also before skepd has seen it')
+    })
+  }
+
+  it("forwards for Tailscale's subnet router that does not masquerade", async () => {
+    await start()
+    inBoth(`$t -N ts-forward; $t -I FORWARD -j ts-forward
+      $t -A ts-forward -i uplink0 -j MARK --set-xmark 0x40000/0xff0000
+      $t -A ts-forward -m mark --mark 0x40000/0xff0000 -j ACCEPT; $t -A ts-forward -o uplink0 -j ACCEPT`)
+    await settle()
+    assert.deepEqual(await passes(), [true, true])
+  })
+
+  it('stays closed where a rule leaves the chain for the policy, or accepts without naming a network', async () => {
+    await start()
+    inBoth('$t -A FORWARD -i wg0 -j ACCEPT; $t -A FORWARD -j RETURN')
+    await settle()
+    assert.deepEqual(await passes(300), [false, false])
+    inBoth('$t -F FORWARD; $t -N general; $t -A general -p tcp -j ACCEPT; $t -A FORWARD -j general')
+    await settle()
+    assert.deepEqual(await passes(300), [false, false])
+  })
+
+  it('reports what it has dropped, until the advised rule lets it pass', async () => {
+    const container = await start()
+    assert.equal(await host.ask(container, '198.51.100.2', 80), 'far 198.51.100.1')
+    // A stray packet, for a neighbour of its sender.
+    shell('ip route add 203.0.113.0/24 via 192.0.2.2')
+    await host.ask(host.client, '203.0.113.1', 80, 100)
+    assert.match(shell('nft list set inet skep refused'), /uplink0/)
+    assert.deepEqual(findings(), [{ Check: 'firewall', Level: 'ok', Message: 'no other firewall' }])
+
+    assert.deepEqual(await passes(300), [false, false])
+    assert.match(findings()[0]?.Message ?? '', /from uplink0 to uplink1 \(IPv4\), from uplink0 to uplink1 \(IPv6\)\./)
+    for (const expected of [
+      [true, false],
+      [true, true],
+    ]) {
+      const [{ Code, Remedy = '' } = {}] = findings()
+      assert.equal(Code, 'forwarding-dropped')
+      shell(/"(.*)"/.exec(Remedy)?.[1] ?? 'false')
+      await settle()
+      await eventually('the rule works', async () => (await passes(300)).join() === expected.join())
+    }
+    assert.equal(findings()[0]?.Level, 'ok')
   })
 
   it('stays the router that it was, or is to be', async () => {

@@ -55,6 +55,17 @@ describe('removing the package', () => {
     assert.equal(shell('ip rule'), before)
   })
 
+  it("leaves the administrator's rules in force, and a VPN its forwarding", async () => {
+    const own = ['-A FORWARD -i wg0 -j ACCEPT', '-A DOCKER-USER -i uplink0 -j DROP']
+    shell(`iptables-nft -N DOCKER-USER; ${own.map((rule) => `iptables-nft ${rule}`).join('; ')}`)
+    await start()
+    const restarted = await host.controller()
+    restarted[Symbol.dispose]()
+    assert.equal(shell('iptables-nft -S | grep -c skep:'), '3\n')
+    assert.match(cleanNetwork(), /^IP forwarding \(ipv4\) stays on: /)
+    assert.deepEqual(shell('iptables-nft -S | grep -e ^-A').trim().split('\n'), ['-A FORWARD -j DOCKER-USER', ...own])
+  })
+
   it('keeps forwarding on while another program needs it, and says so', async () => {
     await start()
     shell('iptables-nft -t nat -A POSTROUTING -s 198.51.100.0/24 -j MASQUERADE')

@@ -156,16 +156,27 @@ export function decodeMessages(datagram: Uint8Array): NetlinkMessage[] {
  * The attributes in `bytes` from `offset`. For a repeated type, the last one counts. Flag bits of the type are removed.
  */
 export function decodeAttributes(bytes: Uint8Array, offset = 0): Map<number, Uint8Array> {
-  const view = viewOf(bytes)
   const attributes = new Map<number, Uint8Array>()
+  forEachAttribute(bytes, offset, (type, value) => attributes.set(type, value))
+  return attributes
+}
+
+/** The values of a list, whose attributes all have one type. */
+export function decodeList(bytes: Uint8Array): Uint8Array[] {
+  const values: Uint8Array[] = []
+  forEachAttribute(bytes, 0, (_, value) => values.push(value))
+  return values
+}
+
+function forEachAttribute(bytes: Uint8Array, offset: number, take: (type: number, value: Uint8Array) => void): void {
+  const view = viewOf(bytes)
   let at = offset
   while (at + 4 <= bytes.length) {
     const length = view.getUint16(at, little)
     if (length < 4 || at + length > bytes.length) break
-    attributes.set(view.getUint16(at + 2, little) & 0x3fff, bytes.subarray(at + 4, at + length))
+    take(view.getUint16(at + 2, little) & 0x3fff, bytes.subarray(at + 4, at + length))
     at += align(length)
   }
-  return attributes
 }
 
 /** Reads the payload of an `error` message. It contains text if NETLINK_EXT_ACK is on. */

@@ -1,6 +1,6 @@
-import { decodeAttributes, MessageFlag, readString } from './netlink-message.js'
+import { decodeAttributes, decodeList, MessageFlag, readString } from './netlink-message.js'
 import type { NetlinkWriter } from './netlink-message.js'
-import { NetlinkProtocol, NetlinkSocket } from './netlink-socket.js'
+import { NetlinkError, NetlinkProtocol, NetlinkSocket } from './netlink-socket.js'
 import type { NetlinkRequest } from './netlink-socket.js'
 
 /**
@@ -28,6 +28,7 @@ export interface ElementChange {
 
 const subsystem = 10
 const newElements = (subsystem << 8) | 12
+const getElements = (subsystem << 8) | 13
 const deleteElements = (subsystem << 8) | 14
 const getTables = (subsystem << 8) | 1
 const inet = 1
@@ -61,6 +62,25 @@ export class NftElements implements Disposable {
       body: (writer) => writer.u8(inet).u8(0).u16(0),
     })
     return messages.map(({ payload }) => readString(decodeAttributes(payload, 4).get(1) ?? new Uint8Array()))
+  }
+
+  /** The keys of a set in the family `inet`. None if there is no such set. */
+  keys(table: string, set: string): Uint8Array[] {
+    const child = (bytes: Uint8Array, type: number, offset = 0): Uint8Array =>
+      decodeAttributes(bytes, offset).get(type) ?? new Uint8Array()
+    try {
+      const messages = this.socket.dump({
+        what: `list elements of ${set}`,
+        type: getElements,
+        flags: 0,
+        body: (writer) => writer.u8(inet).u8(0).u16(0).attributeString(1, table).attributeString(2, set),
+      })
+      // NFTA_SET_ELEM_LIST_ELEMENTS, and in each element NFTA_SET_ELEM_KEY with NFTA_DATA_VALUE.
+      return messages.flatMap(({ payload }) => decodeList(child(payload, 3, 4))).map((one) => child(child(one, 1), 1))
+    } catch (thrown) {
+      if (thrown instanceof NetlinkError && thrown.code === 'ENOENT') return []
+      throw thrown
+    }
   }
 
   close(): void {

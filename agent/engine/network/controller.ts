@@ -18,7 +18,8 @@ import { DnsStandby, type DnsStandbyOptions } from './dns/standby.js'
 import { EndpointTable } from './endpoint-table.js'
 import { memberOf, publicEndpoint } from './endpoint-view.js'
 import type { Endpoint, Sandbox } from './endpoint.js'
-import { HostFirewall } from './firewall/host-firewall.js'
+import { HostFirewall, type FirewallState } from './firewall/host-firewall.js'
+import type { OpenPort } from './firewall/port-gaps.js'
 import { HostKernel } from './host-kernel.js'
 import { listNetworkParts } from './network-parts.js'
 import { OutboundIpv6 } from './outbound-ipv6.js'
@@ -405,6 +406,11 @@ export class NetworkController implements Disposable {
   async handOverNames(): Promise<void> {
     this.dnsStandby?.end()
     await this.dns.drain()
+  }
+
+  /** `listOtherPorts` returns the host's open ports besides those of its containers. */
+  examineFirewall(listOtherPorts: () => readonly OpenPort[] = () => []): FirewallState {
+    return this.firewall.examine(() => [...this.ports.listOpen(this.deps.options?.unruled ?? []), ...listOtherPorts()])
   }
 
   /** Closes sockets. Networks, containers and rules stay as they are. */

@@ -50,7 +50,7 @@ export function hostRoutes({ links, routes }: Omit<HostLinks, 'addresses'>, own:
  */
 export function summarizeRoutes(routes: readonly HostRoute[], subnets: readonly string[], max: number): string[] {
   const own = subnets.map(parseSubnet)
-  const beyond = distinct(routes.map(({ prefix }) => prefix)).filter(
+  const beyond = distinct(routes.flatMap(({ prefix, delivers }) => (delivers ? [prefix] : []))).filter(
     (prefix) => !own.some((subnet) => containsPrefix(subnet, prefix)),
   )
   if (beyond.length <= max) return beyond.map(prefixText)

@@ -11,7 +11,6 @@ import type { ProblemsJson } from '#model/monitoring/problem-json.js'
 import type { NodeProxy } from '#agent/http/node-proxy.js'
 import { wantsInit } from '#engine/containers/life/container-spec.js'
 import { refreshPrograms } from '#engine/containers/life/installed-programs.js'
-import { containerMark } from '#engine/network/firewall/host-ruleset.js'
 import { holdMsOf } from '#manager/monitoring/alerts/lifecycle.js'
 import { judgeSwarm } from '#manager/monitoring/problems/judge.js'
 import { listProblems } from '#manager/monitoring/problems/list.js'
@@ -41,7 +40,8 @@ import { containerFindings } from './container-findings.js'
 import { DiskWatch } from './disk-watch.js'
 import { dockerFindings } from './docker-findings.js'
 import { problem, withCode } from './finding.js'
-import { certificateFinding, firewallFindings, startFindings } from './host-findings.js'
+import { firewallFindings } from './firewall-findings.js'
+import { certificateFinding, startFindings } from './host-findings.js'
 import { hostReport } from './host-report.js'
 import { stalledLogFindings } from './log-findings.js'
 import { lossFindings } from './loss-findings.js'
@@ -52,9 +52,12 @@ import { usualPorts } from '../http/visit.js'
 import { networkFindings } from './network-findings.js'
 import { pressureFindings, unstartedCheckFindings } from './pressure-findings.js'
 import { noLeaderFinding, quorumFindings } from './quorum-findings.js'
+import { waitBriefly } from './reading.js'
 import { rivalFindings } from './rival-findings.js'
 import { raiseIfInUse, runtimeFindings } from './runtime-findings.js'
 import { snapshotFindings } from './snapshot-findings.js'
+import { subnetFindings } from './subnet-findings.js'
+import { listMeshPorts, listProxyPorts } from './swarm-ports.js'
 import { swarmReport } from './swarm-report.js'
 
 interface DoctorDeps {
@@ -66,7 +69,7 @@ interface DoctorDeps {
   swarmSchedule: Pick<SwarmBackupSchedule, 'status'>
   lastSwarmBackup: Pick<LastSwarmBackup, 'listFindings'>
   audit: Pick<AuditLog, 'problem' | 'recentLoss'>
-  proxy: Pick<NodeProxy, 'problem' | 'isRunning'>
+  proxy: Pick<NodeProxy, 'problem' | 'isRunning' | 'openPorts'>
   disk: Pick<DiskHealth, 'check'>
   migration: { listFindings(): Promise<Finding[]> }
   writerGuard: { listFindings(): Promise<Finding[]> }
@@ -189,7 +192,11 @@ export class Doctor {
     const alertDelayMs = holdMsOf({ alertHoldMs: config['alert-delay'] && config['alert-delay'] / 1e6 })
     const ofLoad = pressureFindings(pressure.measure(), (id) => store.byExactId(id), alertDelayMs)
     const { firewall, kernel } = parts.networks
-    const { names, droppingChains } = firewall.others
+    await waitBriefly(clock, [firewall.others.catchUp()])
+    const ofFirewall = parts.networks.examineFirewall(() => [
+      ...listMeshPorts(parts.networkTables),
+      ...listProxyPorts(this.deps.proxy.openPorts),
+    ])
     const findings = [
       ...report.Findings.map((one) => raiseIfInUse(one, inUse)),
       ...runtimeFindings(context.runtimes, parts.engine.all()),
@@ -197,7 +204,8 @@ export class Doctor {
       ...ofLoad,
       ...unstartedCheckFindings(parts.engine.all()),
       ...stalledLogFindings(parts.engine.all().filter((one) => one.isUp && logs.isStalled(one))),
-      ...firewallFindings(names, droppingChains, containerMark),
+      ...firewallFindings(ofFirewall),
+      ...subnetFindings(parts.networks.networks.surroundings.listCollisions()),
       ...networkFindings(
         parts.networkTables,
         await parts.networks.encryption.listNodesWithoutHandshake().catch(() => []),

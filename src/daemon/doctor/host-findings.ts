@@ -158,17 +158,3 @@ export function startFindings(kind: 'container' | 'plugin', failures: readonly S
     Key: at < startFailuresMax ? `${kind}/${failures[at]?.name}` : kind,
   }))
 }
-
-/** `dropping` are chains that drop packets of containers, `passed` the firewalls that have a rule for them. */
-export function firewallFindings(passed: readonly string[], dropping: readonly string[], mark: string): Finding[] {
-  if (dropping.length === 0)
-    return [ok('firewall', passed.length === 0 ? 'no other firewall' : `${passed.join(', ')} let containers pass`)]
-  return dropping.map((chain) => ({
-    Check: 'firewall',
-    Level: 'problem',
-    Message: `The firewall chain ${chain} drops packets of containers.`,
-    Remedy: `Run "nft insert rule ${chain} meta mark and ${mark} != 0 accept".`,
-    Code: 'firewall-drops',
-    Key: chain,
-  }))
-}

@@ -424,6 +424,18 @@ export const problemCodes = {
     meaning: 'Another firewall drops packets of containers.',
     remedy: 'Allow the packets of containers in that firewall.',
   },
+  'firewall-bypassed': {
+    section: 'host',
+    check: 'firewall',
+    meaning: 'A port is open although rules in DOCKER-USER are meant to close it.',
+    remedy: 'Add the rule for both IP families, and in INPUT for routes and relayed ports.',
+  },
+  'forwarding-dropped': {
+    section: 'host',
+    check: 'firewall',
+    meaning: 'skepd drops packets that the host would forward between its other networks.',
+    remedy: 'Accept them in the chain FORWARD of iptables, or start skepd with --ip-forward-no-drop.',
+  },
   'port-taken': {
     section: 'host',
     check: 'published ports',
@@ -441,6 +453,12 @@ export const problemCodes = {
     check: 'networks',
     meaning: 'A node cannot create or repair a device, route, routing rule, firewall table or sysctl.',
     remedy: 'Fix the cause. The node retries automatically.',
+  },
+  'subnet-collides': {
+    section: 'host',
+    check: 'networks',
+    meaning: "A network's subnet overlaps a route of a host.",
+    remedy: 'Remove the network and create it again, without a subnet or with a free one.',
   },
   'port-of-docker': {
     section: 'host',

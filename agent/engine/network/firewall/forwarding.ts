@@ -74,7 +74,7 @@ export class Forwarding {
     })
     if (this.closed.length > 0) {
       log.info(
-        'IP forwarding is on for containers alone: for a host that is a router too, set it in /etc/sysctl.d or start with --ip-forward-no-drop',
+        'IP forwarding is on for containers alone: for a host that is a router too, accept its packets in the chain FORWARD or start with --ip-forward-no-drop',
         { families: off },
       )
     }

@@ -1,10 +1,14 @@
 import type { Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
+import { httpDevice } from '#model/http/http-network.js'
 import { readSysctl } from '../../kernel/sysctl.js'
+import { hasUsersRules } from './filter-table.js'
 import { Forwarding } from './forwarding.js'
 import type { HostKernel } from '../host-kernel.js'
 import { keepHalfClosedConnections } from './half-closed.js'
 import { HostTable } from './host-table.js'
+import { findPortGaps, type Entrance, type OpenPort, type PortGap } from './port-gaps.js'
+import { listRefusedForwards, type RefusedForward } from './refused-forwards.js'
 import { ingressDevice } from './ingress-marks.js'
 import { TableGuard } from './table-guard.js'
 import { OtherFirewalls } from './other-firewalls.js'
@@ -22,6 +26,23 @@ export interface HostFirewallDeps {
   options: NetworkOptions
 }
 
+/** How the host's firewalls work together. */
+export interface FirewallState {
+  /** The other firewalls that have a rule for containers. */
+  passed: readonly string[]
+  /** Chains of an administrator's own tables that drop packets of containers. */
+  droppingChains: readonly string[]
+  /** Whether DOCKER-USER has rules. */
+  hasUsersRules: boolean
+  /** The programs of iptables in which nothing jumps to those rules. */
+  unreached: readonly string[]
+  gaps: readonly PortGap[]
+  refused: readonly RefusedForward[]
+}
+
+/** Loopback, and the devices of skep's and Docker's containers. No stranger comes in by them. */
+const innerDevice = new RegExp(`^(lo|${ingressDevice}|${httpDevice}|docker0|docker_gwbridge|br-[0-9a-f]{12})$`)
+
 /** Decides which packets of containers pass this host: skep's nftables table, and its rules in other firewalls. */
 export class HostFirewall implements Disposable {
   readonly table: HostTable
@@ -30,15 +51,19 @@ export class HostFirewall implements Disposable {
   readonly forwarding: Forwarding
   /** Lets packets of containers pass the firewalls of other programs. */
   readonly others: OtherFirewalls
+  private readonly tableName: string
 
   constructor(private readonly deps: HostFirewallDeps) {
     const { kernel, log, options } = deps
-    const tableName = options.tableName ?? 'skep'
+    const tableName = (this.tableName = options.tableName ?? 'skep')
     this.forwarding = new Forwarding({
       ...deps,
       leaveOpen: options.forwardNoDrop ?? false,
       turnsOn: options.forwarding ?? true,
-      close: () => this.table.restore(),
+      close: () => {
+        this.table.restore()
+        this.others.changed()
+      },
     })
     this.table = new HostTable(kernel.nft, tableName, log, () => ({
       leaveLoopback6: this.servesLoopback6,
@@ -53,6 +78,7 @@ export class HostFirewall implements Disposable {
     this.others = new OtherFirewalls({
       ...deps,
       untouched: options.unruled ?? [],
+      closed: () => this.forwarding.closed,
       devices: () => [...this.table.bridges, ...(kernel.links.find(ingressDevice) ? [ingressDevice] : [])],
     })
   }
@@ -77,6 +103,34 @@ export class HostFirewall implements Disposable {
     }
     this.deps.repairs.watch(() => [part])
     await this.others.start()
+  }
+
+  /** `listPorts` returns the host's open ports, and is only called if there are rules to compare them with. */
+  examine(listPorts: () => readonly OpenPort[]): FirewallState {
+    const { others, forwarding } = this
+    const tables = others.filterTables
+    const hasRules = tables.some(({ table }) => hasUsersRules(table))
+    return {
+      passed: others.names,
+      droppingChains: others.droppingChains,
+      hasUsersRules: hasRules,
+      unreached: others.listUnreached(),
+      gaps: hasRules ? findPortGaps(tables, listPorts(), this.listEntrances()) : [],
+      refused: forwarding.closed.length > 0 ? listRefusedForwards(this.deps.kernel, this.tableName) : [],
+    }
+  }
+
+  /** Without link-local addresses, which every device has, also on a host without IPv6 clients. */
+  private listEntrances(): Entrance[] {
+    const { links } = this.deps.kernel
+    const bridges = new Set(this.table.bridges)
+    const names = new Map(links.list().map(({ index, name }) => [index, name]))
+    return links
+      .addresses()
+      .map(({ index, address }) => ({ device: names.get(index) ?? '', address }))
+      .filter(
+        ({ device, address }) => !bridges.has(device) && !innerDevice.test(device) && !address.startsWith('fe80:'),
+      )
   }
 
   /** Stops watching. The rules stay. */

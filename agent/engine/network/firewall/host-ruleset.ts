@@ -8,6 +8,16 @@ export const containerMark = '0x8000000'
 const outbound6 = `{ ${Object.values(outboundPrefixes).join(', ')} }`
 
 /**
+ * The bit in marks of flows that a rule of iptables has accepted: see forward-chain.ts. Not in the packet's own mark,
+ * which the rules of VPNs compare as a whole.
+ */
+export const acceptedFlowMark = '0x20000000'
+
+/** The set of devices between which the chain `closed` has dropped new flows, and how long it keeps them. */
+export const refusedSet = 'refused'
+export const refusalMemoryMinutes = 5
+
+/**
  * The text of a host's nftables table. Networks and published ports are set and map elements, so a container's ports
  * only change elements and never rules.
  *
@@ -246,19 +256,29 @@ const pretenders = `
 /**
  * This daemon turned forwarding on, which must not make the host a router between its other networks. Packets that
  * other programs translate must pass (virtual machines, another engine's containers), so this decides after their
- * translation. Kernels before 5.7 do not show there where a packet came from: they drop nothing.
+ * translation. So must those that a rule of iptables has accepted. Kernels before 5.7 do not show there where a packet
+ * came from: they drop nothing.
  */
 function closedChain(families: readonly Family[]): string {
+  const devices = `@${refusedSet} { meta nfproto . iifname . oifname }`
+  const isAccepted = `ct mark and ${acceptedFlowMark} == ${acceptedFlowMark}`
   return `
+  set ${refusedSet} { type nf_proto . ifname . ifname; flags dynamic, timeout; timeout ${refusalMemoryMinutes}m; size 256; }
+  chain refuse {
+    ct state new update ${devices} comment "for skep doctor"
+    drop
+  }
   chain closed {
     type filter hook postrouting priority 200; policy accept;
     ct state established,related accept
+    ${isAccepted} delete ${devices}
+    ${isAccepted} ct mark set ct mark xor ${acceptedFlowMark} accept comment "a rule of iptables has accepted it"
     ct status snat accept
     ct status dnat accept
     fib saddr type local accept comment "sent by this host, if not forwarded: multicast and tunnels name an interface too"
     ip daddr 224.0.0.0/4 accept
     ip6 daddr ff00::/8 accept
-    meta nfproto { ${families.map((family) => `ipv${family}`).join(', ')} } iif != 0 iifname != @bridges oifname != @bridges drop comment "skepd turned IP forwarding on, for containers alone: see --ip-forward-no-drop"
+    meta nfproto { ${families.map((family) => `ipv${family}`).join(', ')} } iif != 0 iifname != @bridges oifname != @bridges goto refuse comment "skepd turned IP forwarding on, for containers alone: see --ip-forward-no-drop"
   }`
 }
 

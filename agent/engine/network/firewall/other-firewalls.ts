@@ -1,34 +1,22 @@
 import { alignedDelayMs, type Clock, type Timer } from '#base/clock.js'
-import { messageOf } from '#base/errors.js'
+import { internal, messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { Sequencer } from '#base/sequencer.js'
 import { execOk } from '#sys/exec.js'
-import { readIfPresent } from '#sys/files.js'
-import { isInUserNamespace } from '../../kernel/own-users.js'
 import type { HostKernel } from '../host-kernel.js'
+import type { Family } from '../types.js'
+import { hasUsersRules, isUsersJump, parseFilterTable, rulesOf, usersChain, type FilterTable } from './filter-table.js'
+import { acceptsContainers, clearForwardChain, completeForwardChain } from './forward-chain.js'
 import { containerMark } from './host-ruleset.js'
+import { familyNames, hasFilterTable, iptablesPrograms, listUsualPrograms } from './iptables-programs.js'
+import type { IptablesProgram } from './iptables-programs.js'
+import type { FamilyTable } from './port-gaps.js'
 
-/** The rule for the chain FORWARD, as iptables takes it. The comment tells an administrator whose it is. */
-const rule = [
-  ...['-m', 'mark', '--mark', `${containerMark}/${containerMark}`],
-  ...['-m', 'comment', '--comment', 'skep: networks of containers'],
-  ...['-j', 'ACCEPT'],
-]
 /** As nft prints the mark. */
 const markInLists = '0x08000000'
-/** Docker's chain for an administrator's own rules. They come first, and so hold for skep's containers too. */
-const usersChain = '-A FORWARD -j DOCKER-USER'
+/** Some 400,000 rules. */
+const listingBytesMax = 32 * 1024 * 1024
 
-/**
- * The programs of iptables. Each has rules of its own in the kernel, and a packet must pass all of them. `family` is
- * the family of the nftables table with those rules, `listedIn` the file that names the old kind of table.
- */
-const variants: readonly ({ program: string } & ({ family: string } | { listedIn: string }))[] = [
-  { program: 'iptables-nft', family: 'ip' },
-  { program: 'ip6tables-nft', family: 'ip6' },
-  { program: 'iptables-legacy', listedIn: 'ip_tables_names' },
-  { program: 'ip6tables-legacy', listedIn: 'ip6_tables_names' },
-]
 /** firewalld's zone whose interfaces may send everywhere. Published ports pass it without. */
 const zone = 'trusted'
 
@@ -48,12 +36,21 @@ export interface OtherFirewallsDeps {
   /** The host's devices of containers' networks. */
   devices: () => readonly string[]
   /** Families whose firewalls stay as they are. */
-  untouched: readonly (4 | 6)[]
+  untouched: readonly Family[]
+  /** Families in which skep's table drops what the host forwards for others. */
+  closed: () => readonly Family[]
+}
+
+/** What a program of iptables has printed. */
+interface Listing {
+  text: string
+  table: FilterTable
 }
 
 /**
  * Lets packets of containers pass other firewalls of this host, as Docker does: ufw, firewalld and another engine drop
- * all that is forwarded. The daemon's own table marks what belongs to containers and decides what may pass.
+ * all that is forwarded. The daemon's own table marks what belongs to containers and decides what may pass. Also keeps
+ * the chain DOCKER-USER in force.
  */
 export class OtherFirewalls implements Disposable {
   private readonly work = new Sequencer()
@@ -68,6 +65,9 @@ export class OtherFirewalls implements Disposable {
   /** Chains of other firewalls that drop packets of containers. */
   private dropping: ReadonlySet<string> = new Set()
   private passed: ReadonlySet<string> = new Set()
+  private hasFirewalld = false
+  /** The programs that have rules, with undefined for one that cannot list them. */
+  private readonly listings = new Map<IptablesProgram, Listing | undefined>()
 
   constructor(private readonly deps: OtherFirewallsDeps) {}
 
@@ -79,6 +79,27 @@ export class OtherFirewalls implements Disposable {
   /** Chains of an administrator's own tables that drop packets of containers. */
   get droppingChains(): readonly string[] {
     return [...this.dropping].sort()
+  }
+
+  /** The rules of iptables, as of the last check. */
+  get filterTables(): FamilyTable[] {
+    return [...this.listings].flatMap(([{ family }, listing]) => (listing ? [{ family, table: listing.table }] : []))
+  }
+
+  /** The programs whose chain DOCKER-USER has rules that no packet reaches. */
+  listUnreached(): string[] {
+    return [...this.listings].flatMap(([program, listing]) => {
+      const isUnreached = listing
+        ? hasUsersRules(listing.table) && !rulesOf(listing.table, 'FORWARD').some(isUsersJump)
+        : this.isUnreachedInNftables(program)
+      return isUnreached ? [program.name] : []
+    })
+  }
+
+  /** Resolves when the changes that the kernel has reported are checked. */
+  async catchUp(): Promise<void> {
+    if (this.nftChanged && this.lastFailure === '') await this.open()
+    else await this.work.run(() => undefined)
   }
 
   /** Adds the rule to the other firewalls, and adds it again when they lose it. */
@@ -97,8 +118,11 @@ export class OtherFirewalls implements Disposable {
   remove(): Promise<void> {
     this[Symbol.dispose]()
     return this.work.run(async () => {
-      for (const { program } of this.listActiveVariants())
-        if ((await this.forwardRules(program)).some(isOurs)) await this.run(program, ['-D', 'FORWARD', ...rule])
+      const { kernel, untouched } = this.deps
+      for (const program of iptablesPrograms) {
+        if (untouched.includes(program.family) || !hasFilterTable(kernel, program)) continue
+        for (const command of clearForwardChain(await this.list(program))) await this.run(program.name, command)
+      }
       const present = await this.zoneDevices()
       for (const device of this.deps.devices())
         if (present.includes(device)) await this.run('firewall-cmd', [`--zone=${zone}`, `--remove-interface=${device}`])
@@ -128,27 +152,33 @@ export class OtherFirewalls implements Disposable {
       this.lastCheckMs = this.deps.clock.monotonicMs()
       const withNft = this.nftChanged
       this.nftChanged = false
-      try {
-        const passed = new Set(withNft ? [] : this.names.filter((name) => !name.endsWith('legacy')))
-        for (const variant of this.listActiveVariants(withNft))
-          if (await this.openIptables(variant.program)) passed.add(variant.program)
-        if (withNft) {
-          if (await this.openFirewalld()) passed.add('firewalld')
-          this.warnOfDroppingChains()
-        }
-        for (const name of passed)
-          if (!this.passed.has(name)) this.deps.log.info('another firewall lets packets of containers pass', { name })
-        this.passed = passed
-        this.lastFailure = ''
-      } catch (thrown) {
-        this.nftChanged = true
-        if (this.closed) return
-        const reason = messageOf(thrown)
-        if (reason !== this.lastFailure)
-          this.deps.log.warn('another firewall may drop packets of containers', { reason })
-        this.lastFailure = reason
-      }
+      // One firewall that fails must not keep the others closed.
+      const results = await Promise.allSettled([
+        ...iptablesPrograms.map((program) => this.openIptables(program, withNft)),
+        ...(withNft ? [this.openNftables()] : []),
+      ])
+      if (this.closed) return
+      this.notePassed()
+      const reason = results.flatMap((one) => (one.status === 'rejected' ? [messageOf(one.reason)] : [])).join('; ')
+      if (reason !== '') this.nftChanged = true
+      if (reason !== '' && reason !== this.lastFailure)
+        this.deps.log.warn('another firewall may drop packets of containers', { reason })
+      this.lastFailure = reason
     })
+  }
+
+  private notePassed(): void {
+    const passed = new Set(this.hasFirewalld ? ['firewalld'] : [])
+    for (const [{ name, family }, listing] of this.listings)
+      if (listing && acceptsContainers(listing.table) && !this.deps.untouched.includes(family)) passed.add(name)
+    for (const name of passed)
+      if (!this.passed.has(name)) this.deps.log.info('another firewall lets packets of containers pass', { name })
+    this.passed = passed
+  }
+
+  private async openNftables(): Promise<void> {
+    this.warnOfDroppingChains()
+    this.hasFirewalld = await this.openFirewalld()
   }
 
   /** Tables that an administrator wrote are not changed, but a firewall that drops everything is named. */
@@ -169,36 +199,40 @@ export class OtherFirewalls implements Disposable {
     this.dropping = dropping
   }
 
-  /**
-   * The variants that have rules in the kernel. Asking their programs about others could create tables.
-   * Checking nftables takes milliseconds, because its library reads all rules.
-   */
-  private listActiveVariants(withNft = true): typeof variants {
-    const { kernel, untouched } = this.deps
-    return variants
-      .filter(({ program }) => !untouched.includes(program.startsWith('ip6') ? 6 : 4))
-      .filter((variant) =>
-        'family' in variant
-          ? withNft && kernel.nft.hasTable(variant.family, 'filter')
-          : // The root of a user namespace may not read it, and nobody else has rules in its network namespace.
-            !isInUserNamespace() &&
-            kernel.run(() => readIfPresent(`/proc/thread-self/net/${variant.listedIn}`))?.includes('filter'),
-      )
+  /** The usual programs get the chain DOCKER-USER before they have any rule, so that users' rules find it. */
+  private async openIptables(program: IptablesProgram, withNft: boolean): Promise<void> {
+    const { kernel, untouched, closed } = this.deps
+    const isUntouched = untouched.includes(program.family)
+    const isUsual = !isUntouched && listUsualPrograms(kernel).includes(program)
+    if (program.backend === 'nft' && !withNft && (!isUsual || this.listings.has(program))) return
+    if (!isUsual && !hasFilterTable(kernel, program)) return void this.listings.delete(program)
+    if (isUntouched) return void (await this.list(program).catch(() => undefined))
+    const commands = completeForwardChain(await this.list(program), closed().includes(program.family))
+    // After the daemon's end, the host's namespace is no longer open.
+    for (const command of commands) if (!this.closed) await this.run(program.name, command)
+    if (commands.length > 0 && !this.closed) await this.list(program)
   }
 
-  /** Whether the rule is there in the end. A chain that lets everything pass does not need it. */
-  private async openIptables(program: string): Promise<boolean> {
-    const rules = await this.forwardRules(program)
-    if (rules.some(isOurs)) return true
-    if (rules.length === 0 || (rules.length === 1 && rules[0] === '-P FORWARD ACCEPT')) return false
-    // The first line is the policy, and positions begin with 1.
-    await this.run(program, ['-I', 'FORWARD', String(Math.max(1, rules.lastIndexOf(usersChain) + 1)), ...rule])
-    return true
+  private async list(program: IptablesProgram): Promise<FilterTable> {
+    try {
+      const text = await this.run(program.name, ['-S'])
+      if (text.length >= listingBytesMax) throw internal(`${program.name} has too many rules to check them`)
+      const known = this.listings.get(program)
+      const table = known?.text === text ? known.table : parseFilterTable(text)
+      this.listings.set(program, { text, table })
+      return table
+    } catch (thrown) {
+      this.listings.set(program, undefined)
+      throw thrown
+    }
   }
 
-  /** The policy and the rules, a line each. */
-  private async forwardRules(program: string): Promise<string[]> {
-    return (await this.run(program, ['-S', 'FORWARD'])).split('\n').filter((line) => line !== '')
+  /** For a table that iptables cannot read, because it is not installed or nft has written there. */
+  private isUnreachedInNftables(program: IptablesProgram): boolean {
+    const { kernel } = this.deps
+    if (program.backend !== 'nft' || !hasFilterTable(kernel, program)) return false
+    const text = kernel.nft.text(`list table ${familyNames[program.family]} filter`)
+    return new RegExp(`chain ${usersChain} \\{\\s*[^\\s}]`).test(text) && !text.includes(`jump ${usersChain}`)
   }
 
   private async openFirewalld(): Promise<boolean> {
@@ -218,9 +252,8 @@ export class OtherFirewalls implements Disposable {
   private run(program: string, args: readonly string[]): Promise<string> {
     // Others may hold the lock of the old iptables. The new one takes the option and needs no lock.
     const waiting = program.includes('tables') ? ['-w', '5'] : []
+    const options = { outputBytesMax: listingBytesMax }
     // A program belongs to the namespace in which it starts.
-    return this.deps.kernel.run(() => [execOk(program, [...waiting, ...args])] as const)[0]
+    return this.deps.kernel.run(() => [execOk(program, [...waiting, ...args], options)] as const)[0]
   }
 }
-
-const isOurs = (line: string): boolean => line.includes('"skep: networks of containers"')

@@ -1,4 +1,5 @@
 import type { Clock } from '#base/clock.js'
+import { familyOf } from '#base/ip-family.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import { readSysctl } from '../../kernel/sysctl.js'
@@ -8,10 +9,11 @@ import type { Endpoint, Sandbox } from '../endpoint.js'
 import type { HostKernel } from '../host-kernel.js'
 import { FamilyRelays } from './family-relay.js'
 import type { HostTable } from '../firewall/host-table.js'
+import type { OpenPort } from '../firewall/port-gaps.js'
 import type { Networks } from '../networks.js'
 import { PortAllocator } from './port-allocator.js'
 import { Publisher } from './publisher.js'
-import type { PortBinding, PublishedPort } from '../types.js'
+import type { Family, PortBinding, PublishedPort } from '../types.js'
 
 export interface ContainerPortsDeps {
   publisher: Publisher
@@ -49,6 +51,23 @@ export class ContainerPorts {
   /** The currently published ports. */
   published(containerId: string): PublishedPort[] {
     return (this.deps.endpoints.sandbox(containerId)?.published ?? []).map(publicPort)
+  }
+
+  /** The ports of all containers. skepd relays those of a family that has no rules, or that the container lacks. */
+  listOpen(unruled: readonly Family[]): OpenPort[] {
+    const { endpoints, networks } = this.deps
+    return endpoints.allSandboxes().flatMap(({ containerId, published }) =>
+      published.flatMap(({ protocol, hostIp, hostPort: port, containerPort, endpointId }): OpenPort[] => {
+        const endpoint = endpoints.ofContainer(containerId).find((one) => one.endpointId === endpointId)
+        const network = endpoint && networks.get(endpoint.networkId)
+        if (!endpoint || !network) return []
+        const family = familyOf(hostIp)
+        const address = family === 4 ? endpoint.ipv4Address : endpoint.ipv6Address
+        const target = { address, port: containerPort, device: networks.bridgeDriver.options(network).device }
+        const carrier = address === '' || unruled.includes(family) ? 'relay' : 'kernel'
+        return [{ protocol, port, hostIp, carrier, target }]
+      }),
+    )
   }
 
   /** Restores the ports that an earlier daemon published. */

@@ -4,7 +4,6 @@ import {
   controllerFinding,
   delegatedFinding,
   diskFinding,
-  firewallFindings,
   missingPart,
   mtuFinding,
   startFindings,
@@ -70,13 +69,5 @@ describe('the findings of skep doctor', () => {
   it('tell of a certificate that cannot be read', () => {
     const found = certificateFinding("the API's certificate", '', 0, { renewed: false, remedy: 'put a new one there' })
     assert.deepEqual([found.Level, found.Remedy], ['problem', 'put a new one there'])
-  })
-
-  it('name chains that drop packets of containers', () => {
-    assert.equal(firewallFindings(['iptables-nft'], [], '0x1')[0]?.Message, 'iptables-nft let containers pass')
-    assert.deepEqual(
-      firewallFindings([], ['inet own forward'], '0x1').map(({ Level, Remedy }) => [Level, Remedy]),
-      [['problem', 'Run "nft insert rule inet own forward meta mark and 0x1 != 0 accept".']],
-    )
   })
 })

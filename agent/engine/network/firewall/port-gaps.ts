@@ -1,0 +1,129 @@
+import { groupBy } from '#base/group.js'
+import { familyOf } from '#base/ip-family.js'
+import { anyAddress } from '../../kernel/address-bytes.js'
+import type { Family, Protocol } from '../types.js'
+import { hasUsersRules, isUsersJump, rulesOf, usersChain, type FilterTable } from './filter-table.js'
+import { judgePacket, namesTargetPort, type StrangersPacket, type Verdict } from './filter-verdict.js'
+
+/** A port that this host opens to everybody, in one family. */
+export interface OpenPort {
+  protocol: Protocol
+  port: number
+  /** `0.0.0.0` or `::` for all addresses of the host. */
+  hostIp: string
+  /** Who takes its connections. Only those of the kernel pass the chain FORWARD. */
+  carrier: 'kernel' | 'relay' | 'proxy'
+  /** Where they go. The address and the device are empty if they are not known. */
+  target: { address: string; port: number; device: string }
+}
+
+/** An address at which clients reach the host. */
+export interface Entrance {
+  device: string
+  address: string
+}
+
+export interface FamilyTable {
+  family: Family
+  table: FilterTable
+}
+
+/** A port that the administrator's chain is meant to close, and that strangers reach all the same. */
+export interface PortGap {
+  open: OpenPort
+  device: string
+  cause: 'other-family' | 'not-forwarded' | 'accepted-earlier' | 'translated-port'
+}
+
+/** Compares what the rules in DOCKER-USER say about these ports with what happens to a stranger's connection. */
+export function findPortGaps(
+  tables: readonly FamilyTable[],
+  ports: readonly OpenPort[],
+  entrances: readonly Entrance[],
+): PortGap[] {
+  const ruled = tables.filter(({ table }) => hasUsersRules(table))
+  if (ruled.length === 0) return []
+  const devices = [...groupBy(entrances, ({ device }) => device).values()]
+  const targetPorts = new Set(ports.map(({ protocol, target }) => `${target.port}/${protocol}`))
+  return [...groupBy(ports, ({ protocol, port }) => `${port}/${protocol}`)].flatMap(([name, sockets]) => {
+    for (const addresses of devices) {
+      const gap = findGap(tables, waysOf(sockets, addresses), targetPorts.has(name))
+      if (gap) return [gap]
+    }
+    return []
+  })
+}
+
+/** How a port is reached by one device. */
+interface Way {
+  open: OpenPort
+  family: Family
+  device: string
+  /** The host's address. */
+  address: string
+}
+
+function waysOf(sockets: readonly OpenPort[], addresses: readonly Entrance[]): Way[] {
+  return sockets.flatMap((open) => {
+    const family = familyOf(open.hostIp)
+    const isWildcard = open.hostIp === anyAddress[family]
+    const entrance = addresses.find(({ address }) =>
+      isWildcard ? familyOf(address) === family : address === open.hostIp,
+    )
+    return entrance ? [{ open, family, ...entrance }] : []
+  })
+}
+
+/** `isTargetPort` tells whether some container has the published number as its own port, which a rule may then mean. */
+function findGap(tables: readonly FamilyTable[], ways: readonly Way[], isTargetPort: boolean): PortGap | undefined {
+  const tablesOf = (way: Way): FilterTable[] =>
+    tables.flatMap(({ family, table }) => (family === way.family ? [table] : []))
+  const closing = (way: Way): FilterTable[] => tablesOf(way).filter((table) => dropOf(table, forwarded(way)))
+  const gapAt = ({ open, device }: Way, cause: PortGap['cause']): PortGap => ({ open, device, cause })
+  if (!ways.some((way) => closing(way).length > 0)) {
+    const isMeant = (way: Way): boolean =>
+      tablesOf(way).some((table) => {
+        const drop = dropOf(table, forwarded(way, way.open.port))
+        return drop && namesTargetPort(drop.rule)
+      })
+    const way = isTargetPort ? undefined : ways.find(isMeant)
+    return way && gapAt(way, 'translated-port')
+  }
+  for (const way of ways) {
+    if (way.open.carrier !== 'kernel') {
+      if (!tablesOf(way).some((table) => closesInput(table, way))) return gapAt(way, 'not-forwarded')
+    } else if (closing(way).length === 0) return gapAt(way, 'other-family')
+    else if (closing(way).every((table) => isAcceptedEarlier(table, way))) return gapAt(way, 'accepted-earlier')
+  }
+  return undefined
+}
+
+function forwarded(
+  { open: { protocol, port, target }, device, address }: Way,
+  targetPort = target.port,
+): StrangersPacket {
+  return {
+    protocol,
+    input: device,
+    original: { address, port },
+    destination: { address: target.address, port: targetPort },
+    output: target.device,
+  }
+}
+
+function dropOf(table: FilterTable, packet: StrangersPacket): Verdict | undefined {
+  const verdict = judgePacket(table, rulesOf(table, usersChain), packet)
+  return verdict?.passes === false ? verdict : undefined
+}
+
+function isAcceptedEarlier(table: FilterTable, way: Way): boolean {
+  const rules = rulesOf(table, 'FORWARD')
+  const earlier = rules.slice(0, Math.max(0, rules.findIndex(isUsersJump)))
+  return judgePacket(table, earlier, forwarded(way), true)?.passes ?? false
+}
+
+function closesInput(table: FilterTable, { open: { protocol, port }, device, address }: Way): boolean {
+  const packet = { protocol, input: device, original: { address, port }, destination: { address, port } }
+  const verdict = judgePacket(table, rulesOf(table, 'INPUT'), packet)
+  return verdict ? !verdict.passes : table.policies.get('INPUT') === 'DROP'
+}
