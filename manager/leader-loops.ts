@@ -11,6 +11,7 @@ import { allocatorLoop } from './allocator/allocator.js'
 import type { NetworkPluginCalls } from './allocator/plugin-networks.js'
 import type { ReleasedAddresses } from './allocator/released-addresses.js'
 import { expiryLoop } from './changes/expiry-loop.js'
+import { pendingPortsLoop } from './changes/pending-ports-loop.js'
 import { imageFollowLoop } from './changes/images/follow-loop.js'
 import { undoLoop } from './changes/undo-loop.js'
 import { backupLoop } from './data/backups/backup-loop.js'
@@ -168,6 +169,7 @@ export function leaderLoops({
     imageFollowLoop({ ...asking, images: dispatcher.images, allowImage }),
     undoLoop({ ...asking, images: dispatcher.images }),
     expiryLoop({ ...asking, images: dispatcher.images }),
+    pendingPortsLoop(orchestration),
     problems,
     ...(alertSender ? [alertLoop({ ...alerts, alertSender, alertHoldMs })] : []),
   ]

@@ -183,7 +183,9 @@ export class Allocations {
    * exchange ports would wait for each other. Returns those services with the endpoints that remain.
    */
   takeGivenUpPorts(tx: ReadTx, service: Service): { holder: Service; endpoint: Endpoint }[] {
-    const holders = new Set(endpointSpecOf(service).ports.flatMap((port) => this.ports.holderOf(port) ?? []))
+    const holders = new Set(
+      endpointSpecOf(service).ports.flatMap((port) => this.ports.holdersOf(port).map(({ id }) => id)),
+    )
     holders.delete(service.id)
     return [...holders].flatMap((id) => {
       const holder = tx.get('service', id)

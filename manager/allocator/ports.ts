@@ -1,5 +1,6 @@
 import { conflict, StatusError } from '#base/errors.js'
 import { defaults } from '#model/defaults.js'
+import { portsClash } from '#model/networks/port-access.js'
 import { PublishMode, type PortConfig, type Protocol } from '#model/service.js'
 import { mention } from '#model/access/mention.js'
 
@@ -9,9 +10,14 @@ export interface PortOwner {
   name: string
 }
 
-/** Ports published in ingress mode. Each belongs to one service on every node. */
+interface Holding {
+  owner: PortOwner
+  port: PortConfig
+}
+
+/** Ports published in ingress mode. At each address, a port belongs to one service on every node. */
 export class PortSpace {
-  private readonly owners = new Map<string, PortOwner>()
+  private readonly owners = new Map<string, Holding[]>()
   private readonly cursors = new Map<Protocol, number>()
 
   constructor(
@@ -25,7 +31,7 @@ export class PortSpace {
    * without changing anything.
    */
   allocate(owner: PortOwner, wanted: readonly PortConfig[], held: readonly PortConfig[]): PortConfig[] {
-    const taken = new Map<string, PortConfig>()
+    const taken = new Map<string, PortConfig[]>()
     const spare = held.filter((port) => port.publishMode === PublishMode.ingress && port.publishedPort !== 0)
     const fixed = wanted.map((port) => {
       if (port.publishMode !== PublishMode.ingress || port.publishedPort === 0) return port
@@ -34,14 +40,19 @@ export class PortSpace {
     })
     const ports = fixed.map((port) => {
       if (port.publishMode !== PublishMode.ingress || port.publishedPort !== 0) return port
-      const same = spare.findIndex((old) => isSame(old, port) && !taken.has(key(old)) && this.isFreeFor(owner, old))
-      const [kept] = same >= 0 ? spare.splice(same, 1) : []
+      const usable = spare.filter(
+        (old) =>
+          isSame(old, port) &&
+          !taken.has(key(old)) &&
+          this.isFreeFor(owner, { ...port, publishedPort: old.publishedPort }),
+      )
+      const kept = usable.find(({ access }) => access?.address === port.access?.address) ?? usable[0]
       const chosen = { ...port, publishedPort: kept?.publishedPort ?? this.choose(owner, port.protocol, taken) }
-      taken.set(key(chosen), chosen)
+      taken.set(key(chosen), [chosen])
       return chosen
     })
     this.release(owner.id)
-    for (const port of taken.keys()) this.owners.set(port, owner)
+    this.claim(owner, [...taken.values()].flat())
     return ports
   }
 
@@ -50,37 +61,47 @@ export class PortSpace {
     return ports.filter((port) => {
       if (port.publishMode !== PublishMode.ingress || port.publishedPort === 0) return false
       if (!this.isFreeFor(owner, port)) return true
-      this.owners.set(key(port), owner)
+      this.owners.set(key(port), [...(this.owners.get(key(port)) ?? []), { owner, port }])
       return false
     })
   }
 
-  /** The id of the service that holds the port. */
-  holderOf(port: PortConfig): string | undefined {
-    return port.publishMode === PublishMode.ingress ? this.owners.get(key(port))?.id : undefined
+  /** The services that hold the port at some of its addresses. */
+  holdersOf(port: PortConfig): PortOwner[] {
+    const holdings = port.publishMode === PublishMode.ingress ? (this.owners.get(key(port)) ?? []) : []
+    return holdings.filter((one) => portsClash(one.port, port)).map(({ owner }) => owner)
   }
 
   release(serviceId: string): void {
-    for (const [port, owner] of this.owners) if (owner.id === serviceId) this.owners.delete(port)
+    const isOwn = ({ owner }: Holding): boolean => owner.id === serviceId
+    for (const [name, holdings] of this.owners) {
+      if (holdings.every(isOwn)) this.owners.delete(name)
+      else if (holdings.some(isOwn))
+        this.owners.set(
+          name,
+          holdings.filter((one) => !isOwn(one)),
+        )
+    }
   }
 
-  private check(owner: PortOwner, port: PortConfig, taken: Map<string, PortConfig>): void {
-    if (taken.has(key(port))) throw conflict(`port ${key(port)} is published twice by service ${owner.name}`)
-    const holder = this.owners.get(key(port))
-    if (holder && holder.id !== owner.id) {
+  private check(owner: PortOwner, port: PortConfig, taken: Map<string, PortConfig[]>): void {
+    const alike = taken.get(key(port)) ?? []
+    if (alike.some((one) => portsClash(one, port)))
+      throw conflict(`port ${key(port)} is published twice by service ${owner.name}`)
+    const holder = this.holdersOf(port).find(({ id }) => id !== owner.id)
+    if (holder) {
       throw conflict(
         `port '${port.publishedPort}' is already in use by ${mention.quotedService(holder.name)} (${holder.id}) as an ingress port`,
       )
     }
-    taken.set(key(port), port)
+    taken.set(key(port), [...alike, port])
   }
 
   private isFreeFor(owner: PortOwner, port: PortConfig): boolean {
-    const holder = this.owners.get(key(port))
-    return !holder || holder.id === owner.id
+    return this.holdersOf(port).every(({ id }) => id === owner.id)
   }
 
-  private choose(owner: PortOwner, protocol: Protocol, taken: Map<string, PortConfig>): number {
+  private choose(owner: PortOwner, protocol: Protocol, taken: Map<string, PortConfig[]>): number {
     const size = this.last - this.first + 1
     const cursor = this.cursors.get(protocol) ?? this.first
     for (let i = 0; i < size; i++) {

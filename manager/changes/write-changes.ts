@@ -42,6 +42,7 @@ import { createFirstTasks, keepImportedRuns } from './first-tasks.js'
 import { pruneUnused, recordOrigins, servicesToPrune } from './prune.js'
 import { refuseRemovedMembers } from './removed-members.js'
 import { planRollback } from './rollback.js'
+import { withPrivatePorts } from '../specs/private-ports.js'
 
 /** The result of writing a request. With errors, only a plan may commit the transaction, to its copy of the store. */
 export interface Outcome extends ApplyResult {
@@ -71,7 +72,9 @@ export function* writeChanges(
   const request = rollback?.request ?? deployment.request
   // The rollback of a service does not write the spec that the request has for it.
   const written = request.services.filter(({ name }) => !request.rolledBackServices?.includes(name))
-  const alongside = new Map(written.map((spec) => [spec.name, spec]))
+  const alongside = new Map(
+    written.map((spec) => [spec.name, withPrivatePorts(spec, tx.byName('service', spec.name)?.spec)]),
+  )
   // A revision may have both names of a renamed service, so a rollback does not show that they share on purpose.
   // A new digest comes without the other services of the file.
   const isFile = stack !== undefined && !rollback && !isImageFollower(origin.actor)

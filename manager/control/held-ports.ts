@@ -20,6 +20,7 @@ import type { ChangeDeps } from './deps.js'
 import { nodesMax } from './present-volumes.js'
 import { httpSettingsIn } from '../http/rules/http-settings.js'
 import { isWellFormed } from '../specs/admit.js'
+import { withPrivatePorts } from '../specs/private-ports.js'
 import type { ReadTx } from '../store/store.js'
 import { rightsOf } from '../users/rules/rights.js'
 
@@ -82,15 +83,18 @@ export async function warnOfHeldPorts(
 
 const hasRoutes = ({ labels }: ServiceSpec): boolean => httpRoutesOf(labels).length > 0
 
-const meshPortsOf = ({ endpoint }: ServiceSpec): PortConfig[] =>
-  (endpoint?.ports ?? []).filter((one) => one.publishMode === PublishMode.ingress && one.publishedPort !== 0)
+const meshPortsOf = (spec: ServiceSpec): PortConfig[] =>
+  (withPrivatePorts(spec).endpoint?.ports ?? []).filter(
+    (one) => one.publishMode === PublishMode.ingress && one.publishedPort !== 0,
+  )
 
 function listNewPorts(view: ReadTx, spec: ServiceSpec): PortClaim[] {
   const stored = view.byName('service', spec.name)
   const known = new Set((stored ? meshPortsOf(stored.spec) : []).map((one) => `${one.publishedPort}/${one.protocol}`))
-  return meshPortsOf(spec).flatMap(({ protocol, publishedPort: port }) =>
-    known.has(`${port}/${protocol}`) ? [] : claimsOfPort(protocol, port),
-  )
+  return meshPortsOf(spec).flatMap(({ protocol, publishedPort: port, access }) => {
+    if (known.has(`${port}/${protocol}`)) return []
+    return access?.address ? [{ protocol, address: access.address, port }] : claimsOfPort(protocol, port)
+  })
 }
 
 /** The holder's state is left out, because the id of a plan covers its warnings. */

@@ -2,7 +2,7 @@ import type { IdSource } from '#base/id.js'
 import { obstacleTo } from '#model/services/activity.js'
 import type { Cluster } from '#model/cluster.js'
 import { dataOf } from '#model/data/task-data.js'
-import { emptyEndpointOf } from '#model/networks/empty-endpoint.js'
+import { emptyEndpointOf, needSameTasks } from '#model/networks/empty-endpoint.js'
 import { canJoinHttpNetwork, httpAddressOf } from '#model/http/http-network.js'
 import { httpLabel, httpRoutesOf } from '#model/http/http-route.js'
 import type { TaskId } from '#model/ids.js'
@@ -180,6 +180,6 @@ export function isTaskDirty(service: Service, task: Task, node: Node | undefined
   return (
     !sameContainer ||
     !samePlacement ||
-    (task.endpoint !== undefined && !deepEqual(emptyEndpointOf(service).spec, task.endpoint.spec))
+    (task.endpoint !== undefined && !needSameTasks(emptyEndpointOf(service).spec, task.endpoint.spec))
   )
 }

@@ -1,6 +1,7 @@
 import { deepEqual } from '#model/schema/equality.js'
 import { Availability, NodeState, type Node } from '#model/node.js'
-import { PublishMode } from '#model/service.js'
+import { portsClash } from '#model/networks/port-access.js'
+import { PublishMode, type PortConfig } from '#model/service.js'
 import type { GenericResource } from '#model/services/resources.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
@@ -17,19 +18,18 @@ type PlacedTask = Pick<
   'id' | 'serviceId' | 'spec' | 'specVersion' | 'endpoint' | 'desiredState' | 'assignedGenericResources'
 >
 
-/** The ports a task binds on its node, as `80/tcp`. */
-export function hostPorts(task: Pick<Task, 'endpoint'>): string[] {
+/** The ports a task binds on its node. */
+export function hostPorts(task: Pick<Task, 'endpoint'>): PortConfig[] {
   const ports = task.endpoint?.ports ?? []
-  return ports
-    .filter((port) => port.publishMode === PublishMode.host && port.publishedPort !== 0)
-    .map((port) => `${port.publishedPort}/${port.protocol}`)
+  return ports.filter((port) => port.publishMode === PublishMode.host && port.publishedPort !== 0)
 }
 
 /** A node as the scheduler sees it: its tasks and free resources. */
 export class NodeInfo {
   readonly tasks = new Map<string, PlacedTask>()
   private readonly byService = new Map<string, number>()
-  private readonly ports = new Map<string, number>()
+  /** By their published numbers. */
+  private readonly ports = new Map<number, PortConfig[]>()
   private readonly failures = new Map<string, number[]>()
   private activeCount = 0
   nanoCpusFree = 0
@@ -74,8 +74,8 @@ export class NodeInfo {
     return this.byService.get(serviceId) ?? 0
   }
 
-  usesPort(port: string): boolean {
-    return this.ports.has(port)
+  usesPort(port: PortConfig): boolean {
+    return this.ports.get(port.publishedPort)?.some((other) => portsClash(other, port)) ?? false
   }
 
   /** Adds a task, or records its change. */
@@ -89,7 +89,8 @@ export class NodeInfo {
     this.tasks.set(task.id, task)
     this.reserve(task, -1)
     this.genericFree.take(task.assignedGenericResources)
-    for (const port of hostPorts(task)) this.ports.set(port, (this.ports.get(port) ?? 0) + 1)
+    for (const port of hostPorts(task))
+      this.ports.set(port.publishedPort, [...(this.ports.get(port.publishedPort) ?? []), port])
     if (isActive(task)) this.count(task.serviceId, 1)
   }
 
@@ -100,9 +101,13 @@ export class NodeInfo {
     this.tasks.delete(taskId)
     if (isActive(task)) this.count(task.serviceId, -1)
     for (const port of hostPorts(task)) {
-      const left = (this.ports.get(port) ?? 1) - 1
-      if (left > 0) this.ports.set(port, left)
-      else this.ports.delete(port)
+      const alike = this.ports.get(port.publishedPort) ?? []
+      const left = alike.toSpliced(
+        alike.findIndex((other) => deepEqual(other, port)),
+        1,
+      )
+      if (left.length > 0) this.ports.set(port.publishedPort, left)
+      else this.ports.delete(port.publishedPort)
     }
     this.reserve(task, 1)
     if (task.assignedGenericResources.length > 0) this.countResources()

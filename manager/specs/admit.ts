@@ -15,6 +15,7 @@ import { checkAutoscale } from './autoscale.js'
 import { checkBackupLabels, checkBackupSecrets } from './backups.js'
 import { checkCanary } from './canaries.js'
 import type { Check, CheckContext, FormCheck } from './check.js'
+import { closedPortWarnings } from './closed-ports.js'
 import { checkCopyLabels } from './copies.js'
 import { dockerSocketWarnings } from './docker-socket.js'
 import { withoutExternalVolumeLabels } from './external-volumes.js'
@@ -24,6 +25,14 @@ import { hostnameWarnings } from './hostnames.js'
 import { checkNodesKnowRoutes, routeFormChecks, routeSecretChecks, routeWarnings } from './http-routes.js'
 import { networkChecks, withNetworkIds } from './networks.js'
 import { olderSecretWarnings } from './older-secrets.js'
+import {
+  checkPendingPorts,
+  lostRestrictions,
+  portChangeWarnings,
+  toStorable,
+  withoutPortLabels,
+  withPrivatePorts,
+} from './private-ports.js'
 import { routeConflictChecks } from './route-conflicts.js'
 import { checkScheduleLabels, checkScheduleRemoval } from './schedule.js'
 import {
@@ -42,6 +51,7 @@ import { sharedVolumeWarnings } from './shared-volumes.js'
 const formChecks: readonly FormCheck[] = [
   ...serviceChecks,
   settingFaults,
+  checkPendingPorts,
   ...routeFormChecks,
   checkAutoscale,
   checkCanary,
@@ -106,7 +116,8 @@ export function admit(tx: WriteTx, { spec: given, owner, actor, isFromFile, ...r
   const context = { tx, ...rest }
   const old = rest.present?.spec
   checkNetworkPrefixes(tx, actor, given)
-  const asked = withNetworkIds(tx, given)
+  const whole = owner ? withoutPortLabels(given) : withPrivatePorts(given, rest.isRollback ? undefined : old)
+  const asked = withNetworkIds(tx, whole)
   // A derived job has nothing that its service lacks, except labels that only skep may set.
   const checked = owner ? { ...owner.spec, task: withoutSchedules(owner.spec.task) } : asked
   checkServiceAccess(tx, actor, checked, owner ?? rest.present)
@@ -140,19 +151,27 @@ export function admit(tx: WriteTx, { spec: given, owner, actor, isFromFile, ...r
       if (faults.size < namedFaultsMax) faults.add(`service ${spec.name} ${what}: ${fault.message}`)
     }
   }
+  const written = toStorable(tx, spec)
   // A deployment sends all services of its file. Those that it leaves as they are have no news.
-  const isUnchanged = old !== undefined && isSameRevision(old, spec)
+  const isUnchanged = old !== undefined && isSameRevision(old, written)
   if (isUnchanged) kept.clear()
   // A mark of a helper job gets its warning, although it is dropped.
   const asChecked = { ...spec, labels: { ...asked.labels, ...spec.labels } }
   const said = old ? lastingWarnings(tx.base, old, rights) : []
   const ofSecrets = old && rest.isRollback ? olderSecretWarnings(tx, old, spec) : []
-  const losses = [...(old ? lostSettings(old, spec) : []), ...gained, ...ofSecrets]
+  const before = old && withPrivatePorts(old)
+  const losses = [
+    ...(before ? [...lostSettings(before, spec), ...lostRestrictions(before, spec)] : []),
+    ...gained,
+    ...ofSecrets,
+  ]
   return {
-    spec,
+    spec: written,
     losses,
     warnings: [
       ...losses,
+      ...(before ? portChangeWarnings(before, given, spec) : []),
+      ...closedPortWarnings(tx, written),
       ...(isUnchanged ? [] : withheld),
       ...(isFromFile ? doubled : []),
       ...lastingWarnings(tx, asChecked, rights, rest.alongside).filter((warning) => !said.includes(warning)),
@@ -181,14 +200,14 @@ function lastingWarnings(
 
 /** Whether a spec can be read at all, for work that comes before its admission. */
 export function isWellFormed(spec: ServiceSpec): boolean {
-  const essential = withoutExternalVolumeLabels(spec)
+  const essential = withoutExternalVolumeLabels(withPrivatePorts(spec))
   return formChecks.every((check) => messagesOf(check(essential, undefined)).length === 0)
 }
 
 /** Why the spec that a service has would not be admitted today. */
 export function faultsOf(tx: ReadTx, present: Service, nowMs: number): string[] {
   const context = { tx, nowMs, id: present.id, present, isRollback: false }
-  return checks.flatMap((check) => messagesOf(check(present.spec, context)))
+  return checks.flatMap((check) => messagesOf(check(withPrivatePorts(present.spec), context)))
 }
 
 function messagesOf(faults: Iterable<StatusError>): string[] {

@@ -1,3 +1,4 @@
+import { isPrivate, privatePortsSince } from '#model/networks/private-port-label.js'
 import type { ServiceSpec } from '#model/service.js'
 import type { Feature } from '#model/settings/setting.js'
 import { featuresIn, labelSetsOf } from '#model/settings/settings.js'
@@ -20,4 +21,5 @@ export const checkFeatures: Check = forEach(
 export function useServiceFeatures(tx: WriteTx, spec: ServiceSpec): void {
   for (const { name, since } of featuresOf(spec))
     if (managersBefore(tx, since).length === 0) useRelease(tx, since, name)
+  if (spec.endpoint?.ports.some(isPrivate)) useRelease(tx, privatePortsSince, 'a private port')
 }

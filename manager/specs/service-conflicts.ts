@@ -1,6 +1,7 @@
 import { invalid, StatusError } from '#base/errors.js'
 import { givenUpPorts, PublishMode, type PortConfig, type Service, type TaskSpec } from '#model/service.js'
 import { mention } from '#model/access/mention.js'
+import { portsClash } from '#model/networks/port-access.js'
 import type { ReadTx } from '../store/store.js'
 import { apiPortIn } from '../users/rules/api-addresses.js'
 import { finalSpecOf, forEach, listing, once, type Check, type CheckContext } from './check.js'
@@ -85,7 +86,7 @@ export const checkPorts: Check = listing(function* ({ endpoint }, context) {
     if (!hasOne || service.id === id) continue
     for (const taken of portsOf(service, context))
       for (const port of wanted) {
-        if (port.publishedPort !== taken.publishedPort || port.protocol !== taken.protocol) continue
+        if (!portsClash(port, taken)) continue
         const inUse = `port '${port.publishedPort}' is already in use by ${mention.quotedService(service.spec.name)} (${service.id})`
         if (taken.publishMode === PublishMode.ingress) yield `${inUse} as an ingress port`
         else if (port.publishMode === PublishMode.ingress) yield `${inUse} as a host-published port`

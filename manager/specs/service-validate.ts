@@ -6,6 +6,7 @@ import {
   isJobMode,
   Protocol,
   PublishMode,
+  type PortConfig,
   RestartCondition,
   UpdateOrder,
   type EndpointSpec,
@@ -19,6 +20,7 @@ import { validateAnnotations, validateChoice, validateWhole } from './annotation
 import { forEach, once, type Check, type FormCheck } from './check.js'
 import { containerChecks } from './container-validate.js'
 import { validateResources } from './resources-validate.js'
+import { portName, portsClash } from '#model/networks/port-access.js'
 
 /** The most tasks that one service may have. */
 const replicasMax = 100_000
@@ -99,9 +101,11 @@ function validateUpdate(which: 'update' | 'rollback', config: UpdateConfig): voi
   validateChoice(`${which} order`, config.order, UpdateOrder)
 }
 
+const addressesPerPortMax = 64
+
 function validateEndpoint({ mode, ports }: EndpointSpec): void {
   validateChoice('endpoint mode', mode, EndpointMode)
-  const published = new Set<string>()
+  const published = new Map<string, PortConfig[]>()
   for (const port of ports) {
     validateChoice('protocol of a port', port.protocol, Protocol)
     validateChoice('publish mode of a port', port.publishMode, PublishMode)
@@ -112,7 +116,15 @@ function validateEndpoint({ mode, ports }: EndpointSpec): void {
     }
     if (port.publishedPort === 0) continue
     const key = `${port.publishedPort}/${port.protocol}`
-    if (published.has(key)) throw invalid(`EndpointSpec: duplicate published ports provided: ${key}`)
-    published.add(key)
+    const alike = published.get(key) ?? []
+    const other = alike.find((one) => portsClash(one, port))
+    if (other && (other.access ?? port.access))
+      throw invalid(
+        `the ports ${portName(other)} and ${portName(port)} overlap: give each its own address, or remove one`,
+      )
+    if (other) throw invalid(`EndpointSpec: duplicate published ports provided: ${key}`)
+    if (alike.length >= addressesPerPortMax)
+      throw invalid(`port ${key} can have at most ${addressesPerPortMax} addresses`)
+    published.set(key, [...alike, port])
   }
 }

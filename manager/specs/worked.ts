@@ -1,5 +1,5 @@
 import { hasActivity } from '#model/services/activity.js'
-import { emptyEndpointOf } from '#model/networks/empty-endpoint.js'
+import { emptyEndpointOf, needSameTasks } from '#model/networks/empty-endpoint.js'
 import { deepEqual, taskSpecsEqual, withoutCredentials } from '#model/schema/equality.js'
 import { UpdateState, type Service, type ServiceSpec } from '#model/service.js'
 import { defaultMonitorMs, monitorMsOf, trialMsOf } from '#model/services/lasting.js'
@@ -63,7 +63,7 @@ export function findFallback(tx: ReadTx, service: Service): ServiceVersion | und
 /** A change of placement alone moves tasks, and brings no version to try. */
 export function makesSameTasks(a: ServiceSpec, b: ServiceSpec): boolean {
   const portsOf = (spec: ServiceSpec) => emptyEndpointOf({ spec }).spec
-  return taskSpecsEqual(a.task, b.task) && deepEqual(portsOf(a), portsOf(b))
+  return taskSpecsEqual(a.task, b.task) && needSameTasks(portsOf(a), portsOf(b))
 }
 
 /**

@@ -491,8 +491,11 @@ export interface Endpoint {
  * number the spec now leaves open keeps it.
  */
 export function givenUpPorts({ spec, endpoint }: Pick<Service, 'spec' | 'endpoint'>): PortConfig[] {
-  return (endpoint?.ports ?? []).filter(({ publishedPort, targetPort, protocol, publishMode }) => {
-    const isAlike = (port: PortConfig): boolean => port.protocol === protocol && port.publishMode === publishMode
+  return (endpoint?.ports ?? []).filter(({ publishedPort, targetPort, protocol, publishMode, access }) => {
+    const isAlike = (port: PortConfig): boolean =>
+      port.protocol === protocol &&
+      port.publishMode === publishMode &&
+      (port.access?.address ?? '') === (access?.address ?? '')
     const isNamed = (port: PortConfig): boolean => isAlike(port) && port.publishedPort === publishedPort
     const isOpen = (port: PortConfig): boolean =>
       isAlike(port) && port.publishedPort === 0 && port.targetPort === targetPort

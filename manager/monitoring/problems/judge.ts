@@ -14,6 +14,7 @@ import { crowdingFaults } from './crowding-faults.js'
 import { explainSilence, halfBrokenFaults } from './half-broken.js'
 import type { NodeAnswers } from './node-answers.js'
 import { faultsBetweenHosts } from './node-faults.js'
+import { privatePortFaults } from './port-faults.js'
 import { reportedFaults } from './reported-faults.js'
 import { cleanupFaults } from './cleanup-faults.js'
 import { requestFaults, type RouteJudge } from './request-faults.js'
@@ -44,6 +45,7 @@ const storeChecks: readonly ((tx: ReadTx, nowMs: number) => Fault[])[] = [
   mismatchFaults,
   protectionFaults,
   routeFaults,
+  privatePortFaults,
   scheduleFaults,
   cleanupFaults,
 ]

@@ -28,6 +28,8 @@ export const settingRules: Readonly<Record<string, Rule<string>>> = {
   'skep.ingress.proxy-protocol.': open,
   'skep.lb.prefer': open,
   'skep.max-pause-seconds': open,
+  // It only narrows ports, which need their own grants.
+  'skep.private-ports': open,
   'skep.promote': open,
   'skep.rebalance': open,
   'skep.schedule': open,

@@ -62,7 +62,7 @@ const updateRule = fields<UpdateConfig>({
   order: open,
 })
 
-const portRule = fields<PortConfig>(
+export const portRule = fields<PortConfig>(
   {
     name: open,
     protocol: checkedAbove,

@@ -11,7 +11,7 @@ import { changesBackups, withoutSchedules } from './backups.js'
 import { imageAccess, isGranted, ownerOfTask, seesNetwork } from './owners.js'
 import { hasStackPrefix } from './references.js'
 import { checkNeeds, contextOfWrite, deployerRights } from './refusal.js'
-import { serviceRule, taskRule } from './service-rules.js'
+import { portRule, serviceRule, taskRule } from './service-rules.js'
 import type { ReadTx } from '../../store/store.js'
 
 /**
@@ -31,6 +31,13 @@ export function checkServiceAccess(
   const { [ignoreKeysLabel]: _, ...labels } = spec.labels
   const checked = present ? { ...spec, labels } : spec
   checkNeeds(context, 'service', [...ofName, ...serviceRule(withOpenPorts(checked, present?.spec), context)])
+}
+
+/** Throws `forbidden` if a deployer has written the service, and its stack lacks the grant for a private port of `spec`. */
+export function checkPortGrants(tx: ReadTx, { confinement }: Service, { name, endpoint }: ServiceSpec): void {
+  if (!confinement) return
+  const context = { tx, stack: confinement.stack, name }
+  checkNeeds(context, 'service', endpoint?.ports.flatMap((port) => (port.access ? portRule(port, context) : [])) ?? [])
 }
 
 /** Ports that Docker chose before a migration count as chosen by the swarm, as long as they and their label stay. */

@@ -267,6 +267,8 @@ export type PortMap = Record<string, PortBinding[] | null>
 export interface PortBinding {
   HostIp?: string
   HostPort?: string
+  /** Only in answers: it is the private port of a task, for clients of these subnets, or for all. */
+  Skep?: { Allow?: string[] }
 }
 
 export interface DriverData {

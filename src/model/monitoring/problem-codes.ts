@@ -277,6 +277,12 @@ export const problemCodes = {
     meaning: 'A service still uses a volume, but has lost the labels for its backups or its standby copy.',
     remedy: 'Add the labels again, or set skep.backup.schedule=off or skep.copies=1.',
   },
+  'private-port-closed': {
+    section: 'services',
+    check: 'published ports',
+    meaning: 'A private port waits for an upgrade, or for a node with its address.',
+    remedy: 'Upgrade the nodes, or correct the address.',
+  },
   'cleanup-off': {
     section: 'services',
     check: 'cleanup',

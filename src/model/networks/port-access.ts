@@ -62,7 +62,7 @@ export function isOpenAt(access: PortAccess | undefined, address: string): boole
 }
 
 /** Whether the port admits a client with this address. */
-export function admitsClient(access: PortAccess | undefined, client: string): boolean {
+export function admitsClient(access: Pick<PortAccess, 'allowedSubnets'> | undefined, client: string): boolean {
   if (!access || access.allowedSubnets.length === 0) return true
   return familyOf(client) !== 0 && access.allowedSubnets.some((one) => containsAddress(parseSubnet(one), client))
 }
@@ -97,13 +97,15 @@ export function portName({
 
 /** A port of a service's endpoint or a task's status, as the API shows it. */
 export function publishedPortToJson(port: PortConfig): PublishedPortJson {
-  if (!port.access) return portConfig.toJson(port)
-  const { address, allowedSubnets } = port.access
-  const Skep = {
-    ...(address !== '' && { Address: address }),
-    ...(allowedSubnets.length > 0 && { Allow: allowedSubnets }),
+  return { ...portConfig.toJson(port), ...accessToJson(port.access) }
+}
+
+export function accessToJson(access: PortAccess | undefined): Pick<PublishedPortJson, 'Skep'> {
+  if (!access) return {}
+  const { address, allowedSubnets } = access
+  return {
+    Skep: { ...(address !== '' && { Address: address }), ...(allowedSubnets.length > 0 && { Allow: allowedSubnets }) },
   }
-  return { ...portConfig.toJson(port), Skep }
 }
 
 export function accessOfJson({ Skep }: Pick<PublishedPortJson, 'Skep'>): PortAccess | undefined {

@@ -57,6 +57,8 @@ export interface TracedCheck {
 }
 
 export interface TracedPort {
+  /** Set if the port is open only at this address. */
+  Address?: string
   Protocol: string
   PublishedPort: number
   TargetPort: number

@@ -144,6 +144,7 @@ export const serviceTrace = complete<ServiceTrace>({
   Networks: listOf(tracedNetwork),
   Ports: listOf(
     complete<TracedPort>({
+      Address: maybe(text),
       Protocol: text,
       PublishedPort: count,
       TargetPort: count,

@@ -1,6 +1,8 @@
 import { own } from '#base/own.js'
 import { deepEqual } from '../schema/equality.js'
 import { httpLabel, httpRoutesOf, routeAddress, type HttpRoute } from '../http/http-route.js'
+import { addressPrefix, allowSuffix } from '../networks/port-access.js'
+import { privatePortsLabel } from '../networks/private-port-label.js'
 import { buildInputsLabel } from '../stacks/stack-source.js'
 import { pinnedIdsOf, withPinnedImage } from '../images/pinned-image.js'
 import { serviceSpec, type PortConfig, type ServiceSpec } from '../service.js'
@@ -52,14 +54,22 @@ export function specDifferences(
   return [...new Set(found)].map((text) => text.replaceAll(/\p{Cc}/gu, '?'))
 }
 
-/** `port 8080:80`, `port 53:53/udp`, `port 80` */
-function describePort({ publishedPort, targetPort, protocol }: PortConfig): string {
-  return `port ${publishedPort > 0 ? `${publishedPort}:` : ''}${targetPort}${protocol === 'tcp' ? '' : `/${protocol}`}`
+/** `port 8080:80`, `port 53:53/udp`, `port 80`, `port 127.0.0.1:5432:5432` */
+function describePort({ publishedPort, targetPort, protocol, access }: PortConfig): string {
+  const published = publishedPort > 0 ? `${publishedPort}:` : access?.address ? ':' : ''
+  const mapping = `${addressPrefix(access?.address)}${published}${targetPort}${protocol === 'tcp' ? '' : `/${protocol}`}`
+  return `port ${mapping}${allowSuffix(access?.allowedSubnets)}`
 }
 
 /** The fields that consist of named values. */
 function valuesOf({ labels, task: { container }, before }: ServiceSpec): Record<string, Fields | undefined> {
-  const { 'com.docker.stack.image': _file, [httpLabel]: _routes, [buildInputsLabel]: _inputs, ...given } = labels
+  const {
+    'com.docker.stack.image': _file,
+    [httpLabel]: _routes,
+    [buildInputsLabel]: _inputs,
+    [privatePortsLabel]: _ports,
+    ...given
+  } = labels
   return {
     Env: Object.fromEntries((container?.env ?? []).map((entry) => [entry.split('=', 1)[0], entry])),
     Labels: given,
@@ -131,6 +141,7 @@ function comparable(spec: ServiceSpec): Fields {
     'com.docker.stack.image': _file,
     [httpLabel]: _routes,
     [buildInputsLabel]: _inputs,
+    [privatePortsLabel]: privatePorts,
     ...given
   } = (all ?? {}) as Fields
   const { ContainerSpec: container, Placement: placement, ...others } = task as Fields
@@ -148,6 +159,7 @@ function comparable(spec: ServiceSpec): Fields {
     (references as Fields[] | undefined)?.map(({ SecretID: _secret, ConfigID: _config, ...reference }) => reference)
   return {
     ...rest,
+    EndpointSpec: [rest['EndpointSpec'], privatePorts],
     Labels: given,
     ...others,
     ...fields,

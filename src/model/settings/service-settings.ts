@@ -7,6 +7,14 @@ import { httpLabel, httpRoutesOf, parseHttpRoutes, trustedOnlyFeature } from '..
 import { deploysNewImages, followedTagOf, followLabel, parseFollow } from '../images/followed-image.js'
 import { explainZone, zoneOf } from '../jobs/cron.js'
 import { proxyProtocolLabelPrefix, proxyProtocolPorts } from '../networks/network-table.js'
+import {
+  mappingOf,
+  matchPrivatePorts,
+  parsePrivatePorts,
+  portsInLabel,
+  privatePortsLabel,
+  privatePortsSince,
+} from '../networks/private-port-label.js'
 import type { ServiceSpec } from '../service.js'
 import { lostRoutes } from './lost-routes.js'
 import { declareSetting, parseWord } from './setting.js'
@@ -205,6 +213,18 @@ export const serviceSettings = {
     parse: (text, label) => proxyProtocolPorts({ [label]: text }),
     check: checkProxyProtocolPorts,
   }),
+
+  privatePorts: declareSetting({
+    label: privatePortsLabel,
+    on: 'service',
+    since: privatePortsSince,
+    help: 'the addresses and allowed subnets of its [private ports](../guides/networks.md#keep-a-port-private)',
+    parse: parsePrivatePorts,
+    // Beside older managers the ports stay closed, and the spec is accepted.
+    feature: false,
+    isNotInherited: true,
+    check: checkPrivatePorts,
+  }),
 }
 
 function explainWholeCanary({ count }: CanarySettings, spec: ServiceSpec): string | undefined {
@@ -228,6 +248,15 @@ function checkProxyProtocolPorts({ labels, endpoint }: ServiceSpec): void {
         `label ${proxyProtocolLabelPrefix}${port}: the service publishes no TCP port ${port} in ingress mode: publish it, or remove the label`,
       )
   }
+}
+
+/** An entry without its port is usually meant for one that would then be public. */
+function checkPrivatePorts({ labels, endpoint }: ServiceSpec): void {
+  const [stale] = matchPrivatePorts(endpoint?.ports ?? [], portsInLabel(labels, privatePortsLabel)).unmatched
+  if (stale)
+    throw invalid(
+      `the private port ${mappingOf(stale)} is not among the service's ports: publish it, or set the label ${privatePortsLabel} to the ports that are private now`,
+    )
 }
 
 function parseSwitch(text: string, label: string): boolean {

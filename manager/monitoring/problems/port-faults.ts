@@ -1,0 +1,55 @@
+import { listSome } from '#base/list-some.js'
+import { serviceSubject, type Fault } from '#model/monitoring/problem.js'
+import {
+  isPrivate,
+  pendingPortsLabel,
+  privatePortsLabel,
+  privatePortsSince,
+} from '#model/networks/private-port-label.js'
+import { nodeName } from '#model/node.js'
+import { runsAtLeast } from '#model/release.js'
+import type { Service } from '#model/service.js'
+import { TaskState } from '#model/task-state.js'
+import { findClosedPorts, namePorts } from '../../specs/closed-ports.js'
+import type { ReadTx } from '../../store/store.js'
+
+type Closed = Pick<Fault, 'message' | 'remedy'> & { kind: string }
+
+/** The private ports that are closed where their users expect them. */
+export function privatePortFaults(tx: ReadTx): Fault[] {
+  return tx
+    .list('service')
+    .filter(({ spec: { labels } }) => privatePortsLabel in labels || pendingPortsLabel in labels)
+    .flatMap((service) =>
+      [...findClosedPorts(tx, service.spec), ...findUnbound(tx, service)].map(
+        ({ kind: key, ...texts }): Fault => ({
+          code: 'private-port-closed',
+          subject: serviceSubject(service),
+          level: 'warning',
+          key,
+          ...texts,
+        }),
+      ),
+    )
+}
+
+/** A container that an older node has started keeps lacking its private ports in host mode after the node's upgrade. */
+function findUnbound(tx: ReadTx, { id, spec }: Service): Closed[] {
+  const ports = (spec.endpoint?.ports ?? []).filter(isPrivate).filter(({ publishMode }) => publishMode === 'host')
+  if (ports.length === 0) return []
+  const nodes = tx.tasksByService(id).flatMap(({ nodeId, endpoint, status, desiredState }) => {
+    const node = tx.get('node', nodeId)
+    const runs = status.state === TaskState.running && desiredState === TaskState.running
+    const isMeant = endpoint?.ports.some((port) => isPrivate(port) && port.publishMode === 'host')
+    const lacks = runs && isMeant && !status.ports.some(isPrivate)
+    return lacks && node && runsAtLeast(node, privatePortsSince) ? nodeName(node) : []
+  })
+  if (nodes.length === 0) return []
+  return [
+    {
+      kind: 'unbound',
+      message: `The private port ${namePorts(ports)} of ${spec.name} is closed on ${listSome(nodes)}. The task there was started without it.`,
+      remedy: `Run "skep service update --force ${spec.name}".`,
+    },
+  ]
+}

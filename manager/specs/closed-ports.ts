@@ -1,0 +1,66 @@
+import { listSome } from '#base/list-some.js'
+import { boundAddressOf, isLoopback, portName } from '#model/networks/port-access.js'
+import {
+  isPrivate,
+  pendingPortsLabel,
+  portsInLabel,
+  privatePortsSince,
+  type PrivatePort,
+} from '#model/networks/private-port-label.js'
+import { hostAddressesMax, nodeName, type Node } from '#model/node.js'
+import { runsAtLeast } from '#model/release.js'
+import type { ServiceSpec } from '#model/service.js'
+import { managersBefore } from '../store/releases.js'
+import type { ReadTx } from '../store/store.js'
+
+/** Why private ports of a service are closed where the user expects them. */
+export interface ClosedPorts {
+  kind: 'pending' | 'older-nodes' | 'no-address'
+  message: string
+  remedy: string
+}
+
+export const namePorts = (ports: readonly PrivatePort[]): string =>
+  listSome(ports.map((port) => portName({ ...port, publishedPort: port.publishedPort || port.targetPort })))
+
+/** `spec` is as it is stored. */
+export function findClosedPorts(tx: ReadTx, { name, labels, endpoint }: ServiceSpec): ClosedPorts[] {
+  const pending = portsInLabel(labels, pendingPortsLabel)
+  if (pending.length > 0) {
+    const older = managersBefore(tx, privatePortsSince).map(nodeName)
+    const remedy =
+      older.length > 0
+        ? `It opens once all managers run skep ${privatePortsSince}: upgrade ${listSome(older)}.`
+        : 'Deploy or update the service again, which opens the port or says why it cannot.'
+    return [{ kind: 'pending', message: `The private port ${namePorts(pending)} of ${name} is closed.`, remedy }]
+  }
+  const ports = endpoint?.ports.filter(isPrivate) ?? []
+  if (ports.length === 0) return []
+  const nodes = tx.list('node').filter(({ description }) => description !== undefined)
+  const older = nodes.filter((node) => !runsAtLeast(node, privatePortsSince))
+  const found: ClosedPorts[] = []
+  if (older.length > 0)
+    found.push({
+      kind: 'older-nodes',
+      message: `The private port ${namePorts(ports)} of ${name} is closed on ${listSome(older.map(nodeName))}.`,
+      remedy: `It needs skep ${privatePortsSince} there: upgrade ${older.length === 1 ? 'that node' : 'those nodes'}.`,
+    })
+  const addresses = new Set(ports.flatMap(({ access }) => boundAddressOf(access) ?? []))
+  const missing = [...addresses].filter((one) => !isLoopback(one) && !nodes.some((node) => mayHave(node, one)))
+  if (missing.length > 0)
+    found.push({
+      kind: 'no-address',
+      message: `Port ${namePorts(ports.filter(({ access }) => missing.includes(access.address)))} of ${name} is closed, because no node has the address ${listSome(missing)}.`,
+      remedy: 'Correct the address, or bring up the interface that has it. The port then opens by itself.',
+    })
+  return found
+}
+
+function mayHave({ description }: Node, address: string): boolean {
+  const addresses = description?.hostAddresses?.addresses
+  return !addresses || addresses.length >= hostAddressesMax || addresses.includes(address)
+}
+
+export function closedPortWarnings(tx: ReadTx, spec: ServiceSpec): string[] {
+  return findClosedPorts(tx, spec).map(({ message, remedy }) => `${message} ${remedy.slice(0, -1)}`)
+}

@@ -1,0 +1,142 @@
+import { listSome } from '#base/list-some.js'
+import { boundAddressOf, portName } from '#model/networks/port-access.js'
+import {
+  formatPrivatePorts,
+  isPrivate,
+  matchPrivatePorts,
+  parsePrivatePorts,
+  pendingPortsLabel,
+  portsInLabel,
+  privatePortsLabel,
+  privatePortsSince,
+  type PrivatePort,
+} from '#model/networks/private-port-label.js'
+import { EndpointMode, type PortConfig, type ServiceSpec } from '#model/service.js'
+import { once, type FormCheck } from './check.js'
+import { managersBefore } from '../store/releases.js'
+import type { ReadTx } from '../store/store.js'
+
+/*
+ * A stored spec has its private ports in one of two forms. Usually they are among its ports, each with its `access`, and
+ * `privatePortsLabel` lists them. While a manager of an older release could become the leader, they are only in
+ * `pendingPortsLabel`, so that it has nothing to open.
+ */
+
+const portsOf = (spec: ServiceSpec | undefined): PortConfig[] => spec?.endpoint?.ports ?? []
+
+const hasPortLabel = ({ labels }: ServiceSpec): boolean => privatePortsLabel in labels || pendingPortsLabel in labels
+
+/**
+ * The spec in the usual form. `old` is the spec that a client changes. Its private ports stay private if the client sends
+ * neither label: older clients and Docker's drop the addresses of a Compose file.
+ */
+export function withPrivatePorts(spec: ServiceSpec, old?: ServiceSpec): ServiceSpec {
+  const before = old ? portsOf(withPrivatePorts(old)).filter(isPrivate) : []
+  if (!hasPortLabel(spec) && before.length === 0 && !portsOf(spec).some(isPrivate)) return spec
+  const { [privatePortsLabel]: listed = '', [pendingPortsLabel]: waiting = '', ...labels } = spec.labels
+  const [entries, pending] = [
+    portsInLabel(spec.labels, privatePortsLabel),
+    portsInLabel(spec.labels, pendingPortsLabel),
+  ]
+  // The checks refuse a wrong value.
+  if ((entries.length === 0 && /[^\s,]/.test(listed)) || (pending.length === 0 && /[^\s,]/.test(waiting))) return spec
+  const { matched, unmatched, others } = matchPrivatePorts(portsOf(spec), hasPortLabel(spec) ? entries : before)
+  const open = others.filter((port) => !isPrivate(port))
+  const text = formatPrivatePorts([...matched, ...others.filter(isPrivate), ...pending])
+  const restricted = parsePrivatePorts(text, privatePortsLabel)
+  // An entry ends with its port. If that has only got another number, the entry stays, and the checks refuse the spec.
+  const [known, wasOpen] = [
+    new Set(before.map(keyOf)),
+    new Set(
+      portsOf(old)
+        .filter((one) => !one.access)
+        .map(keyOf),
+    ),
+  ]
+  const opened = new Set(open.filter((port) => !wasOpen.has(keyOf(port))).map(targetOf))
+  const stale = unmatched.filter((entry) => !known.has(keyOf(entry)) || opened.has(targetOf(entry)))
+  const label = stale.length === 0 ? text : formatPrivatePorts([...restricted, ...stale])
+  const ports =
+    restricted.length === 0 ? open : [...open, ...restricted].sort((a, b) => a.publishedPort - b.publishedPort)
+  return withPorts(spec, ports, { ...labels, ...(label !== '' && { [privatePortsLabel]: label }) })
+}
+
+const targetOf = ({ targetPort, protocol }: PortConfig): string => `${targetPort}/${protocol}`
+const keyOf = (port: PortConfig): string => `${port.publishedPort}:${targetOf(port)}`
+
+function withPorts(spec: ServiceSpec, ports: PortConfig[], labels: ServiceSpec['labels']): ServiceSpec {
+  if (!spec.endpoint && ports.length === 0) return { ...spec, labels }
+  return { ...spec, labels, endpoint: { mode: spec.endpoint?.mode ?? EndpointMode.vip, ports } }
+}
+
+/** The spec in the form that all managers may store. */
+export function toStorable(tx: ReadTx, spec: ServiceSpec): ServiceSpec {
+  const restricted = portsOf(spec).filter(isPrivate)
+  if (restricted.length === 0 || managersBefore(tx, privatePortsSince).length === 0) return spec
+  const { [privatePortsLabel]: _, ...labels } = spec.labels
+  const open = portsOf(spec).filter((port) => !isPrivate(port))
+  return withPorts(spec, open, { ...labels, [pendingPortsLabel]: formatPrivatePorts(restricted) })
+}
+
+/** A job that skep derives from a service has none of its ports. */
+export function withoutPortLabels(spec: ServiceSpec): ServiceSpec {
+  const { [privatePortsLabel]: _listed, [pendingPortsLabel]: _waiting, ...labels } = spec.labels
+  return hasPortLabel(spec) ? { ...spec, labels } : spec
+}
+
+export const checkPendingPorts: FormCheck = once(({ labels }) =>
+  parsePrivatePorts(labels[pendingPortsLabel] ?? '', pendingPortsLabel),
+)
+
+const namesOf = (ports: readonly PortConfig[]): string =>
+  listSome([
+    ...new Set(ports.map((port) => portName({ ...port, publishedPort: port.publishedPort || port.targetPort }))),
+  ])
+
+/** Those of `ports` that have the numbers of one of `others`. */
+function counterparts(ports: readonly PortConfig[], others: readonly PortConfig[]): PortConfig[] {
+  const keys = new Set(others.map(keyOf))
+  return ports.filter((port) => keys.has(keyOf(port)))
+}
+
+const publicPortsOf = (spec: ServiceSpec): PortConfig[] => portsOf(spec).filter((port) => !isPrivate(port))
+
+/** A sentence for private ports that open to all. Both specs are in the usual form. */
+export function lostRestrictions(old: ServiceSpec, next: ServiceSpec): string[] {
+  const wereOpen = new Set(publicPortsOf(old).map(keyOf))
+  const opened = counterparts(
+    portsOf(old).filter((port) => isPrivate(port) && !wereOpen.has(keyOf(port))),
+    publicPortsOf(next),
+  )
+  if (opened.length === 0) return []
+  return [`service ${next.name} loses the restriction of port ${namesOf(opened)}, which opens to every client`]
+}
+
+/** What a client should know about the ports of its change. `given` is what it has sent, and `next` the usual form. */
+export function portChangeWarnings(old: ServiceSpec, given: ServiceSpec, next: ServiceSpec): string[] {
+  const restricted = portsOf(next).filter(isPrivate)
+  if (restricted.length === 0) return []
+  if (!hasPortLabel(given))
+    return [
+      `service ${next.name} keeps port ${namesOf(restricted)} private, because this client says nothing about addresses. To open it to all, set the label ${privatePortsLabel} to an empty value`,
+    ]
+  const stayOpen = new Set(publicPortsOf(next).map(keyOf))
+  const closing = counterparts(
+    restricted.filter((port) => !stayOpen.has(keyOf(port))),
+    publicPortsOf(old),
+  )
+  if (closing.length === 0) return []
+  const only = (port: PortConfig): string => describeRest(port as PrivatePort)
+  const ports = namesOf(closing.map(({ access: _, ...port }) => port))
+  return [
+    `service ${next.name} has had port ${ports} open to all. The port closes, except ${listSome([...new Set(closing.map(only))])}`,
+  ]
+}
+
+/** `at 127.0.0.1`, `for 10.0.0.0/8` */
+function describeRest({ access }: PrivatePort): string {
+  const family = access.address === '::' ? 'over IPv6' : 'over IPv4'
+  const place = boundAddressOf(access) === undefined ? family : `at ${access.address}`
+  const clients = access.allowedSubnets.length > 0 ? `for ${listSome(access.allowedSubnets)}` : ''
+  return `${access.address === '' ? '' : place} ${clients}`.trim()
+}
