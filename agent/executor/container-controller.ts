@@ -36,6 +36,7 @@ import {
 } from './task-engine.js'
 import type { TrafficDeps } from './traffic-checks.js'
 import { unhealthyFailure } from './unhealthy.js'
+import { boundAddressOf, publishedPortsOf } from '#model/networks/port-access.js'
 
 /** Shared by all containers of tasks. */
 export interface ContainerDeps extends LocalDataDeps {
@@ -546,14 +547,20 @@ async function* untilAborted<T>(events: AsyncIterable<T>, signal: AbortSignal): 
 function publishedPorts(task: Task, container: ContainerInspectResponse): PortConfig[] {
   const bound = container.NetworkSettings?.Ports ?? {}
   const used = new Map<string, number>()
-  return (task.endpoint?.ports ?? [])
+  const ports = publishedPortsOf(task.endpoint)
+  const named = new Set(ports.map(({ access }) => boundAddressOf(access)))
+  return ports
     .filter((port) => port.publishMode === 'host')
     .flatMap((port) => {
       const key = `${port.targetPort}/${port.protocol}`
-      const bindings = [...new Set((bound[key] ?? []).map((binding) => Number(binding.HostPort)))]
+      const address = port.access?.address ?? ''
+      const own = (bound[key] ?? []).filter(({ HostIp = '' }) =>
+        address === '' ? !named.has(HostIp) : HostIp === address,
+      )
+      const bindings = [...new Set(own.map((binding) => Number(binding.HostPort)))]
       if (port.publishedPort > 0) return bindings.includes(port.publishedPort) ? [port] : []
-      const nth = used.get(key) ?? 0
-      used.set(key, nth + 1)
+      const nth = used.get(`${address} ${key}`) ?? 0
+      used.set(`${address} ${key}`, nth + 1)
       const publishedPort = bindings[nth]
       return publishedPort === undefined ? [] : [{ ...port, publishedPort }]
     })

@@ -29,6 +29,7 @@ import type { MountedSource } from './cluster-volumes.js'
 import { TaskError } from './controller.js'
 import type { AttachmentPlan } from './network-attachment.js'
 import { fillIn, taskTemplateValues, type TemplateNode } from '#model/services/task-template-values.js'
+import { publishedPortsOf } from '#model/networks/port-access.js'
 
 /** The body of a container's creation. */
 export type ContainerRequest = ContainerConfig & { HostConfig: HostConfig; NetworkingConfig: NetworkingConfig }
@@ -335,16 +336,21 @@ function extraHosts(lines: readonly string[]): string[] {
 }
 
 function exposedPorts(task: Task): Record<string, Record<string, unknown>> {
-  return Object.fromEntries((task.endpoint?.ports ?? []).map((port) => [`${port.targetPort}/${port.protocol}`, {}]))
+  return Object.fromEntries(publishedPortsOf(task.endpoint).map((port) => [`${port.targetPort}/${port.protocol}`, {}]))
 }
 
 /** Ports published in host mode. The node chooses a number for port 0. */
 function hostPorts(task: Task): PortMap {
   const map: PortMap = {}
-  for (const port of task.endpoint?.ports ?? []) {
+  for (const port of publishedPortsOf(task.endpoint)) {
     if (port.publishMode !== 'host') continue
     const key = `${port.targetPort}/${port.protocol}`
-    map[key] = [...(map[key] ?? []), { HostPort: port.publishedPort > 0 ? String(port.publishedPort) : '' }]
+    const { access } = port
+    const binding = {
+      HostPort: port.publishedPort > 0 ? String(port.publishedPort) : '',
+      ...(access && { HostIp: access.address, Skep: { Allow: access.allowedSubnets } }),
+    }
+    map[key] = [...(map[key] ?? []), binding]
   }
   return map
 }

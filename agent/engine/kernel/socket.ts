@@ -53,6 +53,9 @@ const duplicateCloexec = 1030
 /** SHUT_RD */
 const shutReading = 0
 const servingBacklog = 511
+/** IP_FREEBIND of ip(7), which also applies to IPv6 sockets. */
+const solIp = 0
+const freeBind = 15
 const solIpv6 = 41
 const ipv6Only = 26
 const closeOnExec = 0o2000000
@@ -68,8 +71,8 @@ const kinds = {
 interface SocketRequest {
   protocol: 'tcp' | 'udp' | 'sctp'
   family: 4 | 6
-  /** The address to bind. Without one, the socket is not bound. Port 0 is any. */
-  bind?: { address: string; port: number; reuseAddress?: boolean }
+  /** Without it, the socket is not bound. Port 0 is any. With `isAwaited`, the host need not have the address yet. */
+  bind?: { address: string; port: number; reuseAddress?: boolean; isAwaited?: boolean }
   /** The length of the queue for a listening socket. Without it, the socket does not listen. */
   backlog?: number
   /** The mark of its packets (SO_MARK), for policy routing. */
@@ -90,6 +93,7 @@ export function openSocket(request: SocketRequest): number {
     if (request.bind) {
       const { address, port, reuseAddress: reuse } = request.bind
       if (reuse) setReuseAddress(fd, true)
+      if (request.bind.isAwaited) setSocketOption(fd, solIp, freeBind, nativeU32(1))
       const where = socketAddress(parseAddress(address), port)
       withDetail(`${address}:${port}/${request.protocol}`, () => bind(fd, where, where.length))
     }
@@ -125,10 +129,10 @@ export class PortSocket implements Disposable {
     private readonly protocol: SocketRequest['protocol'],
   ) {}
 
-  static hold(protocol: 'tcp' | 'udp' | 'sctp', address: string, port: number): PortSocket {
+  static hold(protocol: 'tcp' | 'udp' | 'sctp', address: string, port: number, isAwaited = false): PortSocket {
     const request = { protocol, family: familyOf(address) }
     try {
-      return new PortSocket(openSocket({ ...request, bind: { address, port } }), protocol)
+      return new PortSocket(openSocket({ ...request, bind: { address, port, isAwaited } }), protocol)
     } catch (thrown) {
       // UDP has no connections that linger, and with address reuse two programs could have the port.
       if (protocol === 'udp' || errnoOf(thrown) !== 'EADDRINUSE') throw thrown
@@ -137,7 +141,11 @@ export class PortSocket implements Disposable {
     // others bind too, without a look at the port's sockets, until one of them has listened. So this one listens for a
     // moment.
     const listens = protocol === 'tcp'
-    const fd = openSocket({ ...request, bind: { address, port, reuseAddress: true }, ...(listens && { backlog: 0 }) })
+    const fd = openSocket({
+      ...request,
+      bind: { address, port, isAwaited, reuseAddress: true },
+      ...(listens && { backlog: 0 }),
+    })
     if (listens) shutdown(fd, shutReading)
     setReuseAddress(fd, false)
     return new PortSocket(fd, protocol)

@@ -4,6 +4,7 @@ import type {
   ExposedPort,
   Network,
   PortBinding,
+  PortRestriction,
   PublishedPort,
   ResolverSettings,
   SandboxMode,
@@ -57,6 +58,7 @@ export interface Sandbox {
 /** A published port and its target. One requested port may be published for both families. */
 export interface SandboxPort extends PublishedPort {
   endpointId: string
+  restriction?: PortRestriction
 }
 
 /** A stored network. */

@@ -82,7 +82,7 @@ export class HostKernel implements Disposable {
 
   get holdPort(): HoldPort {
     if (this.outside) return this.outside.hold
-    return (protocol, hostIp, port) => this.run(() => PortSocket.hold(protocol, hostIp, port))
+    return (protocol, hostIp, port, isAwaited) => this.run(() => PortSocket.hold(protocol, hostIp, port, isAwaited))
   }
 
   /** Lets other hosts reach a socket of this namespace, which they do anyway unless the daemon runs without root. */

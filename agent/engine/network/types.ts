@@ -152,6 +152,13 @@ export interface PortBinding {
   hostIp?: string
   /** Empty or `0` for any free port, `8080`, or `8000-8010` for the first free one of a range. */
   hostPort?: string
+  restriction?: PortRestriction
+}
+
+/** Marks the private port of a task. It waits for its address, and answers only on the interface that has it. */
+export interface PortRestriction {
+  /** Empty admits every client. */
+  allowedSubnets: string[]
 }
 
 /** A published port. */

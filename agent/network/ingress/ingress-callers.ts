@@ -8,7 +8,12 @@ import type { Endpoint } from '#engine/network/endpoint.js'
 export interface CallerNetwork {
   driver: string
   ingress: boolean
+  /** The device of a bridge that has only containers. */
+  ownBridge?: string | undefined
 }
+
+/** IFNAMSIZ. */
+const deviceNameBytes = 16
 
 interface SetElement {
   set: string
@@ -20,7 +25,7 @@ interface SetElement {
 /**
  * The source addresses of this host's containers when they use published ports: the elements of the host's ingress
  * table. An address on a bridge may also be used on another host, so it is replaced by the container's address on a
- * cluster network.
+ * cluster network. Their bridges are listed too, because containers may use ports at any address of the host.
  */
 export class IngressCallers {
   /** The keys of each container's elements. */
@@ -86,6 +91,11 @@ function elementsOf(
     })
   }
   const kinds = endpoints.map((endpoint) => ({ endpoint, network: network(endpoint.networkId) }))
+  for (const name of kinds.flatMap((one) => one.network?.ownBridge ?? [])) {
+    const key = new Uint8Array(deviceNameBytes)
+    key.set(Buffer.from(name))
+    elements.set(`bridges ${name}`, { set: 'bridges', element: { key }, value: '' })
+  }
   for (const family of [4, 6] as const) {
     const of = (keep: (one: CallerNetwork) => boolean): string[] =>
       kinds

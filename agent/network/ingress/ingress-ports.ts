@@ -6,15 +6,20 @@ import type { Rng } from '#base/rng.js'
 import { anyAddress } from '#engine/kernel/address-bytes.js'
 import { familyOf } from '#base/ip-family.js'
 import { openSocket } from '#engine/kernel/socket.js'
+import { hostAddressesOf } from '#engine/network/host-addresses.js'
 import type { HostKernel } from '#engine/network/host-kernel.js'
 import type { HeldPort } from '#engine/network/ports/port-allocator.js'
 import { ingressMark } from '#engine/network/firewall/ingress-marks.js'
 import type { PortHolders } from '#model/hosts/port-holder.js'
 import type { OpenPort } from '#model/monitoring/open-ports.js'
+import { needsGuard, type PortGuard } from '#engine/network/firewall/port-guards.js'
+import { allowNeedsRoot } from '#engine/network/ports/publisher.js'
+import { addressPrefix, admitsClient, boundAddressOf, familiesOf, isLoopback } from '#model/networks/port-access.js'
 import type { SleepState } from '#model/networks/network-table.js'
 import type { RefusedPort } from '../tables/cluster-tables.js'
 import { HeldRequests, type WakeService } from '../tables/held-requests.js'
 import type { IngressPort } from './ingress-ruleset.js'
+import type { IsShutOut } from './private-flows.js'
 import { TcpProxy } from '#engine/network/ports/tcp-proxy.js'
 
 /** A published port of the ingress network, and how to serve it. */
@@ -57,6 +62,10 @@ interface Taken {
 export class IngressPorts {
   private readonly taken = new Map<string, Taken>()
   private refused = new Map<string, RefusedPort>()
+  /** The addresses of refused ports that have one, by the ports' keys. */
+  private refusedAt = new Map<string, string | undefined>()
+  /** Ports that were released while connections went through the daemon. */
+  private retired: Taken[] = []
   private readonly waiting: HeldRequests
   /** The services that may sleep and have no serving task. */
   private readonly sleepers = new Map<string, SleepState>()
@@ -65,9 +74,40 @@ export class IngressPorts {
     this.waiting = new HeldRequests({ ...deps, stateOf: (id) => this.sleepers.get(id) })
   }
 
-  /** The ports that could not be reserved. Each call of `hold` tries them again. */
+  /** The ports that could not be reserved, except those at addresses that this host lacks. Each `hold` tries all again. */
   get refusals(): RefusedPort[] {
-    return [...this.refused.values()]
+    const isAnyBound = [...this.refusedAt.values()].some((address) => address !== undefined)
+    const own = isAnyBound ? hostAddressesOf(this.deps.kernel) : undefined
+    const isHere = (address: string | undefined): boolean =>
+      !own || address === undefined || isLoopback(address) || own.includes(address)
+    return [...this.refused].flatMap(([key, refusal]) => (isHere(this.refusedAt.get(key)) ? [refusal] : []))
+  }
+
+  /** What the rules must keep away from the reserved ports. */
+  get guards(): PortGuard[] {
+    return [...this.taken.values()]
+      .flatMap(({ port: taken, families }) => {
+        const { protocol, port, access } = this.asItArrives(taken)
+        if (!access) return []
+        const { allowedSubnets } = access
+        return [...families].map((family) => ({ protocol, port, address: addressIn(family, access), allowedSubnets }))
+      })
+      .filter(needsGuard)
+  }
+
+  /** Without root, another program listens at the port's address, and forwards to an address of this namespace. */
+  asItArrives(port: IngressPort): IngressPort {
+    if (!port.access?.address || !this.deps.kernel.publishesElsewhere) return port
+    return { ...port, access: { ...port.access, address: anyAddress[familyOf(port.access.address)] } }
+  }
+
+  /** Resets the connections through the daemon whose clients are shut out. */
+  resetRelayed(isShutOut: IsShutOut): void {
+    for (const {
+      proxy,
+      port: { protocol, port },
+    } of [...this.taken.values(), ...this.retired])
+      proxy?.reset((address, client) => isShutOut({ protocol, address, port }, client))
   }
 
   /**
@@ -76,23 +116,29 @@ export class IngressPorts {
   hold(wanted: ReadonlyMap<string, MeshPort>): Map<string, IngressPort> {
     for (const [key, one] of this.taken) {
       const port = wanted.get(key)
-      if (port?.proxied === one.proxied && !port.sleeper === !one.port.sleeper) one.port = port
+      if (port?.proxied === one.proxied && !port.sleeper === !one.port.sleeper && this.canApply(port)) one.port = port
       else this.release(key, one)
     }
     const refused = new Map<string, RefusedPort>()
     const ours = new Map<string, IngressPort>()
     for (const [key, port] of wanted) {
+      if (!this.canApply(port)) {
+        refused.set(key, { port: nameOf(port), serviceName: port.serviceName, reason: allowNeedsRoot })
+        continue
+      }
       const present = this.taken.get(key)
       // Another program may have released a family's port.
       if (present && !this.refused.has(key)) {
-        if (!port.proxied) ours.set(key, ofFamilies(port, present.families))
+        if (!port.proxied) ours.set(key, ofFamilies(this.asItArrives(port), present.families))
         continue
       }
       const taken = this.take(key, port, present, refused)
       if (taken.families.size > 0) this.taken.set(key, taken)
-      if (taken.families.size > 0 && !port.proxied) ours.set(key, ofFamilies(port, taken.families))
+      if (taken.families.size > 0 && !port.proxied) ours.set(key, ofFamilies(this.asItArrives(port), taken.families))
     }
     this.refused = refused
+    this.refusedAt = new Map([...refused.keys()].map((key) => [key, boundAddressOf(wanted.get(key)?.access)]))
+    this.retired = this.retired.filter(({ proxy }) => proxy?.hasClients)
     this.setSleepers(wanted.values())
     return ours
   }
@@ -122,6 +168,10 @@ export class IngressPorts {
     this.setSleepers([])
   }
 
+  private canApply({ access }: MeshPort): boolean {
+    return !access?.allowedSubnets.length || !this.deps.kernel.publishesElsewhere
+  }
+
   private setSleepers(ports: Iterable<MeshPort>): void {
     this.sleepers.clear()
     for (const { sleeper, backends } of ports)
@@ -129,7 +179,9 @@ export class IngressPorts {
     this.waiting.review()
   }
 
-  private release(key: string, { sockets, proxy }: Taken): void {
+  private release(key: string, taken: Taken): void {
+    const { sockets, proxy } = taken
+    if (proxy?.hasClients) this.retired.push(taken)
     for (const socket of sockets) socket.close()
     proxy?.stop()
     this.taken.delete(key)
@@ -139,32 +191,32 @@ export class IngressPorts {
     const taken: Taken = present ?? { proxied: port.proxied, families: new Set(), sockets: [], port }
     const { families } = taken
     if (port.proxied || port.sleeper) taken.proxy ??= this.proxyOf(taken)
-    for (const family of [4, 6] as const) {
+    for (const family of familiesOf(port.access)) {
       if (families.has(family)) continue
-      const claim = { protocol: port.protocol, address: anyAddress[family], port: port.port }
+      const claim = { protocol: port.protocol, address: addressIn(family, port.access), port: port.port }
       const holder = this.deps.holders?.waitFor(claim, { succeedsDocker: true })
       if (holder) {
         const cause = `address ${holder.state === 'present' ? 'already in use by' : 'kept for'} another program or container`
-        const reason = family === 6 ? `${cause} (only IPv6)` : cause
-        if (!refused.has(key))
-          refused.set(key, { port: `${port.port}/${port.protocol}`, serviceName: port.serviceName, reason, holder })
+        const reason = family === 6 && !port.access?.address ? `${cause} (only IPv6)` : cause
+        if (!refused.has(key)) refused.set(key, { port: nameOf(port), serviceName: port.serviceName, reason, holder })
         continue
       }
       try {
         if (taken.proxy) taken.proxy.listen(this.openListener(taken, family))
-        else taken.sockets.push(this.deps.kernel.holdPort(port.protocol, anyAddress[family], port.port))
+        else
+          taken.sockets.push(this.deps.kernel.holdPort(port.protocol, addressIn(family, port.access), port.port, true))
         families.add(family)
       } catch (thrown) {
         const absent = noFamily.has(errnoOf(thrown) ?? '')
         // SCTP sockets need a kernel module that some hosts lack. The rules do not.
         if (absent && port.protocol === 'sctp') families.add(family)
-        else if ((!absent || family === 4) && !refused.has(key)) {
+        else if ((!absent || family === 4 || port.access?.address) && !refused.has(key)) {
           const cause =
             errnoOf(thrown) === 'EADDRINUSE'
               ? 'address already in use by another program or container'
               : messageOf(thrown)
-          const reason = family === 6 ? `${cause} (only IPv6)` : cause
-          refused.set(key, { port: `${port.port}/${port.protocol}`, serviceName: port.serviceName, reason })
+          const reason = family === 6 && !port.access?.address ? `${cause} (only IPv6)` : cause
+          refused.set(key, { port: nameOf(port), serviceName: port.serviceName, reason })
         }
       }
     }
@@ -172,12 +224,13 @@ export class IngressPorts {
   }
 
   /** Returns the socket's descriptor. A failure leaves the port free for the next try. */
-  private openListener({ port: { port }, sockets }: Taken, family: 4 | 6): number {
+  private openListener({ port: wanted, sockets }: Taken, family: 4 | 6): number {
     const { kernel } = this.deps
-    const bind = { address: anyAddress[family], port, reuseAddress: true }
+    const { port, access } = this.asItArrives(wanted)
+    const bind = { address: addressIn(family, access), port, reuseAddress: true, isAwaited: true }
     const fd = kernel.run(() => openSocket({ protocol: 'tcp', family, bind, backlog }))
     try {
-      const exposed = family === 4 && kernel.expose('tcp', bind.address, port)
+      const exposed = family === 4 && kernel.expose('tcp', addressIn(family, wanted.access), port)
       if (exposed) sockets.push(exposed)
       return fd
     } catch (thrown) {
@@ -194,6 +247,7 @@ export class IngressPorts {
         kernel.run(() => openSocket({ protocol: 'tcp', family: familyOf(address), mark: ingressMark })),
       // Every task has an IPv4 address there. The header contains the client's family.
       targets: () => taken.port.backends.filter(({ address }) => !address.includes(':')),
+      accepts: (client) => admitsClient(taken.port.access, client),
       admit: async (left) => {
         const { sleeper } = taken.port
         return !sleeper || (await this.waiting.hold(sleeper.serviceId, left)) === 'passed'
@@ -206,6 +260,11 @@ export class IngressPorts {
   }
 }
 
-function ofFamilies({ protocol, port, backends }: IngressPort, families: ReadonlySet<4 | 6>): IngressPort {
-  return { protocol, port, backends: backends.filter(({ address }) => families.has(familyOf(address))) }
+const addressIn = (family: 4 | 6, access: IngressPort['access']): string => boundAddressOf(access) ?? anyAddress[family]
+
+const nameOf = ({ access, port, protocol }: IngressPort): string =>
+  `${addressPrefix(access?.address)}${port}/${protocol}`
+
+function ofFamilies({ protocol, port, access, backends }: IngressPort, families: ReadonlySet<4 | 6>): IngressPort {
+  return { protocol, port, access, backends: backends.filter(({ address }) => families.has(familyOf(address))) }
 }

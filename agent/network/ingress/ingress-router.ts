@@ -18,6 +18,8 @@ import { ingressTables } from './ingress-ruleset.js'
 import type { IngressPort } from './ingress-ruleset.js'
 import { IngressTable } from './ingress-table.js'
 import { LocalRoutes } from './local-routes.js'
+import { findShutOut, isShutOutFlow } from './private-flows.js'
+import { publishedPortsOf } from '#model/networks/port-access.js'
 import { StaleFlows } from '../vip/stale-flows.js'
 
 /*
@@ -68,6 +70,8 @@ export class IngressRouter implements SandboxWatcher, Disposable {
   private readonly device: IngressDevice
   private readonly table: IngressTable
   private loaded = false
+  /** The private ports for which the rules were loaded, as text to compare. */
+  private restrictions = ''
   /** Runs changes one after another. */
   private readonly work = new Sequencer()
   private datagrams: { table: ClusterNetwork; version: number; byAddress: Map<string, DatagramPort[]> } | undefined
@@ -80,7 +84,11 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     const { kernel, networks } = controller
     this.held = new IngressPorts({ kernel, ...deps })
     this.device = new IngressDevice(kernel, networks.overlayDriver)
-    this.callers = new IngressCallers((id) => networks.get(id))
+    this.callers = new IngressCallers((id) => {
+      const network = networks.get(id)
+      if (network?.driver !== 'bridge' || network.adoptedDevice) return network
+      return { ...network, ownBridge: networks.bridgeDriver.options(network).device }
+    })
     this.table = new IngressTable(kernel)
     this.localRoutes = new LocalRoutes(kernel, deps.log)
     this.stale = new StaleFlows({
@@ -220,9 +228,16 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     if (published.size === 0 && !this.device.isPlugged) return
     if (!this.loaded || !this.device.isPluggedInto(table.network.id)) await this.plug(table)
     const wanted = this.held.hold(published)
-    const fresh = !this.loaded
+    const { guards } = this.held
+    const restricted = [...published.values()].filter(({ access }) => access)
+    const restrictions = JSON.stringify([
+      guards,
+      restricted.map(({ access, protocol, port }) => [access, protocol, port]),
+    ])
+    const fresh = !this.loaded || restrictions !== this.restrictions
     if (fresh) {
-      await this.table.load([...wanted.values()], this.device.ipv4, (name) => this.callers.changes(name, true))
+      this.loaded = false
+      await this.table.load([...wanted.values()], this.device.ipv4, (name) => this.callers.changes(name, true), guards)
     } else {
       const gone = [...this.ports].flatMap(([key, port]) => (hasSameBackends(port, wanted.get(key)) ? [] : [port]))
       const come = [...wanted].flatMap(([key, port]) => (hasSameBackends(port, this.ports.get(key)) ? [] : [port]))
@@ -232,9 +247,26 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     }
     this.loaded = true
     if (fresh) this.localRoutes.restore()
+    // Containers may have come and gone while the table was loaded.
+    if (fresh) this.syncCallers()
     this.forgetFlows(wanted)
     this.ports.clear()
     for (const [key, port] of wanted) this.ports.set(key, port)
+    if (restrictions !== this.restrictions && restricted.length > 0) await this.endShutOut(table, published)
+    this.restrictions = restrictions
+  }
+
+  /** Ends the connections that private ports would no longer accept. */
+  private async endShutOut(table: ClusterNetwork, published: ReadonlyMap<string, MeshPort>): Promise<void> {
+    const isShutOut = findShutOut([...published.values()].map((port) => this.held.asItArrives(port)))
+    this.held.resetRelayed(isShutOut)
+    const tasks = new Set([...table.endpoints.values()].flatMap(({ addresses }) => addresses))
+    try {
+      using flows = this.controller.kernel.run(() => new TrackedFlows())
+      await flows.delete(isShutOutFlow(isShutOut, tasks))
+    } catch (err) {
+      this.deps.log.warn('cannot end the connections from before a port became private', { err })
+    }
   }
 
   private async plug({ network }: ClusterNetwork): Promise<void> {
@@ -264,25 +296,20 @@ export class IngressRouter implements SandboxWatcher, Disposable {
 
   private portsOf(table: ClusterNetwork): Map<string, MeshPort> {
     const ports = new Map<string, MeshPort>()
-    for (const {
-      serviceId,
-      name,
-      ports: published,
-      preferLocal,
-      proxyProtocolPorts,
-      sleep,
-    } of table.services.values()) {
+    for (const service of table.services.values()) {
+      const { serviceId, name, preferLocal, proxyProtocolPorts, sleep } = service
       const { tables } = this
       const { dataPath } = this.controller
       const serving = sleep === 'asleep' ? [] : tables.backends(table.network.id, serviceId)
       const choice = { preferredNode: preferLocal ? dataPath?.nodeId : undefined, lost: tables.lost }
       const addresses = ([4, 6] as const).flatMap((family) => backendsOf(serving, choice, family))
-      for (const { protocol, publishedPort, targetPort, publishMode } of published) {
+      for (const { protocol, publishedPort, targetPort, publishMode, access } of publishedPortsOf(service)) {
         if (publishMode !== 'ingress' || publishedPort === 0) continue
         const backends = addresses.map((address) => ({ address, port: targetPort }))
-        ports.set(`${protocol}/${publishedPort}`, {
+        ports.set(`${access?.address ?? ''} ${protocol}/${publishedPort}`, {
           protocol,
           port: publishedPort,
+          access,
           serviceId,
           serviceName: name,
           backends,
@@ -315,14 +342,17 @@ export class IngressRouter implements SandboxWatcher, Disposable {
 
   /** UDP flows get a new backend if theirs is gone, or if they began before the port was published. */
   private forgetFlows(wanted: ReadonlyMap<string, IngressPort>): void {
-    const left = new Map<string, ReadonlySet<string>>()
+    const left = new Map<string, Set<string>>()
     for (const [key, port] of wanted) {
       const before = this.ports.get(key)
       if (port.protocol !== 'udp' || hasSameBackends(port, before)) continue
-      left.set(`${port.port}`, new Set(port.backends.map(({ address }) => address)))
+      left.set(`${port.port}`, new Set())
     }
     for (const [key, port] of this.ports)
       if (port.protocol === 'udp' && !wanted.has(key)) left.set(`${port.port}`, new Set())
+    // One number may be published at several addresses.
+    for (const { protocol, port, backends } of wanted.values())
+      if (protocol === 'udp') for (const { address } of backends) left.get(`${port}`)?.add(address)
     this.stale.forget('host', left)
   }
 }

@@ -1,6 +1,9 @@
 import { parseAddress } from '#engine/kernel/address-bytes.js'
 import { nativeU32 } from '#engine/kernel/netlink-message.js'
 import type { ElementChange, NftElement } from '#engine/kernel/nft-elements.js'
+import { guardChains, type PortGuard } from '#engine/network/firewall/port-guards.js'
+import { boundAddressOf } from '#model/networks/port-access.js'
+import type { PortAccess } from '#model/service.js'
 import type { Protocol } from '#engine/network/types.js'
 import {
   ingressDevice,
@@ -12,7 +15,7 @@ import {
 
 /**
  * The nftables table of the routing mesh on a host: published ports lead to tasks on any node, and the client's address
- * stays. The rules, as text for nft, never change. Ports and their backends are map elements, so a change costs the
+ * stays. The rules, as text for nft, change only with private ports. Ports and their backends are map elements, so a change costs the
  * same for any number of them.
  */
 
@@ -20,6 +23,8 @@ import {
 export interface IngressPort {
   protocol: Protocol
   port: number
+  /** Set for a private port. */
+  access?: PortAccess | undefined
   /** Addresses of both families. Each is used for flows of its family. */
   backends: readonly { address: string; port: number }[]
 }
@@ -35,16 +40,17 @@ const localRouteMarkText = '0x04000000'
 export const ingressTables = ['skep-ingress', 'skep-ingress2'] as const
 
 /** Replaces the table of a host by one without ports. `local` is the IPv4 address of its ingress device. */
-export function emptyIngressTable(table: string, local: string | undefined): string {
-  return [`table inet ${table}`, `delete table inet ${table}`, hostSkeleton(table, local)].join('\n')
+export function emptyIngressTable(table: string, local: string | undefined, guards: readonly PortGuard[] = []): string {
+  const guarded = guards.length > 0 ? [privateParts(table, guards)] : []
+  return [`table inet ${table}`, `delete table inet ${table}`, hostSkeleton(table, local), ...guarded].join('\n')
 }
 
 export function removeIngressTables(): string {
   return ingressTables.map((table) => `table inet ${table}\ndelete table inet ${table}`).join('\n')
 }
 
-/** The rules for ports with this many backends: they choose one for each flow at random. */
-export function addIngressSize(table: string, backends: number): string {
+/** The rules for ports with this many backends: they choose one for each flow at random. `isGuarded`: the table has guards. */
+export function addIngressSize(table: string, backends: number, isGuarded = false): string {
   // The mark carries the random number to the next rule, and the bit that routes into the ingress network. A change
   // between two look-ups may have removed the chosen backend. Then use the first, which exists while there is any.
   const draws =
@@ -57,6 +63,11 @@ export function addIngressSize(table: string, backends: number): string {
         `add chain ${chain}`,
         ...draws.flatMap((draw) => [
           `add rule ${chain} meta mark set ${draw} ct mark set ct mark or ${ingressMarkText}`,
+          ...(isGuarded
+            ? [
+                `add rule ${chain} meta l4proto { tcp, udp, sctp } dnat ${ip} to ${ip} daddr . meta l4proto . th dport . meta mark map @bound-backends${family}`,
+              ]
+            : []),
           // nft accepts a port here only after a match of the protocol.
           `add rule ${chain} meta l4proto { tcp, udp, sctp } dnat ${ip} to meta l4proto . th dport . meta mark map @backends${family}`,
         ]),
@@ -92,13 +103,25 @@ export function backendsByFamily({ backends }: IngressPort): { family: 4 | 6; ba
 function elementsOf(ports: readonly IngressPort[]): Map<string, SetElement> {
   const byKey = new Map<string, SetElement>()
   for (const port of ports) {
+    const bound = boundAddressOf(port.access)
+    const kind = bound === undefined ? '' : 'bound-'
     // Parts of a concatenation are padded to 4 bytes.
-    const key = [protocolNumbers[port.protocol], 0, 0, 0, port.port >> 8, port.port & 0xff, 0, 0]
-    const name = `${port.protocol}/${port.port}`
+    const key = [
+      ...(bound === undefined ? [] : parseAddress(bound)),
+      protocolNumbers[port.protocol],
+      0,
+      0,
+      0,
+      port.port >> 8,
+      port.port & 0xff,
+      0,
+      0,
+    ]
+    const name = `${bound ?? ''} ${port.protocol}/${port.port}`
     for (const { family, backends } of backendsByFamily(port)) {
       const goto = chainOf(family, backends.length)
       byKey.set(`ports${family} ${name}`, {
-        set: `ports${family}`,
+        set: `${kind}ports${family}`,
         element: { key: Uint8Array.from(key), value: { goto } },
         value: goto,
       })
@@ -106,7 +129,7 @@ function elementsOf(ports: readonly IngressPort[]): Map<string, SetElement> {
         const value = Uint8Array.from([...parseAddress(address), target >> 8, target & 0xff, 0, 0])
         const element = { key: Uint8Array.from([...key, ...nativeU32(ingressMark + i)]), value }
         byKey.set(`backends${family} ${name} ${i}`, {
-          set: `backends${family}`,
+          set: `${kind}backends${family}`,
           element,
           value: `${address} ${target}`,
         })
@@ -133,9 +156,23 @@ function changes(
 }
 
 /** IPPROTO_*. */
-const protocolNumbers = { tcp: 6, udp: 17, sctp: 132 } as const
+export const protocolNumbers = { tcp: 6, udp: 17, sctp: 132 } as const
 
 const chainOf = (family: 4 | 6, backends: number): string => `f${family}n${backends}`
+
+/** Only a table with private ports has these, so other hosts spend nothing on them. */
+function privateParts(table: string, guards: readonly PortGuard[]): string {
+  return `table inet ${table} {
+  map bound-ports4 { type ipv4_addr . inet_proto . inet_service : verdict; }
+  map bound-ports6 { type ipv6_addr . inet_proto . inet_service : verdict; }
+  map bound-backends4 { type ipv4_addr . inet_proto . inet_service . mark : ipv4_addr . inet_service; }
+  map bound-backends6 { type ipv6_addr . inet_proto . inet_service . mark : ipv6_addr . inet_service; }
+  chain publish {
+    meta l4proto { tcp, udp, sctp } ip daddr . meta l4proto . th dport vmap @bound-ports4
+    meta l4proto { tcp, udp, sctp } ip6 daddr . meta l4proto . th dport vmap @bound-ports6
+  }${guardChains(guards)}
+}`
+}
 
 function hostSkeleton(table: string, local: string | undefined): string {
   const loopback4 = local === undefined ? 'masquerade' : `snat ip to ${local}`
@@ -150,6 +187,7 @@ function hostSkeleton(table: string, local: string | undefined): string {
   set self6 { type ipv6_addr . ipv6_addr; }
   set local4 { type ipv4_addr; }
   set local6 { type ipv6_addr; }
+  set bridges { type ifname; }
   chain publish {
     meta nfproto ipv4 meta l4proto { tcp, udp, sctp } meta l4proto . th dport vmap @ports4
     meta nfproto ipv6 meta l4proto { tcp, udp, sctp } meta l4proto . th dport vmap @ports6

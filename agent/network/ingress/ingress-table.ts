@@ -1,6 +1,7 @@
 import { TimeSlice } from '#base/time-slice.js'
 import { NftElements } from '#engine/kernel/nft-elements.js'
 import type { ElementChange } from '#engine/kernel/nft-elements.js'
+import type { PortGuard } from '#engine/network/firewall/port-guards.js'
 import type { HostKernel } from '#engine/network/host-kernel.js'
 import {
   addIngressSize,
@@ -21,6 +22,7 @@ export class IngressTable implements Disposable {
   private elements: NftElements | undefined
   private table: string = ingressTables[0]
   private sizes = new Set<number>()
+  private isGuarded = false
 
   constructor(private readonly kernel: HostKernel) {}
 
@@ -32,21 +34,26 @@ export class IngressTable implements Disposable {
     ports: readonly IngressPort[],
     local: string | undefined,
     more: (table: string) => readonly ElementChange[],
+    guards: readonly PortGuard[] = [],
   ): Promise<void> {
     const elements = (this.elements ??= this.kernel.run(() => new NftElements()))
     const present = elements.tables()
     this.table = ingressTables.find((name) => !present.includes(name)) ?? ingressTables[0]
     this.sizes = new Set(usualSizes)
+    this.isGuarded = guards.length > 0
     this.kernel.nft.run(
-      [emptyIngressTable(this.table, local), ...usualSizes.map((size) => addIngressSize(this.table, size))].join('\n'),
+      [
+        emptyIngressTable(this.table, local, guards),
+        ...usualSizes.map((size) => addIngressSize(this.table, size, this.isGuarded)),
+      ].join('\n'),
     )
+    elements.change(more(this.table))
     const slice = new TimeSlice()
     for (let at = 0; at < ports.length; at += portsPerChunk) {
       this.change([], ports.slice(at, at + portsPerChunk))
       const pause = slice.pause()
       if (pause) await pause
     }
-    elements.change(more(this.table))
     const outdated = ingressTables.filter((name) => name !== this.table && present.includes(name))
     if (outdated.length > 0) this.kernel.nft.run(outdated.map((name) => `delete table inet ${name}`).join('\n'))
   }
@@ -58,7 +65,8 @@ export class IngressTable implements Disposable {
         .flatMap((port) => backendsByFamily(port).map(({ backends }) => backends.length))
         .filter((size) => !this.sizes.has(size)),
     )
-    if (sizes.size > 0) this.kernel.nft.run([...sizes].map((size) => addIngressSize(this.table, size)).join('\n'))
+    if (sizes.size > 0)
+      this.kernel.nft.run([...sizes].map((size) => addIngressSize(this.table, size, this.isGuarded)).join('\n'))
     for (const size of sizes) this.sizes.add(size)
     this.elements?.change(changeIngressPorts(this.table, before, after))
   }

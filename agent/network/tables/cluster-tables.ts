@@ -49,7 +49,7 @@ export interface Touched {
 
 /** A published port that this node cannot open, usually because another program has it. */
 export interface RefusedPort {
-  /** Such as `8080/tcp`. */
+  /** Such as `8080/tcp`, or `127.0.0.1:5432/tcp`. */
   port: string
   serviceName: string
   reason: string

@@ -16,6 +16,9 @@ import { clusterScope } from '../tables/cluster-scope.js'
 import { vniOption } from '#model/network.js'
 import { preferReachable, type ClusterNetwork, type RefusedPort } from '../tables/cluster-tables.js'
 import { askName, checkPort, type AskedPort, type Within } from './trace-checks.js'
+import { hostAddressesOf } from '#engine/network/host-addresses.js'
+import { portName, publishedPortsOf } from '#model/networks/port-access.js'
+import { chooseAddress } from './private-address.js'
 
 export interface TraceDeps {
   controller: NetworkController
@@ -308,9 +311,12 @@ async function tracePorts(
   service: NetworkService,
   problems: string[],
 ): Promise<TracedPort[]> {
-  const address = controller.kernel.localAddress(controller.dataPath?.address ?? '')
-  const published = service.ports.filter(({ publishedPort }) => publishedPort > 0)
-  return mapInBatches(published, async ({ protocol, publishedPort, targetPort, publishMode }) => {
+  const own = controller.kernel.localAddress(controller.dataPath?.address ?? '')
+  const published = publishedPortsOf(service).filter(({ publishedPort }) => publishedPort > 0)
+  const addresses = published.some(({ access }) => access) ? hostAddressesOf(controller.kernel) : undefined
+  return mapInBatches(published, async (one) => {
+    const { protocol, publishedPort, targetPort, publishMode, access } = one
+    const { address, obstacle } = chooseAddress(access, own, addresses)
     const skippedCheck = (reason: string): TracedCheck => ({
       Address: address,
       Port: publishedPort,
@@ -318,17 +324,19 @@ async function tracePorts(
       Result: 'skipped',
       Reason: reason,
     })
-    const refused = refusedPorts?.find(({ port }) => port === `${publishedPort}/${protocol}`)
+    const refused = refusedPorts?.find(({ port }) => port === portName(one))
     let check: TracedCheck
     if (publishMode !== 'ingress') check = skippedCheck('published by the nodes of its tasks alone')
     // An answer would come from the other program.
     else if (refused) check = { ...skippedCheck(refused.reason), Result: 'fails' }
+    else if (obstacle !== undefined) check = skippedCheck(obstacle)
     else check = await checkPort((act) => controller.kernel.run(act), address, { protocol, port: publishedPort }, clock)
     if (check.Result === 'fails')
       problems.push(
-        `published port ${publishedPort}/${protocol} does not ${refused ? 'lead to the service' : 'answer'} on this node (${address}): ${check.Reason ?? ''}`,
+        `published port ${portName(one)} does not ${refused ? 'lead to the service' : 'answer'} on this node (${address}): ${check.Reason ?? ''}`,
       )
     return {
+      ...(access?.address && { Address: access.address }),
       Protocol: protocol,
       PublishedPort: publishedPort,
       TargetPort: targetPort,

@@ -15,6 +15,7 @@ import { traceService } from '#agent/network/trace/trace.js'
 import { isOpenProblem, type Problem } from '#model/monitoring/problem.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import { endpointsOf, peerOf, servicesOf } from '#manager/dispatcher/network-tables.js'
+import { addressPrefix } from '#model/networks/port-access.js'
 
 export interface ClusterViewDeps {
   controller: NetworkController
@@ -81,7 +82,11 @@ export class ClusterView {
     return this.deps
       .listProblems()
       .filter((problem) => problem.code === 'port-taken' && isOpenProblem(problem) && problem.nodeId !== From.NodeID)
-      .filter(({ id }) => Ports.some(({ PublishedPort, Protocol }) => id.endsWith(`/${PublishedPort}/${Protocol}`)))
+      .filter(({ id }) =>
+        Ports.some(({ Address, PublishedPort, Protocol }) =>
+          id.endsWith(`/${addressPrefix(Address)}${PublishedPort}/${Protocol}`),
+        ),
+      )
       .map(({ message }) => message)
   }
 

@@ -5,6 +5,7 @@ import { isLoopbackHost, serverOf, type RepositoryServer } from '#model/data/rep
 import { httpLabel, httpRoutesOf } from '#model/http/http-route.js'
 import type { NetworkService } from '#model/networks/network-table.js'
 import { resolveHostName } from '#sys/host-lookup.js'
+import { publishedPortsOf } from '#model/networks/port-access.js'
 
 export interface RepositoryPlaceDeps {
   files: Pick<UserFiles, 'isOnOwnDisk'>
@@ -31,10 +32,12 @@ function listServingNodeIds(
   { host, port }: RepositoryServer,
   isNode: boolean,
 ): string[] {
-  const serves = ({ ports, http }: NetworkService): boolean =>
+  const serves = ({ http, ...service }: NetworkService): boolean =>
     httpRoutesOf({ [httpLabel]: http?.label ?? '' }).some(({ name }) => name === host && [80, 443].includes(port)) ||
     (isNode &&
-      ports.some((one) => one.publishMode === 'ingress' && one.protocol === 'tcp' && one.publishedPort === port))
+      publishedPortsOf(service).some(
+        (one) => one.publishMode === 'ingress' && one.protocol === 'tcp' && one.publishedPort === port,
+      ))
   return [...tables.networks].flatMap(([networkId, { services }]) =>
     [...services.values()]
       .filter(serves)

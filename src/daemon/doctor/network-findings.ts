@@ -47,7 +47,7 @@ function portFindings(tables: ClusterTables): Finding[] {
 /** The holder is named here and not in the message, which also users who are no admins may read. */
 function portRemedy(port: string, holder: PortHolder | undefined): string {
   if (!holder)
-    return `Stop the program that "ss -tuanp sport = :${Number.parseInt(port, 10)}" shows on that host, or publish another port.`
+    return `Stop the program that "ss -tuanp sport = :${Number.parseInt(port.slice(port.lastIndexOf(':') + 1), 10)}" shows on that host, or publish another port.`
   const next =
     holder.state === 'gone' ? 'Wait until skep takes it' : `Publish another port, or ${describeRelease(holder)}`
   return `The port ${describeHolding(holder)}. ${next}.`

@@ -173,11 +173,12 @@ function linksAndPorts(
 export function portBindings(config: ContainerConfig, hostConfig: HostConfig): PortBinding[] {
   const bindings = Object.entries(hostConfig.PortBindings ?? {}).flatMap(([port, hosts]) => {
     const parsed = parsePort(port)
-    const list = hosts && hosts.length > 0 ? hosts : [{}]
-    return list.map(({ HostIp, HostPort }) => ({
+    const list: NonNullable<typeof hosts> = hosts && hosts.length > 0 ? hosts : [{}]
+    return list.map(({ HostIp, HostPort, Skep }) => ({
       ...parsed,
       ...(HostIp && { hostIp: HostIp }),
       ...(HostPort && { hostPort: HostPort }),
+      ...(Skep && { restriction: { allowedSubnets: Skep.Allow ?? [] } }),
     }))
   })
   if (!hostConfig.PublishAllPorts) return bindings

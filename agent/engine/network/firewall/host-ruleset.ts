@@ -1,6 +1,7 @@
 import { outboundPrefixes } from '../outbound-prefixes.js'
-import type { Family, Protocol } from '../types.js'
+import type { Family, PortRestriction, Protocol } from '../types.js'
 import { ingressDevice, keepSourceMark } from './ingress-marks.js'
+import { guardChains } from './port-guards.js'
 
 /** The bit in marks of forwarded packets that belong to containers. Rules in other firewalls let them pass by it. */
 export const containerMark = '0x8000000'
@@ -58,9 +59,10 @@ export interface PortForward {
   /** `0.0.0.0` or `::` for all addresses of the host. */
   hostIp: string
   hostPort: number
-  /** The container's address, of the same family as `hostIp`. */
+  /** The container's address, of the same family as `hostIp`. Empty for a private port that skepd relays. */
   targetIp: string
   targetPort: number
+  restriction?: PortRestriction
 }
 
 export interface TableSettings {
@@ -98,6 +100,7 @@ export function fullTable(
     `table inet ${table}`,
     `delete table inet ${table}`,
     skeleton(table, settings),
+    guardsOf(table, forwards),
     ...networks.map((network) => addNetwork(table, network)),
     addForwards(table, forwards),
     settings.directRouting ? changeDirectPorts('add', table, forwards) : '',
@@ -105,6 +108,15 @@ export function fullTable(
   ]
     .filter((part) => part !== '')
     .join('\n')
+}
+
+function guardsOf(table: string, forwards: readonly PortForward[]): string {
+  const chains = guardChains(
+    forwards.flatMap(({ protocol, hostIp: address, hostPort: port, restriction }) =>
+      restriction ? [{ protocol, address, port, ...restriction }] : [],
+    ),
+  )
+  return chains && `table inet ${table} {${chains}\n}`
 }
 
 export function addNetwork(table: string, network: TableNetwork): string {
@@ -121,7 +133,7 @@ export function removeForwards(table: string, forwards: readonly PortForward[]):
 }
 /** The ports that others reach at the containers' own addresses. */
 export function changeDirectPorts(verb: 'add' | 'delete', table: string, forwards: readonly PortForward[]): string {
-  const keys = new Set(forwards.map(directKey))
+  const keys = new Set(forwards.filter(({ restriction }) => !restriction).map(directKey))
   return (['direct4', 'direct6'] as const)
     .flatMap((set) => {
       const own = [...keys].filter((key) => key.includes(':') === (set === 'direct6'))
@@ -303,6 +315,7 @@ function networkCommands(verb: 'add' | 'delete', table: string, network: TableNe
 function forwardCommands(verb: 'add' | 'delete', table: string, forwards: readonly PortForward[]): string {
   const elements = new Map<string, string[]>()
   for (const { protocol, hostIp, hostPort, targetIp, targetPort } of forwards) {
+    if (targetIp === '') continue
     const family = targetIp.includes(':') ? '6' : '4'
     const isAnyAddress = hostIp === '0.0.0.0' || hostIp === '::'
     const key = `${isAnyAddress ? '' : `${hostIp} . `}${protocol} . ${hostPort}`

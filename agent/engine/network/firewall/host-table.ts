@@ -67,7 +67,9 @@ export class HostTable {
     const commands = [removeForwards(this.name, gone), addForwards(this.name, added), this.directChanges(added, gone)]
       .filter((part) => part !== '')
       .join('\n')
-    this.change(commands, () => {
+    // The guards of private ports are rules, and not elements.
+    const isPrivate = [...added, ...gone].some(({ restriction }) => restriction)
+    this.change(isPrivate ? undefined : commands, () => {
       for (const forward of gone) this.forwards.delete(keyOf(forward))
       for (const forward of added) this.forwards.set(keyOf(forward), forward)
     })
@@ -83,7 +85,7 @@ export class HostTable {
   private directChanges(added: readonly PortForward[], gone: readonly PortForward[]): string {
     if (!this.settings().directRouting) return ''
     const keys = new Set(gone.map(keyOf))
-    const stay = [...this.forwards].flatMap(([key, one]) => (keys.has(key) ? [] : [one]))
+    const stay = [...this.forwards].flatMap(([key, one]) => (keys.has(key) || one.restriction ? [] : [one]))
     const kept = new Set([...stay, ...added].map(directKey))
     const left = gone.flatMap((one) => this.forwards.get(keyOf(one)) ?? []).filter((one) => !kept.has(directKey(one)))
     return [changeDirectPorts('delete', this.name, left), changeDirectPorts('add', this.name, added)]
@@ -117,23 +119,29 @@ export class HostTable {
     this.nft.run(deleteTable(this.name))
   }
 
-  private change(commands: string, remember: () => void): void {
+  /** Without `commands`, it loads the whole table. */
+  private change(commands: string | undefined, remember: () => void): void {
+    if (commands !== undefined && this.tryCommands(commands)) return remember()
+    const before = [new Map(this.networks), new Map(this.forwards), new Map(this.openings)] as const
+    remember()
+    try {
+      this.reload()
+    } catch (thrown) {
+      // The change itself is invalid. Forget it, or the next one would fail because of it.
+      restore(this.networks, before[0])
+      restore(this.forwards, before[1])
+      restore(this.openings, before[2])
+      throw thrown
+    }
+  }
+
+  private tryCommands(commands: string): boolean {
     try {
       this.nft.run(commands)
-      remember()
+      return true
     } catch (err) {
       this.log.warn('another program changed the nftables table: loading it again', { table: this.name, err })
-      const before = [new Map(this.networks), new Map(this.forwards), new Map(this.openings)] as const
-      remember()
-      try {
-        this.reload()
-      } catch (thrown) {
-        // The change itself is invalid. Forget it, or the next one would fail because of it.
-        restore(this.networks, before[0])
-        restore(this.forwards, before[1])
-        restore(this.openings, before[2])
-        throw thrown
-      }
+      return false
     }
   }
 

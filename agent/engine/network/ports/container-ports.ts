@@ -143,6 +143,7 @@ export function createPublisher(deps: {
     hasIpv6: () => !kernel.publishesElsewhere && kernel.run(() => readSysctl('net/ipv6/conf/all/disable_ipv6')) === '0',
     servesLoopback6,
     unruled,
+    hidesClients: kernel.publishesElsewhere,
   }
   return new Publisher(
     new PortAllocator({ first, last }, kernel.holdPort),

@@ -3,9 +3,10 @@ import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import { anyAddress } from '../../kernel/address-bytes.js'
 import { familyOf } from '#base/ip-family.js'
+import { admitsClient } from '#model/networks/port-access.js'
 import { openSocket } from '../../kernel/socket.js'
 import type { HostKernel } from '../host-kernel.js'
-import type { Protocol } from '../types.js'
+import type { PortRestriction, Protocol } from '../types.js'
 import { TcpProxy } from './tcp-proxy.js'
 import type { ProxyTarget } from './tcp-proxy.js'
 import { UdpRelay } from './udp-relay.js'
@@ -29,9 +30,15 @@ export class FamilyRelays {
   constructor(private readonly deps: { kernel: HostKernel; clock: Clock; rng: Rng; log: Logger }) {}
 
   /** Relays flows from a listening or bound socket, which the relay then owns. */
-  start(protocol: 'tcp' | 'udp', served: ServedSocket, target: ProxyTarget): FamilyRelay {
+  start(
+    protocol: 'tcp' | 'udp',
+    served: ServedSocket,
+    target: ProxyTarget,
+    restriction?: PortRestriction,
+  ): FamilyRelay {
     const { kernel, ...rest } = this.deps
     const state = { target }
+    const accepts = (client: string): boolean => admitsClient(restriction, client)
     if (protocol === 'udp') {
       const relay = new UdpRelay({
         open: ({ address }) =>
@@ -43,6 +50,7 @@ export class FamilyRelays {
             }),
           ),
         target: () => state.target,
+        accepts,
         ...rest,
       })
       relay.listen(served)
@@ -51,6 +59,7 @@ export class FamilyRelays {
     const proxy = new TcpProxy({
       open: ({ address }) => kernel.run(() => openSocket({ protocol, family: familyOf(address) })),
       targets: () => [state.target],
+      accepts,
       header: false,
       ...rest,
     })

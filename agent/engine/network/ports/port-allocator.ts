@@ -7,7 +7,8 @@ export interface HeldPort {
   /** A descriptor that can serve the port. */
   serve?(): number
 }
-export type HoldPort = (protocol: Protocol, hostIp: string, port: number) => HeldPort
+/** With `isAwaited`, the host need not have the address yet. */
+export type HoldPort = (protocol: Protocol, hostIp: string, port: number, isAwaited?: boolean) => HeldPort
 
 export interface PortRange {
   first: number
@@ -49,11 +50,11 @@ export class PortAllocator {
    * The first free port of `range`. Throws `internal` with Docker's texts: "port is already allocated" for another
    * container's port, "address already in use" for another program's.
    */
-  fromRange(protocol: Protocol, hostIp: string, range: PortRange): PortLease {
+  fromRange(protocol: Protocol, hostIp: string, range: PortRange, isAwaited = false): PortLease {
     let refusal: unknown
     for (let port = range.first; port <= range.last; port++) {
       try {
-        return this.take(protocol, hostIp, port)
+        return this.take(protocol, hostIp, port, isAwaited)
       } catch (thrown) {
         if (errnoOf(thrown) !== undefined && errnoOf(thrown) !== 'EADDRINUSE') throw thrown
         refusal ??= thrown
@@ -68,13 +69,13 @@ export class PortAllocator {
   }
 
   /** A free ephemeral port. Each search starts after the last result, so that a port rests before it is used again. */
-  ephemeralPort(protocol: Protocol, hostIp: string): PortLease {
+  ephemeralPort(protocol: Protocol, hostIp: string, isAwaited = false): PortLease {
     const { first, last } = this.ephemeral
     for (let tried = 0; tried <= last - first; tried++) {
       const port = this.next
       this.next = port === last ? first : port + 1
       try {
-        return this.take(protocol, hostIp, port)
+        return this.take(protocol, hostIp, port, isAwaited)
       } catch (thrown) {
         if (errnoOf(thrown) !== undefined && errnoOf(thrown) !== 'EADDRINUSE') throw thrown
       }
@@ -86,23 +87,23 @@ export class PortAllocator {
    * Restores a port that a container had before a restart of the daemon. It succeeds even if another program has taken
    * the port since, because the rules redirect packets before sockets get them.
    */
-  adopt(protocol: Protocol, hostIp: string, hostPort: number): PortLease & { stolen: boolean } {
+  adopt(protocol: Protocol, hostIp: string, hostPort: number, isAwaited = false): PortLease & { stolen: boolean } {
     try {
-      return { ...this.take(protocol, hostIp, hostPort), stolen: false }
+      return { ...this.take(protocol, hostIp, hostPort, isAwaited), stolen: false }
     } catch (thrown) {
       if (errnoOf(thrown) === undefined) throw thrown
       return { ...this.record(protocol, hostIp, hostPort, undefined), stolen: true }
     }
   }
 
-  private take(protocol: Protocol, hostIp: string, port: number): PortLease {
+  private take(protocol: Protocol, hostIp: string, port: number, isAwaited: boolean): PortLease {
     const others = this.taken.get(`${protocol} ${port}`) ?? []
     if (others.some((other) => clash(other.hostIp, hostIp))) {
       throw new StatusError('internal', `Bind for ${hostIp}:${port} failed: port is already allocated`)
     }
     let held: HeldPort | undefined
     try {
-      held = this.hold(protocol, hostIp, port)
+      held = this.hold(protocol, hostIp, port, isAwaited)
     } catch (thrown) {
       // A kernel without SCTP sockets can still forward SCTP.
       if (protocol !== 'sctp' || !['EPROTONOSUPPORT', 'ESOCKTNOSUPPORT'].includes(errnoOf(thrown) ?? '')) throw thrown

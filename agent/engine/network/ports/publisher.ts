@@ -16,6 +16,9 @@ import type { PortBinding } from '../types.js'
 /** How many ephemeral ports to try until one is free for both families. */
 const bothFamiliesAttemptsMax = 64
 
+export const allowNeedsRoot =
+  'a port cannot admit only some subnets without root, because the addresses of clients may be hidden'
+
 /** Published ports of containers: reserved host ports, and the entries in the host's table. */
 export class Publisher {
   private readonly leases = new Map<string, PortLease[]>()
@@ -34,6 +37,8 @@ export class Publisher {
       servesLoopback6: () => boolean
       /** Families without any rules. */
       unruled: readonly (4 | 6)[]
+      /** Whether another program forwards the ports, and hides the addresses of some clients. */
+      hidesClients?: boolean
     },
     private readonly log: Logger,
   ) {}
@@ -55,9 +60,16 @@ export class Publisher {
       }
       const { endpointId } = endpoint
       published = bindings.flatMap((binding) => {
-        const { containerPort, protocol } = binding
+        const { containerPort, protocol, restriction } = binding
         const taken = leased.get(binding) ?? []
-        return taken.map(({ hostIp: ip, hostPort }) => ({ containerPort, protocol, hostIp: ip, hostPort, endpointId }))
+        return taken.map(({ hostIp: ip, hostPort }) => ({
+          containerPort,
+          protocol,
+          hostIp: ip,
+          hostPort,
+          endpointId,
+          ...(restriction && { restriction }),
+        }))
       })
       this.update(forwardsOf(endpoint, published), [])
       this.startRelays(endpoint.containerId, endpoint, published, leases)
@@ -75,8 +87,8 @@ export class Publisher {
 
   /** Restores the ports of a container from an earlier run, whose entries are already in the table. */
   adopt(containerId: string, endpoints: readonly Endpoint[], published: readonly SandboxPort[]): void {
-    const leases = published.map(({ protocol, hostIp, hostPort }) => {
-      const lease = this.ports.adopt(protocol, hostIp, hostPort)
+    const leases = published.map(({ protocol, hostIp, hostPort, restriction }) => {
+      const lease = this.ports.adopt(protocol, hostIp, hostPort, restriction !== undefined)
       if (lease.stolen) {
         this.log.warn(
           'another program holds a published port; connections to it are still redirected to the container',
@@ -134,7 +146,7 @@ export class Publisher {
     leases: readonly PortLease[],
   ): void {
     const relays = this.relays.get(containerId) ?? new Map<string, FamilyRelay>()
-    for (const { protocol, hostIp, hostPort, containerPort, endpointId } of published) {
+    for (const { protocol, hostIp, hostPort, containerPort, endpointId, restriction } of published) {
       if (endpointId !== endpoint.endpointId) continue
       const key = `${protocol} ${hostIp} ${hostPort}`
       const { ipv4Address, ipv6Address } = endpoint
@@ -155,7 +167,7 @@ export class Publisher {
       )
       const fd = present || protocol === 'sctp' ? undefined : lease?.serve()
       if (fd !== undefined && protocol !== 'sctp')
-        relays.set(key, this.relay.start(protocol, { fd, family: familyOf(hostIp) }, target))
+        relays.set(key, this.relay.start(protocol, { fd, family: familyOf(hostIp) }, target, restriction))
     }
     if (relays.size > 0) this.relays.set(containerId, relays)
   }
@@ -178,6 +190,7 @@ export class Publisher {
       throw invalid(`invalid containerPort: ${binding.containerPort}`)
     }
     if (!Object.hasOwn(Protocol, binding.protocol)) throw invalid(`invalid protocol: ${String(binding.protocol)}`)
+    if (binding.restriction?.allowedSubnets.length && this.relay.hidesClients) throw invalid(allowNeedsRoot)
     let range = parseHostPort(binding.hostPort ?? '')
     const addresses = hostAddresses(endpoint, binding, defaultHostIp, this.relay.hasIpv6())
     for (let attempt = 1; ; attempt++) {
@@ -206,7 +219,10 @@ export class Publisher {
     const { protocol, containerPort } = binding
     const wanted = samePort === undefined ? range : { first: samePort, last: samePort }
     try {
-      return wanted ? this.ports.fromRange(protocol, hostIp, wanted) : this.ports.ephemeralPort(protocol, hostIp)
+      const isAwaited = binding.restriction !== undefined
+      return wanted
+        ? this.ports.fromRange(protocol, hostIp, wanted, isAwaited)
+        : this.ports.ephemeralPort(protocol, hostIp, isAwaited)
     } catch (thrown) {
       const code = errnoOf(thrown)
       if (code === undefined) throw thrown
@@ -225,15 +241,15 @@ function choiceOf({ hostPort = '' }: PortBinding): number {
   return range ? range.last - range.first : Number.MAX_SAFE_INTEGER
 }
 
-/** The host table's entries for this endpoint. None for a family that it has no address of. */
+/** The host table's entries for this endpoint. For a family that it has no address of, only private ports have one. */
 export function forwardsOf(endpoint: Endpoint, published: readonly SandboxPort[]): PortForward[] {
   return published
     .filter((port) => port.endpointId === endpoint.endpointId)
-    .map(({ protocol, hostIp, hostPort, containerPort }) => {
+    .map(({ protocol, hostIp, hostPort, containerPort, restriction }) => {
       const targetIp = hostIp.includes(':') ? endpoint.ipv6Address : endpoint.ipv4Address
-      return { protocol, hostIp, hostPort, targetIp, targetPort: containerPort }
+      return { protocol, hostIp, hostPort, targetIp, targetPort: containerPort, ...(restriction && { restriction }) }
     })
-    .filter((forward) => forward.targetIp !== '')
+    .filter((forward) => forward.targetIp !== '' || forward.restriction !== undefined)
 }
 
 const hasFamily = (endpoint: Endpoint, ip: string): boolean =>

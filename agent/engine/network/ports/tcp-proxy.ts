@@ -17,6 +17,8 @@ export interface TcpProxyDeps {
   open: (target: ProxyTarget) => number
   /** Sets the targets of new connections. */
   targets: () => readonly ProxyTarget[]
+  /** Whether to serve a client with this address. Rules keep the others away, unless another program has removed them. */
+  accepts?: (client: string) => boolean
   /** Resolves to whether a new connection may go on. Its data stays in the kernel meanwhile. */
   admit?: (left: AbortSignal) => Promise<boolean>
   /** Whether to start each connection with a PROXY protocol v2 header. */
@@ -40,6 +42,7 @@ const connectionsMax = 20_000
 export class TcpProxy implements Disposable {
   private readonly servers: Server[] = []
   private readonly sockets = new Set<Socket>()
+  private readonly clients = new Set<Socket>()
 
   constructor(private readonly deps: TcpProxyDeps) {}
 
@@ -58,6 +61,16 @@ export class TcpProxy implements Disposable {
     this.servers.length = 0
   }
 
+  get hasClients(): boolean {
+    return this.clients.size > 0
+  }
+
+  /** Resets the connections that `isMeant` selects by their two addresses. */
+  reset(isMeant: (local: string, client: string) => boolean): void {
+    for (const client of this.clients)
+      if (isMeant(client.localAddress ?? '', client.remoteAddress ?? '')) client.resetAndDestroy()
+  }
+
   /** Ends all connections. */
   [Symbol.dispose](): void {
     this.stop()
@@ -71,6 +84,7 @@ export class TcpProxy implements Disposable {
       for (const socket of sockets) socket.destroy()
     })
     this.follow(boundary.watch(client))
+    this.clients.add(client.once('close', () => this.clients.delete(client)))
     this.connect(client).then(
       boundary.guard((upstream) => {
         sockets.push(boundary.watch(upstream))
@@ -84,6 +98,7 @@ export class TcpProxy implements Disposable {
   }
 
   private async connect(client: Socket): Promise<Socket> {
+    if (this.deps.accepts?.(client.remoteAddress ?? '') === false) throw new Error('the port does not admit the client')
     if (this.deps.admit) {
       const closed = new AbortController()
       client.once('close', () => closed.abort())

@@ -10,6 +10,8 @@ export interface UdpRelayDeps {
   /** Opens a socket that can reach the target, bound to any port. */
   open: (target: ProxyTarget) => number
   target: () => ProxyTarget
+  /** Whether to serve a client with this address. */
+  accepts?: (client: string) => boolean
   clock: Clock
   log: Logger
 }
@@ -68,6 +70,7 @@ export class UdpRelay implements Disposable {
 
   private take(message: Buffer, peer: RemoteInfo): void {
     const key = `${peer.address} ${peer.port}`
+    if (!this.clients.has(key) && this.deps.accepts?.(peer.address) === false) return
     const client = this.clients.get(key) ?? this.open(key, peer)
     this.touch(key, client)
     const { address, port } = this.deps.target()
