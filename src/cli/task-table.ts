@@ -8,6 +8,7 @@ import { isWaiting, isWanted } from './progress/task-states.js'
 import { ago, ellipsis } from './units.js'
 import { shortId } from '#base/short-id.js'
 import { withConfiguredFormat } from './options/configured.js'
+import { addressPrefix, allowSuffix } from '#model/networks/port-access.js'
 
 interface Row {
   id: string
@@ -99,7 +100,10 @@ async function printTasks(
       current: `${capitalize(status.State ?? '')} ${ago(status.Timestamp, context.clock.nowMs()).replace(/^./, (letter) => letter.toLowerCase())}${note}`,
       error,
       ports: (status.PortStatus?.Ports ?? [])
-        .map((port) => `*:${port.PublishedPort ?? 0}->${port.TargetPort ?? 0}/${port.Protocol ?? 'tcp'}`)
+        .map(
+          ({ PublishedPort = 0, TargetPort = 0, Protocol = 'tcp', Skep }) =>
+            `${addressPrefix(Skep?.Address) || '*:'}${PublishedPort}->${TargetPort}/${Protocol}${allowSuffix(Skep?.Allow)}`,
+        )
         .join(','),
     })
     previous = slot

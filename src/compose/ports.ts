@@ -1,7 +1,8 @@
 import { invalid, messageOf } from '#base/errors.js'
 import { isAddress } from '#model/networks/address-text.js'
+import { portAccessOf } from '#model/networks/port-access.js'
 import { parsePublish, portRange } from '#model/networks/publication.js'
-import { mapping, text, type Read, type Shape } from './shapes.js'
+import { mapping, text, texts, type Read, type Shape } from './shapes.js'
 import type { KeyPath } from './reader.js'
 import type { YamlNode } from './yaml-nodes.js'
 
@@ -17,6 +18,8 @@ const longPort = mapping({
   app_protocol: text,
   /** skep's own: the routing mesh tells the client's address. */
   proxy_protocol: text,
+  /** skep's own: the subnets of the clients that the port admits. */
+  allow: texts,
 })
 export type PortMapping = Omit<Read<typeof longPort>, 'target'> & { target?: number }
 
@@ -32,7 +35,12 @@ export const ports: Shape<PortMapping[]> = {
     })
   },
   merge(base, over) {
-    const byKey = new Map([...(base ?? []), ...over].map((port) => [keyOf(port), port]))
+    const byKey = new Map<string, PortMapping>()
+    for (const port of [...(base ?? []), ...over]) {
+      // A later file that repeats a port does not open it.
+      const allow = byKey.get(keyOf(port))?.allow
+      byKey.set(keyOf(port), allow ? { allow, ...port } : port)
+    }
     return [...byKey.values()]
   },
   write: (all) => all.map((port) => (isText(port) ? port : longPort.write(port as Read<typeof longPort>))),
@@ -55,6 +63,7 @@ function readPort(item: YamlNode, at: KeyPath): PortMapping[] {
     if (!port) return []
     if (port.host_ip !== undefined && !isAddress(port.host_ip))
       at.reportMistake(item, `invalid ip address: ${port.host_ip}`)
+    if (item.value.has('allow')) checkAllowed(port, item, at)
     if (port.target === undefined) return at.reportMistake(item, 'needs target') ?? []
     return eachTarget(port, item, at)
   }
@@ -71,6 +80,17 @@ function readPort(item: YamlNode, at: KeyPath): PortMapping[] {
     }))
   } catch (thrown) {
     return at.reportMistake(item, messageOf(thrown)) ?? []
+  }
+}
+
+/** An empty list, as from a variable without a value, must not stand for every client. */
+function checkAllowed({ allow = [], host_ip: address = '' }: Read<typeof longPort>, item: YamlNode, at: KeyPath): void {
+  if (!at.reader.options.interpolate && allow.some((subnet) => subnet.includes('$'))) return
+  try {
+    if (allow.length === 0) throw invalid('name a subnet, or leave the key out to admit every client')
+    portAccessOf(isAddress(address) ? address : '', allow)
+  } catch (thrown) {
+    at.inside('allow').reportMistake(item, messageOf(thrown))
   }
 }
 

@@ -140,6 +140,11 @@ function exposedPorts({ ports = [], expose = [] }: Service): Record<string, Reco
 }
 
 function portBindings({ ports = [] }: Service): PortMap | undefined {
+  const restricted = ports.find(({ allow }) => allow)
+  if (restricted)
+    throw invalid(
+      `"allow" of port ${restricted.target ?? 0} works only in a stack: use "skep stack deploy", or bind the port with host_ip`,
+    )
   const bindings: PortMap = {}
   for (const { target = 0, protocol = 'tcp', host_ip: hostIp = '', published = '' } of ports)
     (bindings[`${target}/${protocol}`] ??= []).push({ HostIp: hostIp, HostPort: published })

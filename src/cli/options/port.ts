@@ -1,7 +1,8 @@
 import { invalid } from '#base/errors.js'
 import type { PortMap } from '#model/engine-api/container.js'
-import type { EndpointPortConfig } from '#model/engine-api/swarm.js'
+import type { PublishedPortJson } from '#model/engine-api/swarm.js'
 import { proxyProtocolLabelPrefix } from '#model/networks/network-table.js'
+import { accessToJson, portAccessOf } from '#model/networks/port-access.js'
 import { isProtocol, parsePublish, portRange } from '#model/networks/publication.js'
 import { csvFields } from './csv.js'
 
@@ -23,28 +24,32 @@ export function portBindings(options: readonly string[]): {
 }
 
 /**
- * Parses a service's `-p` option, short (`8080:80/udp`, `8000-8002:80-82`) or long
- * (`published=8000-8002,target=80-82,mode=host,proxy-protocol=v2`), with one result per port. An address of the host is
- * refused, or ignored with `anyAddress`. Throws `invalid`.
+ * Parses a service's `-p` option, short (`127.0.0.1:8080:80/udp`, `8000-8002:80-82`) or long
+ * (`published=8000-8002,target=80-82,mode=host,proxy-protocol=v2,host-ip=::1,allow=fd00::/8`), with one result per port.
+ * Throws `invalid`.
  */
-export function parseServicePort(text: string, anyAddress = false): EndpointPortConfig[] {
+export function parseServicePort(text: string): PublishedPortJson[] {
   if (!text.includes('=')) {
     return parsePublish(text).flatMap(({ hostIp, hostPort, containerPort, protocol }) => {
-      if (hostIp !== '' && !anyAddress) throw invalid(`hostip is not supported: ${text}`)
+      const access = accessToJson(portAccessOf(hostIp))
       // A container gets one port of the range in `8000-8002:80`, and a service all of them.
       return (hostPort === '' ? [0] : portRange(hostPort, `invalid published port: ${hostPort}`)).map((number) => ({
         Protocol: protocol,
         TargetPort: containerPort,
         PublishedPort: number,
         PublishMode: 'ingress' as const,
+        ...access,
       }))
     })
   }
-  const port: EndpointPortConfig = { Protocol: 'tcp', PublishMode: 'ingress' }
+  const port: PublishedPortJson = { Protocol: 'tcp', PublishMode: 'ingress' }
   const numbers: { target?: number[]; published?: number[] } = {}
   let proxyProtocol = false
+  let address = ''
+  const allow: string[] = []
   for (const { key, value, field } of csvFields(text)) {
-    if (value === undefined) throw invalid(`invalid field: ${field}`)
+    if (value === undefined)
+      throw invalid(`invalid field: ${field}${allow.length > 0 ? ': write allow= before each subnet' : ''}`)
     switch (key) {
       case 'protocol':
         if (!isProtocol(value)) throw invalid(`invalid protocol value '${value}'`)
@@ -63,6 +68,14 @@ export function parseServicePort(text: string, anyAddress = false): EndpointPort
         if (value !== 'v2') throw invalid(`invalid proxy-protocol value '${value}': use v2`)
         proxyProtocol = true
         break
+      case 'host-ip':
+      case 'host_ip':
+        if (value === '' || address !== '') throw invalid(`${key} takes one IP address: ${text}`)
+        address = value.replace(/^\[(.+)\]$/, '$1')
+        break
+      case 'allow':
+        allow.push(value.trim())
+        break
       default:
         throw invalid(`invalid field key ${key}`)
     }
@@ -77,7 +90,13 @@ export function parseServicePort(text: string, anyAddress = false): EndpointPort
   if (proxyProtocol && (!published?.[0] || port.Protocol !== 'tcp' || port.PublishMode !== 'ingress')) {
     throw invalid(`proxy-protocol is for TCP ports in ingress mode with a published port of their own: ${text}`)
   }
-  return target.map((number, i) => ({ ...port, TargetPort: number, ...(published && { PublishedPort: published[i] }) }))
+  const access = accessToJson(portAccessOf(address, allow))
+  return target.map((number, i) => ({
+    ...port,
+    ...access,
+    TargetPort: number,
+    ...(published && { PublishedPort: published[i] }),
+  }))
 }
 
 /** The service labels for `proxy-protocol=v2`. */

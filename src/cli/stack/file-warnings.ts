@@ -1,12 +1,10 @@
 import { ignoredSettingKeys } from '#compose/setting-keys.js'
 import type { Context } from '../context.js'
-import { ignoredAddresses } from './ignored.js'
 import type { StackFile } from './load.js'
 
-/** Says which parts of a file a deployment leaves out. Without `isInterpolated`, its addresses cannot be read. */
-export function warnOfFile({ stderr }: Context, file: StackFile, isInterpolated = true): void {
+/** Says which parts of a file a deployment leaves out. */
+export function warnOfFile({ stderr }: Context, file: StackFile): void {
   if (file.inactive.length > 0)
     stderr.write(`Leaving out services whose profiles are not active: ${file.inactive.join(', ')}\n`)
   for (const sentence of [...file.warnings, ...ignoredSettingKeys(file)]) stderr.write(`WARNING: ${sentence}\n`)
-  for (const sentence of isInterpolated ? ignoredAddresses(file) : []) stderr.write(`${sentence}\n`)
 }

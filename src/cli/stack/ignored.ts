@@ -156,14 +156,3 @@ function ignoredMode(mode: string): Ignored {
     `${onDifferentNodes}, so the connections of this one do not go through ${other}: let them talk over a network, or run both programs in one service`,
   ]
 }
-
-/** A warning for each port with an address of the host, because services publish on all of them. */
-export function ignoredAddresses({ services }: StackFile): string[] {
-  return Object.values(services)
-    .flatMap(({ ports = [] }) => ports)
-    .flatMap(({ host_ip: hostIp, published = '', target = 0, protocol = 'tcp' }) => {
-      if (hostIp === undefined) return []
-      const address = hostIp.includes(':') ? `[${hostIp}]` : hostIp
-      return [`ignoring IP-address (${address}:${published}:${target}/${protocol}) service will listen on '0.0.0.0'`]
-    })
-}

@@ -5,6 +5,7 @@ import { shortName } from '#model/stacks/stack.js'
 import type { Context } from '../context.js'
 import { StackBuilds, type BuildOptions } from './builds.js'
 import { withImageNames } from './built-images.js'
+import { confirmPublicPorts, warnOfPendingPorts } from '../options/private-ports.js'
 import { keepEquivalents } from './equivalents.js'
 import { dropIgnoredByDocker } from './ignored-by-docker.js'
 import { ignoredOptions } from './ignored.js'
@@ -94,6 +95,7 @@ export async function prepareStack(
   )
   const targets = specs.map((spec): Target => ({ spec, present: there.get(spec.Name ?? ''), unpinned: [] }))
   for (const target of targets) keepUnwritten(context, target)
+  await warnOfPendingPorts(context, specs)
   const unnamed = new Set(
     Object.entries(written.services).flatMap(([key, { image }]) => (image === undefined ? scopedName(stack, key) : [])),
   )
@@ -176,4 +178,5 @@ function keepUnwritten({ stderr }: Context, { spec, present }: Target): void {
   task.ForceUpdate = present.Spec?.TaskTemplate?.ForceUpdate ?? 0
   keepConfigPaths(task.ContainerSpec, present.Spec?.TaskTemplate?.ContainerSpec)
   keepEquivalents(spec, present.Spec ?? {})
+  confirmPublicPorts(spec, present.Spec ?? {})
 }

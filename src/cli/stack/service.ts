@@ -3,11 +3,13 @@ import type { FileReference } from '#compose/mounts.js'
 import { publishedPorts, type PortMapping } from '#compose/ports.js'
 import { withSettingKeys } from '#compose/setting-keys.js'
 import type { Service } from '#compose/specification.js'
-import type { ContainerSpec, EndpointPortConfig, ServiceSpec, TaskSpec } from '#model/engine-api/swarm.js'
+import type { ContainerSpec, PublishedPortJson, ServiceSpec, TaskSpec } from '#model/engine-api/swarm.js'
 import { proxyProtocolLabelPrefix } from '#model/networks/network-table.js'
+import { accessToJson, portAccessOf } from '#model/networks/port-access.js'
 import { containerNameLabel } from '#model/stacks/container-name.js'
 import { healthcheckOf, ulimitsOf } from '../compose/common-fields.js'
 import { defined, nonEmpty } from '../compose/defined.js'
+import { splitPorts } from '../options/private-ports.js'
 import { deploySettings } from './deploy-section.js'
 import { containerExtension, startSettings } from './extension.js'
 import type { ImpliedNames } from './implied-names.js'
@@ -37,7 +39,10 @@ export function serviceSpec(key: string, service: Service, scope: ServiceScope):
     ({ depends_on: others }) => others?.[key]?.condition === 'service_completed_successfully',
   )
   const deploy = deploySettings(key, service, runsToEnd)
-  const ports = (service.ports ?? []).flatMap(endpointPorts)
+  const { open: ports, labels } = splitPorts(
+    (service.ports ?? []).flatMap(endpointPorts),
+    withSettingKeys('service', deploy.labels, service),
+  )
   const task: TaskSpec = {
     ...deploy.task,
     ContainerSpec: containerSpec(key, service, image, scope),
@@ -48,7 +53,7 @@ export function serviceSpec(key: string, service: Service, scope: ServiceScope):
   return {
     Name: scopedName(scope.stack, key),
     Labels: stackLabels(scope.stack, {
-      ...withSettingKeys('service', deploy.labels, service),
+      ...labels,
       ...portLabels(service),
       ...containerNameLabels(key, service, scope),
       ...routeLabel(service, scope.secrets),
@@ -203,7 +208,7 @@ function references(
   })
 }
 
-function endpointPorts(port: PortMapping): EndpointPortConfig[] {
+function endpointPorts(port: PortMapping): PublishedPortJson[] {
   const { target = 0, protocol = 'tcp', mode = 'ingress' } = port
   const published = publishedPorts(port)
   if (protocol !== 'tcp' && protocol !== 'udp' && protocol !== 'sctp')
@@ -213,12 +218,14 @@ function endpointPorts(port: PortMapping): EndpointPortConfig[] {
   if (proxy !== undefined && proxy !== 'v2') throw invalid(`invalid proxy-protocol value '${proxy}': use v2`)
   if (proxy !== undefined && (!published?.[0] || protocol !== 'tcp' || mode !== 'ingress'))
     throw invalid(`proxy-protocol is for TCP ports in ingress mode with a published port of their own: port ${target}`)
+  const access = accessToJson(portAccessOf(port.host_ip ?? '', port.allow))
   return (published ?? [0]).map((number) => ({
     ...defined({ Name: port.name }),
     Protocol: protocol,
     TargetPort: target,
     PublishedPort: number,
     PublishMode: mode,
+    ...access,
   }))
 }
 

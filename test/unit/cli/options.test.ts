@@ -74,7 +74,6 @@ describe('the command line', () => {
       'skep.ingress.proxy-protocol.443': 'v2',
     })
     for (const bad of [
-      '127.0.0.1:80:80',
       'published=80',
       'target=80,mode=other',
       'target=x',

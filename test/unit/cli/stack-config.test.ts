@@ -5,7 +5,6 @@ import { join } from 'node:path'
 import { parse } from 'yaml'
 import { configText } from '#cli/stack/config.js'
 import { loadStackFile } from '#cli/stack/load.js'
-import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { FakeDaemon } from './support/fake-daemon.js'
 import { runLine } from './support/run-line.js'
 
@@ -169,36 +168,5 @@ describe('stack config', () => {
       stderr,
     )
     assert.deepEqual(daemon.calls, [])
-  })
-
-  it('warns, as a deployment does, that services listen on every address', async () => {
-    const file = 'services: {a: {image: "x:1", ports: ["127.0.0.1:8080:80", "[::1]:81:81/udp", "9000:90"]}}'
-    const warnings = [
-      "ignoring IP-address (127.0.0.1:8080:80/tcp) service will listen on '0.0.0.0'",
-      "ignoring IP-address ([::1]:81:81/udp) service will listen on '0.0.0.0'",
-      '',
-    ]
-    const printed = await runLine('stack config -c -', { host: 'unix:///nowhere', stdin: file })
-    assert.deepEqual([printed.code, printed.stderr.split('\n')], [0, warnings])
-    await using daemon = await FakeDaemon.start({
-      'GET /services': [],
-      'GET /networks': [],
-      'GET /secrets': [],
-      'GET /configs': [],
-      'GET /info': { Swarm: { NodeID: 'n', ControlAvailable: true } },
-      'POST /networks/create': { Id: 'net' },
-      'POST /services/create': { ID: 's' },
-    })
-    const deployed = await runLine('stack deploy --resolve-image never -c - st', { host: daemon.host, stdin: file })
-    assert.deepEqual([deployed.code, deployed.stderr.split('\n')], [0, warnings])
-    const { EndpointSpec } = daemon.calls.find(({ path }) => path.endsWith('/services/create'))!.body as ServiceSpec
-    assert.deepEqual(
-      EndpointSpec?.Ports?.map(({ PublishedPort, TargetPort }) => [PublishedPort, TargetPort]),
-      [
-        [81, 81],
-        [8080, 80],
-        [9000, 90],
-      ],
-    )
   })
 })

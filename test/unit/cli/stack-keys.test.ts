@@ -6,7 +6,7 @@ import { parse } from 'yaml'
 import type { Shape } from '#compose/shapes.js'
 import { composeFile } from '#compose/specification.js'
 import type { Context } from '#cli/context.js'
-import { ignoredAddresses, ignoredOptions } from '#cli/stack/ignored.js'
+import { ignoredOptions } from '#cli/stack/ignored.js'
 import { impliedNames } from '#cli/stack/implied-names.js'
 import { loadStackFile } from '#cli/stack/load.js'
 import { prepareStack } from '#cli/stack/prepare.js'
@@ -60,7 +60,7 @@ describe('the keys of a Compose file', () => {
   const effectOf = async (file: Json): Promise<{ asked: string; said: string }> => {
     const nothing = { list: async () => [], inspect: async () => ({ Scope: 'swarm' }) }
     const context = {
-      api: { services: nothing, networks: nothing },
+      api: { services: nothing, networks: nothing, nodes: nothing, system: { version: async () => ({}) } },
       stderr: { write: () => true },
     } as unknown as Context
     const options = { cwd: folder, environment: { HERE: 'here' }, interpolate: true, resolvePaths: true }
@@ -77,7 +77,7 @@ describe('the keys of a Compose file', () => {
         withRegistryAuth: false,
       })
       asked = JSON.stringify(prepared)
-      const said = ignoredOptions(loaded, impliedNames(loaded.services)) + ignoredAddresses(loaded).join('\n')
+      const said = ignoredOptions(loaded, impliedNames(loaded.services))
       return { asked, said }
     } catch (thrown) {
       return { asked: String(thrown), said: '' }

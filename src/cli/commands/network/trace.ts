@@ -7,6 +7,7 @@ import type { Context } from '../../context.js'
 import { renderTable } from '../../table.js'
 import { escapeInLines } from '../../terminal-text.js'
 import { findingsText } from '../system/doctor.js'
+import { addressPrefix } from '#model/networks/port-access.js'
 
 export const trace = verb({
   name: 'trace',
@@ -81,8 +82,8 @@ function traceText({
   for (const network of networks) lines.push(...networkLines(network))
   if (networks.length === 0) lines.push('It is on no network of the swarm.', '')
   if (ports.length > 0) {
-    const rows = ports.map(({ Protocol, PublishedPort, TargetPort, PublishMode, Check }) => [
-      `${PublishedPort}/${Protocol}`,
+    const rows = ports.map(({ Address, Protocol, PublishedPort, TargetPort, PublishMode, Check }) => [
+      `${addressPrefix(Address)}${PublishedPort}/${Protocol}`,
       String(TargetPort),
       PublishMode,
       resultOf(Check),

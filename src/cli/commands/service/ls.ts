@@ -1,5 +1,5 @@
 import type { SwarmService } from '#model/engine-api/extensions.js'
-import type { EndpointPortConfig, ServiceSpec } from '#model/engine-api/swarm.js'
+import type { PublishedPortJson, ServiceSpec } from '#model/engine-api/swarm.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { filterValues, listFlags, printListing, type Listing } from '../../formatter.js'
@@ -9,6 +9,7 @@ import { shortId } from '#base/short-id.js'
 import { withConfiguredFormat } from '../../options/configured.js'
 import { autoscaleOfSpec } from '#client/service-updates.js'
 import { lastRunText, nextRunText } from './run-texts.js'
+import { addressPrefix, allowSuffix } from '#model/networks/port-access.js'
 
 /** How many routes of a service the table names. */
 const listedRoutesMax = 3
@@ -105,22 +106,24 @@ function portsText(service: SwarmService, urlsOf: RouteUrls): string {
     .join(', ')
 }
 
-/** `*:8080->80/tcp` for ports in ingress mode, with adjacent ports as ranges. */
-function ingressPorts(ports: readonly EndpointPortConfig[]): string {
+/** `*:8080->80/tcp` or `127.0.0.1:5432->5432/tcp` for ports in ingress mode, with adjacent ports as ranges. */
+function ingressPorts(ports: readonly PublishedPortJson[]): string {
   const sorted = ports
     .filter((port) => (port.PublishMode ?? 'ingress') === 'ingress')
     .map((port) => ({
       published: port.PublishedPort ?? 0,
       target: port.TargetPort ?? 0,
-      protocol: port.Protocol ?? 'tcp',
+      prefix: addressPrefix(port.Skep?.Address) || '*:',
+      suffix: `/${port.Protocol ?? 'tcp'}${allowSuffix(port.Skep?.Allow)}`,
     }))
-    .sort((a, b) => a.published - b.published)
+    .sort((a, b) => (a.prefix === b.prefix ? a.published - b.published : a.prefix < b.prefix ? -1 : 1))
   const ranges: { first: (typeof sorted)[number]; length: number }[] = []
   for (const port of sorted) {
     const last = ranges.at(-1)
     const follows =
       last &&
-      port.protocol === last.first.protocol &&
+      port.prefix === last.first.prefix &&
+      port.suffix === last.first.suffix &&
       port.published === last.first.published + last.length &&
       port.target === last.first.target + last.length
     if (follows) last.length++
@@ -129,7 +132,10 @@ function ingressPorts(ports: readonly EndpointPortConfig[]): string {
   const range = (first: number, length: number): string =>
     length === 1 ? `${first}` : `${first}-${first + length - 1}`
   return ranges
-    .map(({ first, length }) => `*:${range(first.published, length)}->${range(first.target, length)}/${first.protocol}`)
+    .map(
+      ({ first, length }) =>
+        `${first.prefix}${range(first.published, length)}->${range(first.target, length)}${first.suffix}`,
+    )
     .join(', ')
 }
 

@@ -45,6 +45,8 @@ export function prettyService(
     page.line(`  Protocol = ${port.Protocol ?? 'tcp'}`)
     page.line(`  TargetPort = ${port.TargetPort ?? 0}`)
     page.line(`  PublishMode = ${port.PublishMode ?? 'ingress'}`)
+    if (port.Skep?.Address) page.line(`  Address = ${port.Skep.Address}`)
+    if (port.Skep?.Allow) page.line(`  Allow = ${port.Skep.Allow.join(' ')}`)
   }
   const routes = urlsOf(spec)
   if (routes.length > 0) page.line('HTTP Routes:')

@@ -1,11 +1,14 @@
 import { invalid } from '#base/errors.js'
 import { forceUpdate } from '#client/service-updates.js'
-import type { ServiceSpec } from '#model/engine-api/swarm.js'
+import type { PublishedPortJson, ServiceSpec } from '#model/engine-api/swarm.js'
 import { proxyProtocolLabelPrefix } from '#model/networks/network-table.js'
+import { portAccessOf } from '#model/networks/port-access.js'
+import { pendingPortsLabel, privatePortsLabel } from '#model/networks/private-port-label.js'
 import { withEditedRoutes } from '../../options/http-routes.js'
 import { environmentOf, labelsOf, pairsOf } from '../../options/key-value.js'
 import { parsePublish } from '#model/networks/publication.js'
 import { parseServicePort, proxyProtocolLabels } from '../../options/port.js'
+import { confirmPublicPorts, portsOfSpec, splitPorts } from '../../options/private-ports.js'
 import { splitWords } from '#base/words.js'
 import { applyCommonFlags } from './apply-common.js'
 import { applySettingFlags } from './apply-settings.js'
@@ -104,8 +107,12 @@ export function updatedSpec(
     task.Resources = { ...task.Resources, Reservations: reservations }
   }
   if (given.has('publish-add') || given.has('publish-rm')) {
-    const ports = editPorts(spec.EndpointSpec?.Ports ?? [], flags)
-    spec.EndpointSpec = { ...spec.EndpointSpec, Ports: ports }
+    const ports = editPorts(portsOfSpec(current), flags)
+    const outdated = [pendingPortsLabel, privatePortsLabel].filter((label) => !(label in addedLabels))
+    const { open, labels } = splitPorts(ports, editRecord(spec.Labels, {}, outdated))
+    spec.EndpointSpec = { ...spec.EndpointSpec, Ports: open }
+    if (spec.Labels ?? Object.keys(labels).length > 0) spec.Labels = labels
+    confirmPublicPorts(spec, current)
     // The labels that belong to a port are removed with it.
     const stale = Object.keys(spec.Labels ?? {}).filter(
       (label) =>
@@ -156,20 +163,25 @@ function editHosts(
   return [...(current ?? []).filter((line) => !isRemoved(line) && !added.includes(line)), ...added]
 }
 
-type Ports = NonNullable<NonNullable<ServiceSpec['EndpointSpec']>['Ports']>
-
-function editPorts(current: Ports, flags: UpdateFlagValues): Ports {
+/**
+ * A port replaces one with the same numbers and address, or a public one. A private port is never replaced by a public one:
+ * the managers refuse the two together.
+ */
+function editPorts(current: readonly PublishedPortJson[], flags: UpdateFlagValues): PublishedPortJson[] {
   const removed = flags['publish-rm'].flatMap(parsePublish)
-  const added = flags['publish-add'].flatMap((text) => parseServicePort(text))
-  const key = (port: Ports[number]): string =>
-    `${String(port.PublishedPort)}/${port.TargetPort ?? 0}/${port.Protocol ?? 'tcp'}/${port.PublishMode ?? 'ingress'}`
-  return [
-    ...current.filter(
-      (port) =>
-        !removed.some(
-          ({ containerPort, protocol }) => port.TargetPort === containerPort && (port.Protocol ?? 'tcp') === protocol,
-        ) && !added.some((other) => key(other) === key(port)),
-    ),
-    ...added,
-  ]
+  const added = flags['publish-add'].flatMap(parseServicePort)
+  const key = (port: PublishedPortJson): string =>
+    `${port.PublishedPort ?? 0}/${port.TargetPort ?? 0}/${port.Protocol ?? 'tcp'}/${port.PublishMode ?? 'ingress'}`
+  const isRemoved = ({ TargetPort, Protocol = 'tcp', Skep }: PublishedPortJson): boolean =>
+    removed.some(
+      ({ containerPort, protocol, hostIp }) =>
+        TargetPort === containerPort &&
+        Protocol === protocol &&
+        (hostIp === '' || !Skep || portAccessOf(hostIp)?.address === Skep.Address),
+    )
+  const isReplaced = (port: PublishedPortJson): boolean =>
+    added.some(
+      (other) => key(other) === key(port) && (!port.Skep || (other.Skep && other.Skep.Address === port.Skep.Address)),
+    )
+  return [...current.filter((port) => !isRemoved(port) && !isReplaced(port)), ...added]
 }

@@ -88,7 +88,7 @@ export const config = verb({
     const interpolate = !flags['skip-interpolation']
     const project = await load(context, flags, interpolate)
     const text = await configText(project, interpolate)
-    warnOfFile(context, project, interpolate)
+    warnOfFile(context, project)
     if (interpolate) warn(context, wrongSettingValues(project))
     context.stdout.write(text)
   },

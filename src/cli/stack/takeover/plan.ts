@@ -11,6 +11,7 @@ import { shortName, stackLabel } from '#model/stacks/stack.js'
 import { isAnonymousName } from '#model/stacks/takeover.js'
 import { labelOf } from '../../compose/names.js'
 import type { ProjectContainer } from '../../compose/observed.js'
+import { portsOfSpec } from '../../options/private-ports.js'
 import type { StackFile } from '../load.js'
 import type { PreparedStack } from '../prepare.js'
 import { cleanPath, inheritNames, inheritVolume } from './inherited.js'
@@ -26,8 +27,6 @@ export interface TakeoverPlan {
   volumes: string[]
   /** Notes for the user about the steps of the takeover, and how the stack differs from the project. */
   notes: string[]
-  /** Ports that only some addresses of the host have had. A user has to agree to that. */
-  openedPorts: string[]
   errors: string[]
 }
 
@@ -63,13 +62,6 @@ export function planTakeover(project: ReplacedProject, prepared: PreparedStack, 
       ...describeNeighbours(project, networks),
       ...describeDifferences(project, specs, file),
     ],
-    openedPorts: Object.entries(file.services).flatMap(([key, { ports = [] }]) =>
-      ports.flatMap(({ host_ip: address = '', published = '', target }) =>
-        ['', '0.0.0.0', '::'].includes(address)
-          ? []
-          : `${key} publishes port ${published || target} on every address of every node, and not only on ${address}`,
-      ),
-    ),
     errors: [
       ...data.flatMap(({ errors }) => errors),
       ...commands.map((one) => `${one.name} still runs a command in the project: wait for its end, or stop it`),
@@ -196,11 +188,11 @@ function describeDifferences(project: ReplacedProject, specs: readonly ServiceSp
     ...note('a task that fails its health check is replaced, and gets no traffic until it passes', (_, key) =>
       containersOf(key).some(({ summary }) => /health/.test(summary.Status ?? '')),
     ),
-    ...note('the ports are published on every node', ({ EndpointSpec }) =>
-      EndpointSpec?.Ports?.some(({ PublishMode }) => project.hasOtherNodes && PublishMode !== 'host'),
+    ...note('the ports are published on every node', (spec) =>
+      portsOfSpec(spec).some(({ PublishMode }) => project.hasOtherNodes && PublishMode !== 'host'),
     ),
-    ...note('ports without a number in the file get another one', ({ EndpointSpec }) =>
-      EndpointSpec?.Ports?.some(({ PublishedPort }) => !PublishedPort),
+    ...note('ports without a number in the file get another one', (spec) =>
+      portsOfSpec(spec).some(({ PublishedPort }) => !PublishedPort),
     ),
     ...note('the first tasks run on this host, but later ones may go to nodes that lack the bind mounts', (spec) =>
       spec.TaskTemplate?.ContainerSpec?.Mounts?.some(({ Type }) => project.hasOtherNodes && Type === 'bind'),

@@ -6,7 +6,7 @@ import type { Changes } from '#client/plans.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { nameOfContainer } from '#model/hosts/docker-contents.js'
 import { migrationSilenceMaxMs } from '#model/hosts/migration.js'
-import { refusedChanges, type ChangePlanJson } from '#model/stacks/change-plan.js'
+import { type ChangePlanJson } from '#model/stacks/change-plan.js'
 import { defined } from '../../compose/defined.js'
 import { pullOne } from '../../compose/images.js'
 import { Report } from '../../compose/report.js'
@@ -51,7 +51,7 @@ export class Takeover {
 
   /** The managers' plan, with what only the project tells. */
   readonly amend = (plan: ChangePlanJson): ChangePlanJson => {
-    const { networks, notes, openedPorts, errors } = this.plan
+    const { networks, notes, errors } = this.plan
     const taken = networks.map(({ Name: name }) => `network ${name}: network with name ${name} already exists`)
     // The project would be down for as long as a task waits.
     const waits = plan.Changes.flatMap(({ Name, Problem }) => (Problem ? `${Name} could not start: ${Problem}` : []))
@@ -59,7 +59,7 @@ export class Takeover {
       ...plan,
       Changes: plan.Changes.map((change) => withRestarts(change, this.project, this.plan.firstTasks)),
       Errors: [...plan.Errors.filter((error) => !taken.includes(error)), ...errors, ...waits],
-      Notes: [...(plan.Notes ?? []), ...notes, ...openedPorts],
+      Notes: [...(plan.Notes ?? []), ...notes],
     }
   }
 
@@ -68,13 +68,7 @@ export class Takeover {
     const { context, project, plan, specs } = this
     const { api, stdout, stderr } = context
     const { name } = project
-    if (!showsPlan(context, options)) {
-      if (plan.openedPorts.length > 0 && !options.yes && options.ifPlan === undefined)
-        throw refusedChanges(
-          plan.openedPorts.map((text) => `${text}. Remove the port from the file, or accept that with --yes`),
-        )
-      for (const note of [...plan.notes, ...plan.openedPorts]) stderr.write(`note: ${note}\n`)
-    }
+    if (!showsPlan(context, options)) for (const note of plan.notes) stderr.write(`note: ${note}\n`)
     const timeout = options.timeout ?? (await this.findTimeoutMs()) * 1e6
     const report = new Report(context, 'stop')
     await this.pullImages(report)

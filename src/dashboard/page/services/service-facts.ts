@@ -1,6 +1,7 @@
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import { currentNameOf } from '#model/services/file-version.js'
 import { isJob } from '#model/monitoring/health.js'
+import type { PublishedPortJson } from '#model/engine-api/swarm.js'
 
 export function imageOf({ Spec }: SwarmService): string {
   return Spec?.TaskTemplate?.ContainerSpec?.Image ?? ''
@@ -18,11 +19,13 @@ export function describeMode(service: SwarmService): string {
   return service.Spec?.Labels?.['skep.autoscale'] === undefined ? mode : 'autoscaled'
 }
 
-/** `8080 → 80/tcp`. */
+/** `8080 → 80/tcp`, `127.0.0.1:5432 → 5432/tcp`. */
 export function listPorts({ Endpoint, Spec }: SwarmService): string[] {
-  return (Endpoint?.Ports ?? Spec?.EndpointSpec?.Ports ?? []).map(
-    ({ PublishedPort = 'any', TargetPort = 0, Protocol = 'tcp' }) => `${PublishedPort} → ${TargetPort}/${Protocol}`,
-  )
+  const ports: PublishedPortJson[] = Endpoint?.Ports ?? Spec?.EndpointSpec?.Ports ?? []
+  return ports.map(({ PublishedPort = 'any', TargetPort = 0, Protocol = 'tcp', Skep: { Address, Allow } = {} }) => {
+    const address = Address?.includes(':') ? `[${Address}]:` : Address && `${Address}:`
+    return `${address ?? ''}${PublishedPort} → ${TargetPort}/${Protocol}${Allow ? ` for ${Allow.join(' and ')}` : ''}`
+  })
 }
 
 /** The networks of its spec, and those that it is on for its published ports. */
