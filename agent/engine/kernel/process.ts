@@ -42,6 +42,15 @@ export function isStopped(process: ProcessIdentity): boolean {
   return stat?.startTicks === process.startTicks && stat.state === 'T'
 }
 
+/** Whether every thread of the process waits for an event. True if it is gone. */
+export function isIdle({ pid }: ProcessIdentity): boolean {
+  try {
+    return readdirSync(`/proc/${pid}/task`).every((id) => (readStat(Number(id))?.state ?? 'S') === 'S')
+  } catch {
+    return true
+  }
+}
+
 /**
  * Sends a signal to this very process, never to a later one with the same number. False if it is gone. Throws
  * `SystemCallError` for an unknown signal.

@@ -56,6 +56,9 @@ const servingBacklog = 511
 /** IP_FREEBIND of ip(7), which also applies to IPv6 sockets. */
 const solIp = 0
 const freeBind = 15
+/** IP_MTU_DISCOVER and IP_PMTUDISC_DONT (ip(7)). */
+const mtuDiscovery = 10
+const neverDiscover = 0
 const solIpv6 = 41
 const ipv6Only = 26
 const closeOnExec = 0o2000000
@@ -65,11 +68,12 @@ const kinds = {
   tcp: { type: 1, protocol: 6 },
   udp: { type: 2, protocol: 17 },
   sctp: { type: 1, protocol: 132 },
+  icmpv6: { type: 2, protocol: 58 },
 } as const
 
 /** The properties of a new socket. */
 interface SocketRequest {
-  protocol: 'tcp' | 'udp' | 'sctp'
+  protocol: keyof typeof kinds
   family: 4 | 6
   /** Without it, the socket is not bound. Port 0 is any. With `isAwaited`, the host need not have the address yet. */
   bind?: { address: string; port: number; reuseAddress?: boolean; isAwaited?: boolean }
@@ -77,6 +81,8 @@ interface SocketRequest {
   backlog?: number
   /** The mark of its packets (SO_MARK), for policy routing. */
   mark?: number
+  /** Whether routers may fragment its packets. With IPv6 they never do. */
+  mayFragment?: boolean
 }
 
 /**
@@ -90,6 +96,7 @@ export function openSocket(request: SocketRequest): number {
   try {
     if (request.family === 6) setSocketOption(fd, solIpv6, ipv6Only, nativeU32(1))
     if (request.mark !== undefined) setSocketOption(fd, solSocket, SocketOption.mark, nativeU32(request.mark))
+    if (request.mayFragment && request.family === 4) setSocketOption(fd, solIp, mtuDiscovery, nativeU32(neverDiscover))
     if (request.bind) {
       const { address, port, reuseAddress: reuse } = request.bind
       if (reuse) setReuseAddress(fd, true)

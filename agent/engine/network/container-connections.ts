@@ -155,7 +155,7 @@ export class ContainerConnections {
     })
   }
 
-  /** Creates an interface again that another program has deleted. */
+  /** Creates an interface again that another program has deleted, or gives it its network's new MTU. */
   rejoin(network: StoredNetwork, endpoint: Endpoint): void {
     this.join(network, endpoint)
     this.setSysctls(endpoint)

@@ -23,7 +23,7 @@ import type { OpenPort } from './firewall/port-gaps.js'
 import { HostKernel } from './host-kernel.js'
 import { listNetworkParts } from './network-parts.js'
 import { OutboundIpv6 } from './outbound-ipv6.js'
-import { Repairs } from './repairs.js'
+import { Repairs, type Part } from './repairs.js'
 import { Networks, publicNetwork } from './networks.js'
 import type { DataPath } from './drivers/overlay/data-path.js'
 import { NetworkPlugins } from './drivers/plugin/network-plugins.js'
@@ -223,8 +223,12 @@ export class NetworkController implements Disposable {
     await this.networks.followOptions()
     await Promise.all([...liveContainers].map((containerId) => this.dns.ready(containerId)))
     this.dnsStandby?.begin(this.dns)
-    const { networks, endpoints, connections, linked } = this
-    this.repairs.watch(() => [...listNetworkParts({ networks, endpoints, connections, linked }), this.outbound.part])
+    this.repairs.watch(() => [...this.networkParts, this.outbound.part])
+  }
+
+  /** Brings the networks' devices up to date now, and not at their next check. Never rejects. */
+  async reconcileDevices(): Promise<void> {
+    for (const part of this.networkParts) await this.repairs.reconcile(part)
   }
 
   /**
@@ -433,6 +437,11 @@ export class NetworkController implements Disposable {
     await this.firewall.others.remove()
     await this.networks.tearDown()
     this.firewall.table.remove()
+  }
+
+  private get networkParts(): Part[] {
+    const { networks, endpoints, connections, linked } = this
+    return listNetworkParts({ networks, endpoints, connections, linked })
   }
 
   private async start(): Promise<void> {

@@ -76,7 +76,7 @@ export interface NetworkDriver {
    * compared, because the container may have changed it on purpose.
    */
   findDrift?(network: StoredNetwork, endpoints: readonly Endpoint[]): string | undefined
-  /** Restores the network's devices. Returns the endpoints that have lost their interface, and must join again. */
+  /** Restores the network's devices. Returns the endpoints that must join again, for their interface or a new MTU. */
   repair?(network: StoredNetwork, endpoints: readonly Endpoint[]): readonly Endpoint[]
   /** Resolves when the container can reach everything on the network. Without it, that is right after `join`. */
   waitUntilReachable?(network: StoredNetwork): Promise<void>

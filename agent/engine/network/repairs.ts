@@ -127,6 +127,13 @@ export class Repairs implements Disposable {
     })
   }
 
+  /** Applies a part whose settings have changed, if it differs from them. Never rejects. */
+  reconcile(part: Part): Promise<void> {
+    return this.attempt(part, async () => {
+      if (this.failing.has(part.key) || (await part.findDrift?.()) !== undefined) await part.applyAll()
+    })
+  }
+
   /** Updates a part. If its last update succeeded, `act` may apply only the changes. Never rejects. */
   async attempt(part: Part, act: () => Promise<void> | void): Promise<void> {
     const { log } = this.deps

@@ -1,4 +1,5 @@
 import { httpDevice } from '#model/http/http-network.js'
+import { pathMtuMax } from '#model/networks/path-mtu.js'
 import { parseAddress } from '../../../kernel/address-bytes.js'
 import { formatMac } from '../../../kernel/address-bytes.js'
 import type { Links } from '../../../kernel/link.js'
@@ -14,11 +15,14 @@ export interface DataPath {
   publicAddress?: string
   /** The UDP port. */
   port: number
+  /** The swarm's setting for the largest packet between its hosts. */
+  mtu?: number | undefined
 }
 
 /** The length of the headers that VXLAN adds to a frame: outer IP, UDP, VXLAN and inner Ethernet. */
 const overheadBytes = { ipv4: 50, ipv6: 70 }
-const defaultMtu = 1500
+/** The MTU of Ethernet, and of most paths through the internet. */
+export const defaultMtu = 1500
 /** RFC 8200: the kernel has no IPv6 on a device with a smaller MTU. */
 export const ipv6MtuMin = 1280
 
@@ -32,7 +36,7 @@ export function underlayMtu(links: Links, address: string): number {
   const at = hostAddresses(links).find((one) => one.address === address)
   const mtu = (at && links.findIndex(at.index)?.mtu) ?? defaultMtu
   // Loopback devices, in a test lab or with a /32 address, have a larger MTU than the wire.
-  return Math.min(mtu, 9_216)
+  return Math.min(mtu, pathMtuMax)
 }
 
 /** The MTU of overlay networks inside encrypted tunnels, where outer packets are IPv6. */

@@ -98,6 +98,13 @@ export class ForwardingTable {
     this.devices.vxlan = index
   }
 
+  /** The VXLAN device has become too small for IPv6, so the kernel has dropped those neighbours, and refuses new ones. */
+  dropIpv6(): void {
+    this.devices.ipv6 = false
+    for (const [key, { bridge, address }] of this.present)
+      if (!bridge && address?.includes(':')) this.present.delete(key)
+  }
+
   /** Sets the missing entries again. Throws the kernel's error. */
   restore(devices: ReadonlySet<number>): void {
     const missing = this.findMissing(devices)

@@ -9,19 +9,22 @@ import { hostLinkPrefix } from '../bridge/bridge-driver.js'
 import type { NetworkDriver, OpenSandbox } from '../../driver.js'
 import { macOfHex } from '../../endpoint.js'
 import type { Endpoint, StoredNetwork } from '../../endpoint.js'
+import { ingressDevice } from '../../firewall/ingress-marks.js'
 import type { HostKernel } from '../../host-kernel.js'
 import { switchIpv6 } from '../../interface-ipv6.js'
 import type { NetworkSpec } from '../../types.js'
 import { isEncrypted } from '#model/networks/encrypted-option.js'
-import { isHttpNetwork } from '#model/http/http-network.js'
+import { effectiveMtu } from '#model/networks/path-mtu.js'
+import { httpDevice, isHttpNetwork } from '#model/http/http-network.js'
 import type { Encryption } from '../wireguard/encryption.js'
 import { tunnelMtu } from '../wireguard/tunnel.js'
-import { encryptedOverlayMtu, hasAddress, hostBridgeEnd, ipv6MtuMin, overlayMtu } from './data-path.js'
+import { defaultMtu, hasAddress, hostBridgeEnd } from './data-path.js'
 import type { DataPath } from './data-path.js'
 import type { Reachable } from './forwarding.js'
 import type { ForwardingTable } from './forwarding-table.js'
+import { InterfaceMtu, mtuMinOf, networkMtuOf, type NetworkMtu } from './network-mtu.js'
 import { removeSegment, Segment, type SegmentSettings } from './segment.js'
-import { limitSegmentSize } from './segment-size.js'
+import { limitSegmentSize, removeSegmentLimit } from './segment-size.js'
 import type { TaskIsolation } from './task-isolation.js'
 
 /** A network while it has devices on this host. */
@@ -31,6 +34,10 @@ interface Active {
   network: StoredNetwork
   /** Only on the ingress network and the network of the HTTP proxies. */
   isolation: TaskIsolation | undefined
+  /** The largest packet of its containers' TCP connections. */
+  tcpMtu: number
+  /** The ids of the endpoints that have yet to follow a change of the MTU. */
+  unresized: Set<string>
 }
 
 /**
@@ -44,6 +51,7 @@ export class OverlayDriver implements NetworkDriver {
   /** The managers' data about networks, including those without devices here. */
   private readonly remotes = new Map<string, Map<string, Reachable>>()
   private dataPath: DataPath | undefined
+  private readonly interfaceMtu: InterfaceMtu
 
   constructor(
     private readonly kernel: HostKernel,
@@ -51,7 +59,21 @@ export class OverlayDriver implements NetworkDriver {
     private readonly folder: string,
     readonly encryption: Encryption,
     private readonly log: Logger,
-  ) {}
+  ) {
+    this.interfaceMtu = new InterfaceMtu(kernel)
+  }
+
+  /** The largest packet that this node sends to others. Undefined while the host lacks its address. */
+  get pathMtu(): number | undefined {
+    const interfaceMtu = this.dataPath && this.interfaceMtu.read(this.dataPath.address)
+    return interfaceMtu && effectiveMtu(interfaceMtu, this.dataPath?.mtu)
+  }
+
+  /** The largest packet inside the tunnels. Undefined like `pathMtu`. */
+  get tunnelMtu(): number | undefined {
+    const { pathMtu, dataPath } = this
+    return pathMtu && dataPath && tunnelMtu(pathMtu, dataPath.address)
+  }
 
   validate(_spec: NetworkSpec): void {
     throw unavailable(
@@ -78,7 +100,7 @@ export class OverlayDriver implements NetworkDriver {
     // Tunnels need no certain address, and must be adopted also by a daemon that has yet to learn of a new one.
     const { address } = this.dataPath ?? this.ownDataPath(network)
     try {
-      await this.encryption.use(tunnelMtu(this.kernel.underlayMtu(address), address))
+      await this.encryption.use(this.tunnelMtu ?? tunnelMtu(defaultMtu, address))
     } catch (thrown) {
       throw new StatusError(
         kindOf(thrown),
@@ -127,10 +149,9 @@ export class OverlayDriver implements NetworkDriver {
         batch.setRoute({ family, destination: subnet, index })
     }
     sandbox.links.apply(batch)
-    if (network.enableIpv6 && segment.mtu === ipv6MtuMin) {
-      const fitting = this.fittingMtu(network)
-      if (fitting < segment.mtu) limitSegmentSize(sandbox, endpoint.interfaceName, fitting)
-    }
+    if (active.tcpMtu < segment.mtu) limitSegmentSize(sandbox, endpoint.interfaceName, active.tcpMtu)
+    else if (active.unresized.has(endpoint.endpointId)) removeSegmentLimit(sandbox, endpoint.interfaceName)
+    active.unresized.delete(endpoint.endpointId)
     const reachable: Reachable = {
       mac: endpoint.macAddress,
       addresses: addresses.map(([address]) => address).filter((one) => one !== ''),
@@ -143,6 +164,9 @@ export class OverlayDriver implements NetworkDriver {
   findDrift(network: StoredNetwork, endpoints: readonly Endpoint[]): string | undefined {
     const active = this.active.get(network.id)
     if (!active) return endpoints.length > 0 ? 'its devices are missing' : undefined
+    const changed = this.changedMtu(active)
+    if (changed) return `its MTU has to change to ${changed.tcp}`
+    if (endpoints.some(({ endpointId }) => active.unresized.has(endpointId))) return 'a container has its former MTU'
     const ports = endpoints.map(({ hostLink }) => hostLink)
     return active.segment.findDrift(ports, active.table)
   }
@@ -153,7 +177,9 @@ export class OverlayDriver implements NetworkDriver {
     const ports = endpoints.map(({ hostLink }) => hostLink)
     const deleted = active.segment.repair(ports, active.table, this.settingsOf(network))
     if (isEncrypted(network.options)) this.enableGro(active.segment, network)
-    return endpoints.filter(({ hostLink }) => deleted.has(hostLink))
+    const changed = this.changedMtu(active)
+    if (changed) this.resize(active, changed, endpoints)
+    return endpoints.filter(({ hostLink, endpointId }) => deleted.has(hostLink) || active.unresized.has(endpointId))
   }
 
   /** Resolves when all endpoints of the network can be reached from here. */
@@ -259,6 +285,8 @@ export class OverlayDriver implements NetworkDriver {
       network,
       isolation: network.ingress || isHttpNetwork(network) ? isolateTasks(segment, network, this.log) : undefined,
       table: segment.forwarding(known ?? new Map<string, Reachable>(), known !== undefined),
+      tcpMtu: Math.min(segment.mtu, this.wantedMtu(network)?.tcp ?? Infinity),
+      unresized: new Set(),
     }
     this.active.set(network.id, active)
     if (isEncrypted(network.options)) {
@@ -315,13 +343,27 @@ export class OverlayDriver implements NetworkDriver {
     }
   }
 
-  /** The MTU that the user asked for, or else the largest one whose outer packets fit the host's device. */
-  private fittingMtu(network: StoredNetwork): number {
-    const asked = network.options[mtuOption]
-    if (asked !== undefined && asked !== '' && asked !== '0') return Number(asked)
-    if (isEncrypted(network.options)) return encryptedOverlayMtu(this.encryption.inside().mtu)
-    const address = this.dataPath?.address ?? ''
-    return overlayMtu(this.kernel.underlayMtu(address), address)
+  /** Undefined while the host lacks its address. Networks then keep the sizes that they have. */
+  private wantedMtu(network: StoredNetwork): NetworkMtu | undefined {
+    const { dataPath } = this
+    const interfaceMtu = dataPath && this.interfaceMtu.read(dataPath.address)
+    return dataPath && interfaceMtu !== undefined ? networkMtuOf(network, dataPath, interfaceMtu) : undefined
+  }
+
+  /** The wanted sizes, if the network has others. */
+  private changedMtu({ network, segment, tcpMtu }: Active): NetworkMtu | undefined {
+    const wanted = this.wantedMtu(network)
+    return wanted?.device === segment.mtu && wanted.tcp === tcpMtu ? undefined : wanted
+  }
+
+  /** Changes the network's own devices and the host's. Containers follow when they join again. */
+  private resize(active: Active, { device, tcp }: NetworkMtu, endpoints: readonly Endpoint[]): void {
+    const { segment, network } = active
+    for (const { endpointId } of endpoints) active.unresized.add(endpointId)
+    segment.resize(device, active.table)
+    segment.resizePair(hostBridgeEnd, { links: this.kernel.links, name: network.ingress ? ingressDevice : httpDevice })
+    active.tcpMtu = tcp
+    this.log.info('the MTU of a network has changed', { network: network.name, mtu: tcp })
   }
 
   private createSegment(path: string, network: StoredNetwork): Segment {
@@ -335,10 +377,9 @@ export class OverlayDriver implements NetworkDriver {
     const inside = isEncrypted(network.options) ? this.encryption.inside() : undefined
     const vni = Number(network.options[vniOption])
     if (!Number.isInteger(vni) || vni < 1) throw invalid(`network ${network.name} has no VXLAN network identifier`)
-    const fitting = this.fittingMtu(network)
-    if (!Number.isInteger(fitting) || fitting < mtuMin || fitting > mtuMax)
+    const { device: mtu, tcp } = this.wantedMtu(network) ?? networkMtuOf(network, { ...this.dataPath, address })
+    if (!Number.isInteger(tcp) || tcp < mtuMin || tcp > mtuMax)
       throw invalid(`invalid ${mtuOption}: "${String(network.options[mtuOption])}"`)
-    const mtu = Math.max(fitting, mtuMinOf(network))
     const outer = inside?.space.links ?? this.kernel.links
     const local = inside ? '::' : this.kernel.localAddress(address)
     return { vni, port, local, mtu, outer }
@@ -355,11 +396,6 @@ export class OverlayDriver implements NetworkDriver {
         this.log.warn('cannot reach some endpoints of a network yet', { network: networkId, err }),
       )
   }
-}
-
-/** A link that cannot carry IPv6's smallest MTU has to send such packets in fragments (RFC 8200, section 5). */
-function mtuMinOf({ enableIpv6 }: StoredNetwork): number {
-  return enableIpv6 && hasIpv6() ? ipv6MtuMin : mtuMin
 }
 
 /**

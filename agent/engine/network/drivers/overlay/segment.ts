@@ -45,7 +45,7 @@ export class Segment implements Disposable {
 
   private constructor(
     readonly path: string,
-    readonly mtu: number,
+    public mtu: number,
     private readonly id: string,
   ) {
     this.netns = Netns.open(path)
@@ -87,7 +87,7 @@ export class Segment implements Disposable {
     }
   }
 
-  /** Adds a veth pair from the bridge into another namespace, unless it exists. Returns the index of the bridge end. */
+  /** Adds a veth pair from the bridge into another namespace, or gives it the MTU. Returns the index of the bridge end. */
   plug(name: string, mac: string, other: { links: Links; netns: Netns; name: string; mac: string }): number {
     const existing = this.links.find(name)
     if (existing?.master !== this.bridge || !other.links.find(other.name)) {
@@ -95,13 +95,30 @@ export class Segment implements Disposable {
       if (existing) batch.deleteLink(existing.index)
       const peer = { name: other.name, mac: other.mac, mtu: this.mtu, netnsFd: other.netns.fd }
       this.links.apply(batch.addLink({ name, master: this.bridge, mtu: this.mtu, mac }, { kind: 'veth', peer }))
-    }
+    } else this.resizePair(name, other)
     const link = this.links.find(name)
     if (!link) throw internal(`the interface ${name} vanished while it was made`)
     this.links.apply(
       new LinkBatch().setBridgePort(link.index, silentPort).setLink(link.index, { linkLocalIpv6: false, up: true }),
     )
     return link.index
+  }
+
+  /** Sets the MTU of the bridge and the VXLAN device. Each pair follows with `resizePair`. Throws the kernel's error. */
+  resize(mtu: number, table: ForwardingTable): void {
+    this.links.apply(new LinkBatch().setLink(this.bridge, { mtu }).setLink(this.vxlan, { mtu }))
+    this.mtu = mtu
+    if (mtu < ipv6MtuMin) table.dropIpv6()
+  }
+
+  /** The bridge end tells whether the pair has the MTU, and so comes last: a container may change its own end on purpose. */
+  resizePair(name: string, other: { links: Links; name: string }): void {
+    const { mtu } = this
+    const port = this.links.find(name)
+    if (!port || port.mtu === mtu) return
+    const end = other.links.find(other.name)
+    if (end) other.links.apply(new LinkBatch().setLink(end.index, { mtu }))
+    this.links.apply(new LinkBatch().setLink(port.index, { mtu }))
   }
 
   /**
@@ -236,6 +253,8 @@ function ensureDevices(
   netns.run(() => {
     // This namespace only bridges: no IP stack takes part.
     writeSysctlIfPresent('net/ipv6/conf/default/accept_ra', '0')
+    // A device whose MTU grows to IPv6's minimum starts over with these defaults. 1 makes no link-local address.
+    writeSysctlIfPresent('net/ipv6/conf/default/addr_gen_mode', '1')
     for (const family of ['ip', 'ip6', 'arp']) writeSysctlIfPresent(`net/bridge/bridge-nf-call-${family}tables`, '0')
   })
   if (!links.find(bridgeName))

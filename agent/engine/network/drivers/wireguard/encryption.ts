@@ -14,7 +14,7 @@ import {
   type Paths,
 } from './handover.js'
 import type { Tunnels } from './host-tunnels.js'
-import type { OpenTunnel } from './tunnel.js'
+import { interfaceMtuOf, type OpenTunnel } from './tunnel.js'
 import { KeyStore, type StoredKey } from './key-store.js'
 import { newKeyPair, tunnelAddressOf } from './keys.js'
 import type { TunnelSpace } from './tunnel-space.js'
@@ -106,11 +106,11 @@ export class Encryption implements Disposable {
     return { keys: this.withdrawn ? keys.slice(-1) : keys }
   }
 
-  /** The namespace for VXLAN sockets of encrypted networks, and the MTU there. Throws `unavailable` before `use`. */
-  inside(): { space: TunnelSpace; mtu: number } {
+  /** The namespace for VXLAN sockets of encrypted networks. Throws `unavailable` before `use`. */
+  inside(): { space: TunnelSpace } {
     const { space } = this.deps.tunnels
     if (!space || this.tunnels.length === 0) throw unavailable('encryption has not begun on this node yet')
-    return { space, mtu: this.mtu }
+    return { space }
   }
 
   /** The address of a node in the tunnels. Undefined for nodes without an encrypted network. */
@@ -153,26 +153,28 @@ export class Encryption implements Disposable {
     })
   }
 
-  /** Describes the first difference between the tunnels and the kernel. */
-  findDrift(): string | undefined {
+  /** Describes the first difference between the tunnels and the kernel. `mtu` is as for `use`. */
+  findDrift(mtu = this.mtu): string | undefined {
     for (const tunnel of this.tunnels) {
       const destinations = [...this.routed].flatMap(([key, via]) => (via === tunnel ? [tunnelAddressOf(key)] : []))
-      const drift = this.deps.tunnels.space?.findDrift(tunnel.name, tunnel.address, destinations)
+      const drift = this.deps.tunnels.space?.findDrift(tunnel.name, interfaceMtuOf(mtu), tunnel.address, destinations)
       if (drift !== undefined) return drift
     }
     return undefined
   }
 
-  /** Restores the interfaces with their addresses and routes. Rejects with the reason if it cannot. */
-  repair(): Promise<void> {
+  /** Restores the interfaces with their MTU, addresses and routes. Rejects with the reason if it cannot. */
+  repair(mtu = this.mtu): Promise<void> {
+    this.mtu = mtu
     return this.exclusively(async () => {
       if (!this.wanted) return
       const { space } = this.deps.tunnels
       for (const tunnel of this.tunnels) {
-        if (space?.links.find(tunnel.name)) space.bringUp(tunnel.name, tunnel.address)
+        if (space?.resize(tunnel.name, interfaceMtuOf(mtu))) space.bringUp(tunnel.name, tunnel.address)
         else {
           this.tunnels = this.tunnels.filter((one) => one !== tunnel)
           tunnel.close()
+          await this.deps.tunnels.remove(tunnel.key.slot)
         }
       }
       await this.begin()

@@ -68,13 +68,27 @@ export class TunnelSpace implements Disposable {
       )
   }
 
-  /** Describes the first difference in an interface, its address, or its routes to these remote addresses. */
-  findDrift(name: string, address: string, destinations: readonly string[]): string | undefined {
-    return this.state.read().findDeviceDrift({
+  /** Describes the first difference in an interface, its MTU, its address, or its routes to these remote addresses. */
+  findDrift(name: string, mtu: number, address: string, destinations: readonly string[]): string | undefined {
+    const present = this.state.read()
+    const link = present.devices.get(name)
+    if (link && link.mtu !== mtu) return `device ${name} has an MTU of ${link.mtu} instead of ${mtu}`
+    return present.findDeviceDrift({
       name,
       addresses: [{ address, prefixLength: 128 }],
       routes: destinations.map((destination) => ({ family: 6, destination: `${destination}/128` })),
     })
+  }
+
+  /**
+   * Gives an interface this MTU. False if it has to be made again for that: wireguard-go pads packets by the MTU that it
+   * has read before the interface moved here.
+   */
+  resize(name: string, mtu: number): boolean {
+    const link = this.links.find(name)
+    if (link?.kind !== 'wireguard') return link?.mtu === mtu
+    this.links.apply(new LinkBatch().setLink(link.index, { mtu }))
+    return true
   }
 
   unroute(destination: string): void {

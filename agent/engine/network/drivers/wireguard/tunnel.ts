@@ -11,7 +11,14 @@ import { KernelDevice } from './kernel-device.js'
 import type { Slot, StoredKey } from './key-store.js'
 import { tunnelAddressOf } from './keys.js'
 import type { TunnelSpace } from './tunnel-space.js'
-import { endUserspace, findUserspace, startUserspace, widenSockets, type UserspaceDeps } from './userspace.js'
+import {
+  endUserspace,
+  findUserspace,
+  startUserspace,
+  waitUntilIdle,
+  widenSockets,
+  type UserspaceDeps,
+} from './userspace.js'
 
 /** One of a node's WireGuard interfaces, with one key, to all other nodes. */
 export interface OpenTunnel {
@@ -48,12 +55,27 @@ const portsTried = 20
  */
 const interfaceMtuMin = 1280 + 70
 /** WireGuard pads packets to a multiple of this, unless they would exceed the interface's MTU. */
-const paddingBytes = 16
+export const paddingBytes = 16
 
 /** The largest packet in a tunnel that crosses a device with this MTU without fragments. */
 export function tunnelMtu(underlayMtu: number, address: string): number {
-  const mtu = underlayMtu - (address.includes(':') ? overheadBytes.ipv6 : overheadBytes.ipv4)
-  return mtu < interfaceMtuMin ? mtu - (mtu % paddingBytes) : mtu
+  const mtu = underlayMtu - tunnelOverheadBytes(address)
+  return mtu < interfaceMtuMin ? paddedTunnelMtu(underlayMtu, address) : mtu
+}
+
+/** Like `tunnelMtu`, for an interface with a larger MTU, where the padding has to fit too. */
+export function paddedTunnelMtu(underlayMtu: number, address: string): number {
+  const mtu = underlayMtu - tunnelOverheadBytes(address)
+  return mtu - (mtu % paddingBytes)
+}
+
+export function tunnelOverheadBytes(address: string): number {
+  return address.includes(':') ? overheadBytes.ipv6 : overheadBytes.ipv4
+}
+
+/** The MTU of the interface of a tunnel that carries packets of this size. */
+export function interfaceMtuOf(mtu: number): number {
+  return Math.max(mtu, interfaceMtuMin)
 }
 
 /**
@@ -94,7 +116,7 @@ export class Tunnel implements OpenTunnel {
         'this kernel runs without IPv6, which is needed inside of tunnels: start it without ipv6.disable=1',
       )
     try {
-      const tunnel = await Tunnel.make(key, name, Math.max(mtu, interfaceMtuMin), deps)
+      const tunnel = await Tunnel.make(key, name, interfaceMtuOf(mtu), deps)
       await tunnel.device.configure({ settings: { privateKey: key.privateKey, port: key.port } })
       deps.space.bringUp(name, tunnel.address)
       if (tunnel.ended) await widenSockets(name, key.port, deps)
@@ -190,9 +212,10 @@ export class Tunnel implements OpenTunnel {
     const connection = await startUserspace(name, deps)
     const index = kernel.links.find(name)?.index
     if (index === undefined) throw new StatusError('unsupported', `the WireGuard program made no interface ${name}`)
-    // The program reads the MTU in its own namespace, so the interface moves afterwards. Its encrypted packets stay
-    // there.
+    // The program reads the MTU in its own namespace, so the interface moves afterwards. With its default MTU it would pad
+    // packets beyond the path's. Its encrypted packets stay there.
     kernel.links.apply(new LinkBatch().setLink(index, { mtu }))
+    await waitUntilIdle(name, deps)
     kernel.links.apply(new LinkBatch().setLink(index, { netnsFd: space.netns.fd }))
     return new Tunnel(key, name, connection, connection.closed)
   }

@@ -2,7 +2,7 @@ import { closeSync, existsSync, openSync, readFileSync, rmSync, writeFileSync } 
 import { join } from 'node:path'
 import { delay, withTimeout, type Clock } from '#base/clock.js'
 import { messageOf, StatusError } from '#base/errors.js'
-import { identify, isAlive, sendSignal, type ProcessIdentity } from '../../../kernel/process.js'
+import { identify, isAlive, isIdle, sendSignal, type ProcessIdentity } from '../../../kernel/process.js'
 import { SystemCallError } from '../../../kernel/ffi.js'
 import { widenUdpBuffers } from '../../../kernel/process-sockets.js'
 import { spawnWithFds, type SpawnedProcess } from '../../../kernel/spawn.js'
@@ -69,6 +69,26 @@ export async function startUserspace(name: string, deps: UserspaceDeps): Promise
   throw unsupported(
     `${program} does not work on this host: ${ended ? await readStartError(program, name, deps) : 'it does not answer'}`,
   )
+}
+
+/**
+ * Resolves when the program has handled the changes of its interface so far. It confirms none, but the kernel wakes it for
+ * each before the change returns. Its threads are read one by one, so one look could miss the work that they hand on.
+ */
+export async function waitUntilIdle(
+  name: string,
+  { clock, folder }: Pick<UserspaceDeps, 'clock' | 'folder'>,
+): Promise<void> {
+  const process = readProcess(processFile(folder, name))
+  if (!process) return
+  const deadline = clock.monotonicMs() + startTimeoutMs
+  let wasIdle = isIdle(process)
+  while (isAlive(process) && clock.monotonicMs() < deadline) {
+    await delay(clock, pollMs)
+    const isIdleNow = isIdle(process)
+    if (wasIdle && isIdleNow) return
+    wasIdle = isIdleNow
+  }
 }
 
 /**
