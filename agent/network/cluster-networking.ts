@@ -16,6 +16,8 @@ import { linkLocalAddressOfNode } from './ingress/node-address.js'
 import { IngressRouter } from './ingress/ingress-router.js'
 import { PathProbe } from './path-probe.js'
 import { FormerPrimaries } from './primaries/former-primaries.js'
+import { SizeProbe } from './probe/size-probe.js'
+import { listSizedPaths } from './probe/sized-paths.js'
 import { listPaths } from './probed-paths.js'
 import { VipBalancer } from './vip/vip-balancer.js'
 import { macOfNode } from '#engine/network/drivers/overlay/data-path.js'
@@ -81,6 +83,9 @@ export class ClusterNetworking implements Disposable {
       void paths.probe()
       return paths.blocked.filter(({ nodeId }) => tables.peers.has(nodeId) && !tables.lost.has(nodeId))
     }
+    tables.reachOnPath = (kind, nodeId) => paths.reachOf(kind, nodeId)
+    const sizes = new SizeProbe({ listPaths: () => listSizedPaths(controller, tables), clock: deps.clock, log })
+    tables.probeSizes = () => sizes.listNarrow()
     tables.troubles = () => this.listTroubles()
     tables.openPorts = () => this.ingress.openPorts
     tables.refusedPorts = () => this.ingress.refusedPorts
@@ -93,8 +98,8 @@ export class ClusterNetworking implements Disposable {
   /** Sets this node's addresses on the data path, as in `DataPath`. Called again when they change. */
   async begin(nodeId: string, address: string, publicAddress?: string): Promise<void> {
     const { controller } = this.deps
-    const port = controller.dataPath?.port ?? 0
-    await controller.setDataPath({ nodeId, address, port, ...(publicAddress !== undefined && { publicAddress }) })
+    const { port = 0, mtu } = controller.dataPath ?? {}
+    await controller.setDataPath({ nodeId, address, port, mtu, ...(publicAddress !== undefined && { publicAddress }) })
     await this.work.run(() => this.repairs.check(this.meshPart))
   }
 
@@ -117,14 +122,13 @@ export class ClusterNetworking implements Disposable {
   }
 
   /**
-   * Applies an update of the tables. `port` is the data path's UDP port. When this resolves, everything is applied
-   * except for what `incomplete` then lists.
+   * Applies an update of the tables. `port` and `mtu` are the swarm's settings of the data path. When this resolves,
+   * everything is applied except for what `incomplete` then lists.
    */
-  async apply(kind: 'complete' | 'incremental', rows: readonly TableRow[], port: number): Promise<void> {
+  async apply(kind: 'complete' | 'incremental', rows: readonly TableRow[], port: number, mtu?: number): Promise<void> {
     await this.work.run(async () => {
-      const { controller, tables } = this.deps
-      const dataPath = controller.dataPath
-      if (dataPath && port > 0 && dataPath.port !== port) await controller.setDataPath({ ...dataPath, port })
+      const { tables } = this.deps
+      await this.applySettings(port, mtu)
       const slice = new TimeSlice()
       const touched = tables.apply(kind, rows)
       await slice.pause()
@@ -231,6 +235,17 @@ export class ClusterNetworking implements Disposable {
     return this.repairs.attempt(part, act)
   }
 
+  /** The node stores them, so that its networks keep them over a restart without a manager. */
+  private async applySettings(port: number, mtu: number | undefined): Promise<void> {
+    const { controller } = this.deps
+    const { dataPath } = controller
+    if (!dataPath || port === 0 || (dataPath.port === port && dataPath.mtu === mtu)) return
+    await controller.setDataPath({ ...dataPath, port, mtu })
+    if (dataPath.mtu === mtu) return
+    await this.repairs.reconcile(this.tunnelsPart)
+    await controller.reconcileDevices()
+  }
+
   /** Updates the virtual IPs and published ports of these services. */
   private async updateBalancing(touched: Touched): Promise<void> {
     await this.attempt(
@@ -300,12 +315,12 @@ export class ClusterNetworking implements Disposable {
   }
 
   private get tunnelsPart(): Part {
-    const { encryption } = this.deps.controller
+    const { encryption, networks } = this.deps.controller
     return {
       key: 'tunnels',
       trouble: 'encrypted networks do not reach other nodes',
-      findDrift: () => encryption.findDrift(),
-      applyAll: () => encryption.repair(),
+      findDrift: () => encryption.findDrift(networks.overlayDriver.tunnelMtu),
+      applyAll: () => encryption.repair(networks.overlayDriver.tunnelMtu),
     }
   }
 

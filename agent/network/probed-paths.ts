@@ -28,21 +28,26 @@ interface Target {
 }
 
 /** Each node probes only those that follow it in the order of ids, so the cost does not grow with the swarm. */
-const peersPerKind = 3
+export const peersPerKind = 3
 /** Hardly anything listens on the discard port (RFC 863), so the kernel answers and no program sees the probe. */
 const closedPort = 9
 /** Linux sends a SYN at least three times in this time. */
 const answerTimeoutMs = 4_000
 
-/** The paths that this node probes. A node that does not answer at all has a problem of its own. */
+/** The paths that this node probes. */
 export function listPaths(controller: NetworkController, tables: ClusterTables, clock: Clock): Path[] {
   const { dataPath: own, kernel, encryption } = controller
   if (!own) return []
   const deps = { own, tables, kernel, encryption, clock }
-  const ids = [...tables.peers.keys()].filter((id) => !tables.lost.has(id)).sort()
-  const ring = [...ids.filter((id) => id > own.nodeId), ...ids.filter((id) => id < own.nodeId)]
-  const peers = ring.flatMap((id) => tables.peers.get(id) ?? []).filter(({ address }) => address !== '')
+  const peers = listProbedPeers(own.nodeId, tables)
   return [vxlanPaths, wireguardPaths, proxyPaths].flatMap((list) => list(deps, peers).slice(0, peersPerKind))
+}
+
+/** The other nodes, from the one that follows this one. A node that does not answer at all has a problem of its own. */
+export function listProbedPeers(ownId: string, tables: ClusterTables): NetworkPeer[] {
+  const ids = [...tables.peers.keys()].filter((id) => !tables.lost.has(id)).sort()
+  const ring = [...ids.filter((id) => id > ownId), ...ids.filter((id) => id < ownId)]
+  return ring.flatMap((id) => tables.peers.get(id) ?? []).filter(({ address }) => address !== '')
 }
 
 /** These lead to one task of each node, by the route that the clients of a published port take. */

@@ -8,12 +8,13 @@ import { defaults } from '#model/defaults.js'
 import type { NetworkPeer } from '#model/networks/network-table.js'
 import { familyOf } from '#base/ip-family.js'
 import { openSocket } from '#engine/kernel/socket.js'
+import type { EchoTarget } from './echo.js'
 import { PeerReach } from './peer-reach.js'
 
 /**
  * The format of requests and answers: the magic number, one byte for the kind, a number that the answer repeats, and an
- * id, which names the requested node in a request and the answering node in an answer. All have the same length, so
- * that an answer is never longer than its request.
+ * id, which names the requested node in a request and the answering node in an answer. An answer is never longer
+ * than its request.
  */
 const magic = Buffer.from('skep-dp1')
 const nodeIdBytes = 40
@@ -22,6 +23,12 @@ const question = 1
 const answer = 2
 /** A manager tells the requested node that it listens at the sender's address. The number starts with its port. */
 const managerCallKind = 3
+/**
+ * These two are padded to any length, to find the size that passes. Older releases answer none of them, not even a short
+ * one, and so do not look like a narrow path.
+ */
+const sizedQuestion = 4
+const sizedAnswer = 5
 
 /**
  * How often each node is probed: the first while services have tasks on other nodes, and for new nodes; else the
@@ -278,10 +285,11 @@ export class DataPathProbe implements Disposable {
   }
 
   private onMessage(bytes: Buffer, from: RemoteInfo): void {
-    if (this.closed || bytes.length !== messageBytes || !bytes.subarray(0, magic.length).equals(magic)) return
+    if (this.closed || !isMessage(bytes)) return
+    if (bytes.length > messageBytes && bytes[magic.length] !== sizedQuestion) return
     const number = bytes.subarray(magic.length + 1, magic.length + 9)
     const nodeId = bytes
-      .subarray(magic.length + 9)
+      .subarray(magic.length + 9, messageBytes)
       .toString('latin1')
       .replace(/\0+$/, '')
     if (bytes[magic.length] === question) {
@@ -290,6 +298,13 @@ export class DataPathProbe implements Disposable {
         this.socket.send(message(answer, number, nodeId), from.port, from.address, () => undefined)
       return this.onProbeFrom(from.address)
     }
+    if (bytes[magic.length] === sizedQuestion && nodeId === this.deps.nodeId && this.mayAnswer())
+      return this.socket.send(
+        message(sizedAnswer, number, nodeId, bytes.length),
+        from.port,
+        from.address,
+        () => undefined,
+      )
     if (bytes[magic.length] === managerCallKind && nodeId === this.deps.nodeId)
       return this.deps.onManagerCall?.(from.address, number.readUInt16BE())
     const peer = this.peers.get(nodeId)
@@ -358,6 +373,20 @@ export function managerCall(nodeId: string, port: number): Buffer {
   return message(managerCallKind, Uint8Array.of(port >> 8, port & 0xff), nodeId)
 }
 
+/** The format of the probes that a node answers with a datagram of the same length. */
+export function sizedProbes(nodeId: string): Pick<EchoTarget, 'bytesMin' | 'request' | 'numberOf'> {
+  return {
+    bytesMin: messageBytes,
+    request: (number, bytes) => message(sizedQuestion, Uint8Array.of(number >> 8, number & 0xff), nodeId, bytes),
+    numberOf: (bytes) =>
+      isMessage(bytes) && bytes[magic.length] === sizedAnswer ? bytes.readUInt16BE(magic.length + 1) : undefined,
+  }
+}
+
+function isMessage(bytes: Buffer): boolean {
+  return bytes.length >= messageBytes && bytes.subarray(0, magic.length).equals(magic)
+}
+
 function createProbeNumber(rng: Rng): Buffer {
   const bytes = Buffer.alloc(8)
   bytes.writeUInt32BE(rng.below(0x1_0000_0000), 0)
@@ -370,15 +399,16 @@ function isAskable(node: NetworkPeer | undefined, ownId: string): boolean {
 }
 
 function openAt({ address, onHost }: DataPathProbeDeps, port: number): number {
-  return onHost(() => openSocket({ protocol: 'udp', family: familyOf(address), bind: { address, port } }))
+  const family = familyOf(address)
+  return onHost(() => openSocket({ protocol: 'udp', family, bind: { address, port }, mayFragment: true }))
 }
 
 function socketType({ address }: DataPathProbeDeps): 'udp4' | 'udp6' {
   return `udp${familyOf(address)}`
 }
 
-function message(kind: number, number: Uint8Array, nodeId: string): Buffer {
-  const bytes = Buffer.alloc(messageBytes)
+function message(kind: number, number: Uint8Array, nodeId: string, length = messageBytes): Buffer {
+  const bytes = Buffer.alloc(length)
   bytes.set(magic, 0)
   bytes[magic.length] = kind
   bytes.set(number, magic.length + 1)

@@ -76,6 +76,19 @@ export interface Path {
 /** The key of the trouble of a host that lacks its device on the network of the HTTP proxies. */
 export const httpPartKey = 'network of the HTTP proxy'
 
+/** A way to another node that loses the largest packets. Sizes are those of the packets between the hosts. */
+export interface NarrowPath {
+  kind: 'vxlan' | 'wireguard'
+  nodeId: string
+  /** The largest packet that this node sends on it. */
+  mtu: number
+  /** The largest packet that passes in both directions. */
+  passingMtu: number
+}
+
+/** A node probes the paths to only a few others, so it knows nothing of the rest. */
+export type Reach = 'reached' | 'unreached' | 'unknown'
+
 /** The tables that the managers sent to this node, in memory. */
 export class ClusterTables {
   readonly networks = new Map<string, ClusterNetwork>()
@@ -91,6 +104,10 @@ export class ClusterTables {
   refusedPorts: () => readonly RefusedPort[] = () => []
   /** Set like `troubles`. Returns what the last probes have found, and starts the next ones. */
   probePaths: () => readonly Path[] = () => []
+  /** Like `probePaths`, but waits for the first result of a path. */
+  probeSizes: () => Promise<readonly NarrowPath[]> = () => Promise.resolve([])
+  /** Set like `troubles`. It starts no probe. */
+  reachOnPath: (kind: Path['kind'], nodeId: string) => Reach = () => 'unknown'
   /** False after a start of the daemon, until the managers have sent all tables. */
   isComplete = false
   /** Called after each change. */
@@ -105,6 +122,12 @@ export class ClusterTables {
   /** The nodes that do not answer this one on the data path. New flows avoid them while other nodes have tasks. */
   get lost(): ReadonlySet<string> {
     return this.lostNodes
+  }
+
+  /** Whether tunnels reach other nodes, and none that was probed is silent. */
+  get hasWorkingTunnels(): boolean {
+    const results = new Set([...this.peers.keys()].map((nodeId) => this.reachOnPath('wireguard', nodeId)))
+    return results.has('reached') && !results.has('unreached')
   }
 
   /** The problems of a network on this node, in sentences. */

@@ -68,8 +68,8 @@ export class ClusterNode {
     this.controller?.[Symbol.dispose]()
   }
 
-  apply(kind: 'complete' | 'incremental', rows: TableRow[]): Promise<void> {
-    return this.cluster?.apply(kind, rows, 4789) ?? Promise.reject(new Error('not started'))
+  apply(kind: 'complete' | 'incremental', rows: TableRow[], mtu?: number): Promise<void> {
+    return this.cluster?.apply(kind, rows, 4789, mtu) ?? Promise.reject(new Error('not started'))
   }
 
   /** Starts a container on a network, and returns its namespace. */

@@ -100,8 +100,8 @@ export class EncryptedNode {
     this.cluster = undefined
   }
 
-  apply(kind: 'complete' | 'incremental', rows: TableRow[]): Promise<void> {
-    return this.cluster?.apply(kind, rows, 4789) ?? Promise.resolve()
+  apply(kind: 'complete' | 'incremental', rows: TableRow[], mtu?: number): Promise<void> {
+    return this.cluster?.apply(kind, rows, 4789, mtu) ?? Promise.resolve()
   }
 
   /** The public keys for other nodes. */

@@ -96,8 +96,8 @@ export class Mesh {
     ]
   }
 
-  async both(kind: 'complete' | 'incremental', rows: TableRow[]): Promise<void> {
-    await Promise.all(this.nodes.map((node) => node.apply(kind, rows)))
+  async both(kind: 'complete' | 'incremental', rows: TableRow[], mtu?: number): Promise<void> {
+    await Promise.all(this.nodes.map((node) => node.apply(kind, rows, mtu)))
   }
 
   async start(): Promise<void> {

@@ -21,6 +21,16 @@ describe('the probe of the paths to other nodes', () => {
     assert.equal(await play('vxlan', '--+-+--- -'), '.x....xx..')
   })
 
+  it('takes a node for reached from its first answer to its second miss', async () => {
+    const answers = [false, true, false, false]
+    const path: Path = { kind: 'wireguard', nodeId: 'b', port: 1, isOpen: async () => answers.shift() === true }
+    const probe = new PathProbe({ listPaths: () => [path], log: nullLogger })
+    for (const reach of ['unknown', 'reached', 'reached', 'unreached']) {
+      await probe.probe()
+      assert.deepEqual([probe.reachOf('wireguard', 'b'), probe.reachOf('vxlan', 'b')], [reach, 'unknown'])
+    }
+  })
+
   it('reports a proxy only if it has answered before', async () => {
     assert.equal(await play('proxy', '---+--+'), '.....x.')
   })
