@@ -10,6 +10,8 @@ export interface NetworkUpdate {
   changes: NetworkChange[]
   /** UDP port of VXLAN. */
   dataPathPort: number
+  /** The swarm's setting for the largest packet between its hosts. */
+  dataPathMtu?: number
   /** The number of nodes in the swarm, of which the tables may have only some. 0 if unknown. */
   nodeCount: number
 }
@@ -45,7 +47,8 @@ class NetworkAssembler {
     const changes = this.parts.flatMap((part) => part.changes)
     this.parts = []
     this.sequence = message.resultsIn
-    return { kind: message.type, changes, dataPathPort: message.dataPathPort, nodeCount: message.nodeCount }
+    const { type: kind, dataPathPort, dataPathMtu, nodeCount } = message
+    return { kind, changes, dataPathPort, ...(dataPathMtu ? { dataPathMtu } : {}), nodeCount }
   }
 }
 

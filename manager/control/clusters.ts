@@ -5,6 +5,7 @@ import type { Actor } from '#model/access/actor.js'
 import type { Cluster, ClusterSpec } from '#model/cluster.js'
 import type { TokenRotation } from '#model/control.js'
 import { checkHttpConfig } from '#model/http/http-settings.js'
+import { pathMtuFeature } from '#model/networks/path-mtu.js'
 import { parseCertificate, splitPem } from '#pki/root-ca.js'
 import { nextApiCa, checkApiPort } from './api-port.js'
 import type { ControlDeps } from './deps.js'
@@ -12,6 +13,7 @@ import { checkProxyPorts } from './http-routes.js'
 import { nextRootCa, withoutSigningKey } from './root-rotation.js'
 import { checkCronjobSetting } from '../activities/schedules/cronjob-setting.js'
 import { validateWhole } from '../specs/annotations-validate.js'
+import { useRelease } from '../store/releases.js'
 import { madeFrom } from '../store/resolve.js'
 import type { ReadTx } from '../store/store.js'
 
@@ -33,7 +35,8 @@ export class ClusterControl {
     const before = this.get()
     // An older client sends a spec back without the fields that it does not know.
     const { cleanup = before.spec.cleanup } = given
-    const spec = { ...given, ...(cleanup && { cleanup }) }
+    const { dataPathMtu = before.spec.dataPathMtu, ...others } = given
+    const spec: ClusterSpec = { ...others, ...(cleanup && { cleanup }), ...(dataPathMtu ? { dataPathMtu } : {}) }
     validateCluster(before.spec, spec)
     // Creating keys takes time, so the transaction begins afterwards.
     const rootCa = await nextRootCa(before, spec, this.deps.clock.nowMs())
@@ -59,6 +62,7 @@ export class ClusterControl {
       }
       tx.actor = actor
       tx.update('cluster', madeFrom(changed, version))
+      if (dataPathMtu) useRelease(tx, pathMtuFeature.since, pathMtuFeature.name)
       checkApiPort(tx, cluster.spec, spec)
       checkCronjobSetting(tx, cluster.spec, spec)
       return must(tx.get('cluster', cluster.id), 'the cluster is there')

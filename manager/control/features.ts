@@ -1,5 +1,6 @@
 import type { Control } from '#model/control.js'
 import { deploymentReportsFeature } from '#model/monitoring/deployment-report.js'
+import { pathMtuFeature } from '#model/networks/path-mtu.js'
 import type { ServiceSpec } from '#model/service.js'
 import { namedSubmodulesSince } from '#model/stacks/stack-source.js'
 import { featuresOf } from '../specs/features.js'
@@ -24,6 +25,10 @@ export function withFeatureChecks(control: Control, store: Store): Control {
     async changeSource(change, ...rest) {
       if (change.submodules?.some(Boolean)) checkManagersHave(store.view(), namedSubmodulesSince, '--submodule')
       return control.changeSource(change, ...rest)
+    },
+    async updateCluster(version, spec, ...rest) {
+      if (spec.dataPathMtu) checkManagersHave(store.view(), pathMtuFeature.since, pathMtuFeature.name)
+      return control.updateCluster(version, spec, ...rest)
     },
     async createService(spec, ...rest) {
       check(spec)

@@ -67,6 +67,12 @@ export class NetworkDispatch {
         if (event.action === 'remove') this.drains.forget(event.object.id)
         else this.drains.onNodesChanged()
       }
+      if (event.table === 'cluster' && event.object.spec.dataPathMtu !== event.old?.spec.dataPathMtu) {
+        for (const feed of this.feeds.values()) {
+          feed.settingsChanged()
+          this.due.add(feed)
+        }
+      }
       if (event.table !== 'task' || !hasNetworks(event)) continue
       const feed = this.feeds.get(event.object.nodeId)
       if (!feed) continue
@@ -115,8 +121,8 @@ export class NetworkDispatch {
         if (feed.isEmpty) continue
         const isBusy = this.isGathering || (isFirst && this.isLarge)
         this.pace.countMessage()
-        const dataPathPort = this.deps.store.view().list('cluster')[0]?.dataPathPort ?? defaults.dataPathPort
-        for (const message of feed.take(isBusy)) yield { ...message, dataPathPort, nodeCount: this.tables.peers.size }
+        const dataPath = dataPathOf(this.deps.store.view())
+        for (const message of feed.take(isBusy)) yield { ...message, ...dataPath, nodeCount: this.tables.peers.size }
       }
     } finally {
       feed.close()
@@ -237,4 +243,11 @@ export class NetworkDispatch {
     for (const nodeId of this.feeds.keys())
       if (!this.deps.sessions.streamOf(nodeId, 'assignments')?.isInLine) this.sendPending(nodeId)
   }
+}
+
+/** The settings that every message carries. */
+function dataPathOf(tx: ReadTx): Pick<NetworksMessage, 'dataPathPort' | 'dataPathMtu'> {
+  const [cluster] = tx.list('cluster')
+  const dataPathMtu = cluster?.spec.dataPathMtu
+  return { dataPathPort: cluster?.dataPathPort ?? defaults.dataPathPort, ...(dataPathMtu ? { dataPathMtu } : {}) }
 }

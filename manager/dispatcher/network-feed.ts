@@ -70,6 +70,7 @@ export class NetworkFeed {
   private pendingMax = pendingMin
   private readonly sequence: AssignmentSequence<NetworkChange>
   private complete = true
+  private hasNewSettings = false
   /** Counts changes as they are queued. What was sent and acknowledged is given by the same count. */
   private queued = 0
   /** A wait needs this much. The usual steps that take no backend away count only after `requireAll`. */
@@ -93,7 +94,7 @@ export class NetworkFeed {
   }
 
   get isEmpty(): boolean {
-    return this.pending.length === 0 && this.unused.size === 0 && !this.complete && !this.isAwaited
+    return this.pending.length + this.unused.size === 0 && !this.complete && !this.hasNewSettings && !this.isAwaited
   }
 
   /** Whether somebody waits for an acknowledgement that the node was not asked for. */
@@ -137,6 +138,11 @@ export class NetworkFeed {
     for (const networkId of overlaysOf(task)) this.removeUser(networkId, task.id)
   }
 
+  /** The settings travel beside the rows, so the node needs a message even without any. */
+  settingsChanged(): void {
+    this.hasNewSettings = true
+  }
+
   tableChanged({ networkId, change, step }: TableChange): void {
     if (networkId === undefined) return this.put(change)
     if (change.endpoint?.taskId === this.nodeId) {
@@ -164,7 +170,7 @@ export class NetworkFeed {
     for (const { action, endpoint } of changes) if (action === 'update' && endpoint) this.showPeer(endpoint.nodeId)
     for (const peerChange of this.pending.splice(0)) changes.push(peerChange)
     const type = this.complete ? 'complete' : 'incremental'
-    this.complete = false
+    this.complete = this.hasNewSettings = false
     // Networks come before their rows and go after them.
     const ordered = [
       ...changes.filter(({ network, action }) => network && action === 'update'),

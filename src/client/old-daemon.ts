@@ -4,6 +4,7 @@ import type { ServiceSpec, SwarmSpec } from '#model/engine-api/swarm.js'
 import type { SystemVersion } from '#model/engine-api/system.js'
 import type { OneOffCreateRequest } from '#model/engine-api/one-off.js'
 import { listNewOptions, oneOffOptionsSince } from '#model/jobs/one-off.js'
+import { pathMtuFeature } from '#model/networks/path-mtu.js'
 import { firstRelease, isAtLeast } from '#model/release.js'
 import type { Feature } from '#model/settings/setting.js'
 import { featuresIn, labelSetsOfJson } from '#model/settings/settings.js'
@@ -33,6 +34,7 @@ export function checkDaemonKnowsSwarm(client: Client, { Skep: settings }: SwarmS
   const features = Object.entries(isUsed).flatMap(([name, used]) => (used ? [{ name, since: '0.2.0' }] : []))
   if (settings?.Cleanup === 'auto') features.unshift({ name: `${cleanupSetting} auto`, since: cleanupSince })
   if (settings?.API) features.unshift({ name: apiPortFeature, since: usersSince })
+  if (settings?.DataPathMTU) features.unshift(pathMtuFeature)
   return checkDaemonKnows(client, features)
 }
 

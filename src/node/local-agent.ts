@@ -252,10 +252,10 @@ export class LocalAgent implements AgentSide, Disposable {
     this.copiedVolumes = this.data.transfers.copiedVolumes
     this.networks = {
       // Keep the order also across sessions.
-      onNetworks: ({ kind, changes, dataPathPort, nodeCount }) =>
+      onNetworks: ({ kind, changes, dataPathPort, dataPathMtu, nodeCount }) =>
         this.applying.run(async () => {
           deps.parts.networkTables.nodeCount = nodeCount
-          await this.cluster.apply(kind, changes, dataPathPort)
+          await this.cluster.apply(kind, changes, dataPathPort, dataPathMtu)
           await this.proxy.update()
           this.cluster.closeFormerPrimaries(kind === 'complete')
           this.withheld.review()

@@ -6,6 +6,7 @@ import { checkApiConfig } from '#model/access/api-port.js'
 import { oldestRelease } from '#model/release.js'
 import { checkHttpConfig } from '#model/http/http-settings.js'
 import { checkZone } from '#model/jobs/job-schedule.js'
+import { pathMtuFeature } from '#model/networks/path-mtu.js'
 import { createCsr } from '#pki/csr.js'
 import { createJoinToken } from '#pki/join-token.js'
 import { issueNodeCertificate, roleUnits } from '#pki/node-certificate.js'
@@ -44,7 +45,8 @@ export interface FoundedCluster {
  * that cannot sign, and for wrong settings for HTTP routes or schedules.
  */
 export async function foundCluster(options: FoundOptions): Promise<FoundedCluster> {
-  const { spec, nowMs, ids } = options
+  const { nowMs, ids } = options
+  const { dataPathMtu, ...spec } = options.spec
   if (spec.swarmCronjob?.zone) checkZone(spec.swarmCronjob.zone)
   checkApiConfig(spec)
   if (spec.http) checkHttpConfig(spec.http)
@@ -68,8 +70,13 @@ export async function foundCluster(options: FoundOptions): Promise<FoundedCluste
     cluster: {
       id: clusterId,
       // The key is stored with the root only.
-      spec: { ...spec, cleanup: spec.cleanup ?? 'auto', ca: { ...spec.ca, signingCaKeyPem: '' } },
-      managerReleaseMin: oldestRelease,
+      spec: {
+        ...spec,
+        cleanup: spec.cleanup ?? 'auto',
+        ca: { ...spec.ca, signingCaKeyPem: '' },
+        ...(dataPathMtu ? { dataPathMtu } : {}),
+      },
+      managerReleaseMin: dataPathMtu ? pathMtuFeature.since : oldestRelease,
       rootCa: {
         ...root,
         digest,

@@ -129,6 +129,29 @@ describe('a swarm with nodes of several releases', () => {
     )
   })
 
+  it("takes the swarm's MTU once all managers know it, and keeps it until it is set to 0", async () => {
+    const { control, store, upgrade, promote } = await swarmOf(
+      ['manager', currentRelease],
+      ['manager', oldestRelease],
+      ['worker', oldestRelease],
+    )
+    const update = async (change: { dataPathMtu?: number }, through = control): Promise<number | undefined> => {
+      const { meta, spec } = await control.getCluster()
+      const { dataPathMtu: _, ...others } = spec
+      const rotate = { workerToken: false, managerToken: false, managerUnlockKey: false }
+      return (await through.updateCluster(meta.version, { ...others, ...change }, rotate)).spec.dataPathMtu
+    }
+    const oldLeader = { ...control, updateCluster: () => assert.fail('the leader was asked') }
+    for (const through of [control, withFeatureChecks(oldLeader, store)])
+      await refused('conflict', 'first upgrade n2', update({ dataPathMtu: 1400 }, through))
+    assert.equal(await update({ dataPathMtu: 0 }), undefined)
+    await upgrade('n2')
+    assert.equal(await update({ dataPathMtu: 1400 }), 1400)
+    assert.equal(await update({}), 1400)
+    await refused('conflict', 'cannot be a manager', promote('n3'))
+    assert.equal(await update({ dataPathMtu: 0 }), undefined)
+  })
+
   it('promotes an older node only while the swarm uses nothing that it lacks', async () => {
     const { control, promote, upgrade } = await swarmOf(
       ['manager', currentRelease],

@@ -13,7 +13,7 @@ export function filterSwarm(_scope: Scope, swarm: Swarm): Swarm {
       ...pick(spec, 'Name', 'Orchestration', 'Raft', 'Dispatcher', 'EncryptionConfig'),
       CAConfig: pick(spec?.CAConfig, 'NodeCertExpiry'),
       Skep: {
-        ...pick(spec?.Skep, 'SwarmCronjob', 'Rebalance', 'StackHistoryLimit', 'Cleanup'),
+        ...pick(spec?.Skep, 'SwarmCronjob', 'Rebalance', 'StackHistoryLimit', 'Cleanup', 'DataPathMTU'),
         HTTP: pick(spec?.Skep?.HTTP, 'HTTPPort', 'HTTPSPort'),
       },
     },

@@ -16,6 +16,10 @@ export const swarmSpecFlags = {
   autolock: flag.bool('Enable manager autolocking (requiring an unlock key to start a stopped manager)'),
   'cert-expiry': flag.duration('Validity period for node certificates (ns|us|ms|s|m|h) (default 2160h)'),
   cleanup: flag.string('Remove unused images of services, and rotate task logs ("auto", "off") (default "auto")'),
+  'data-path-mtu': flag.int(
+    "MTU of the path between the hosts (576 - 9216), for all overlay networks and routes; 0 uses the interfaces' MTU (default 0)",
+    { valueName: 'bytes' },
+  ),
   'dispatcher-heartbeat': flag.duration('Dispatcher heartbeat period (ns|us|ms|s|m|h) (default 5s)'),
   'external-ca': flag.list('Specifications of one or more certificate signing endpoints', { valueName: 'external-ca' }),
   'max-snapshots': flag.int('Number of additional Raft snapshots to retain', { valueName: 'uint' }),
@@ -40,6 +44,7 @@ export function applySwarmFlags(
   }
   if (flags.rebalance !== undefined) spec.Skep = { ...spec.Skep, Rebalance: autoOrOff('rebalance', flags.rebalance) }
   if (flags.cleanup !== undefined) spec.Skep = { ...spec.Skep, Cleanup: autoOrOff('cleanup', flags.cleanup) }
+  if (flags['data-path-mtu'] !== undefined) spec.Skep = { ...spec.Skep, DataPathMTU: flags['data-path-mtu'] }
   if (flags['stack-history-limit'] !== undefined)
     spec.Skep = { ...spec.Skep, StackHistoryLimit: flags['stack-history-limit'] }
   if (flags.autolock !== undefined && given.has('autolock'))

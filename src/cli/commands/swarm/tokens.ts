@@ -4,6 +4,7 @@ import { flag } from '#base/flags.js'
 import { prompt, tokenFrom } from '../../prompt.js'
 import { checkRights } from '../../rights.js'
 import { warnOfCronjobZone } from './cronjob-flags.js'
+import { mtuWarnings } from './mtu-warnings.js'
 import { applySwarmFlags, swarmSpecFlags } from './spec-flags.js'
 
 export const joinToken = verb({
@@ -63,6 +64,8 @@ export const update = verb({
     warnOfCronjobZone(context, flags['cronjob-zone'])
     await api.swarm.update(current.Version?.Index ?? 0, spec)
     stdout.write('Swarm updated.\n')
+    const mtu = flags['data-path-mtu']
+    if (mtu !== undefined) context.stderr.write(mtuWarnings(await api.nodes.list(), mtu))
     const [oldPort, port] = [current.Spec?.Skep?.API?.Port, flags['api-port']]
     if (oldPort && port && port !== oldPort)
       context.stderr.write(

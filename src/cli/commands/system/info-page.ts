@@ -123,6 +123,7 @@ function clusterLines(swarm: SwarmInfo, cluster: ClusterInfo): string[] {
     CAConfig: ca,
     EncryptionConfig: encryption,
   } = cluster.Spec ?? {}
+  const mtu = cluster.Spec?.Skep?.DataPathMTU
   const snapshots = raft?.KeepOldSnapshots
   return [
     `  ClusterID: ${cluster.ID ?? ''}`,
@@ -131,6 +132,7 @@ function clusterLines(swarm: SwarmInfo, cluster: ClusterInfo): string[] {
     `  Default Address Pool: ${(cluster.DefaultAddrPool ?? []).map((pool) => `${pool}  `).join('')}`,
     `  SubnetSize: ${cluster.SubnetSize ?? 0}`,
     `  Data Path Port: ${cluster.DataPathPort ?? 0}`,
+    ...(mtu ? [`  Data Path MTU: ${mtu}`] : []),
     '  Orchestration:',
     `   Task History Retention Limit: ${orchestration?.TaskHistoryRetentionLimit ?? 0}`,
     '  Raft:',

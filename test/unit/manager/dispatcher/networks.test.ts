@@ -97,6 +97,20 @@ describe('the network tables of a node', () => {
     assert.deepEqual(await reader.takeAll(), [], 'the node has no task on that network')
   })
 
+  it("carry the swarm's MTU as soon as it changes", async () => {
+    const { reader } = await follow('n1')
+    await reader.takeAll()
+    await fixture.store.update((tx) => {
+      const [cluster] = tx.list('cluster')
+      assert(cluster)
+      tx.update('cluster', { ...cluster, spec: { ...cluster.spec, dataPathMtu: 1400 } })
+    })
+    assert.deepEqual(
+      (await reader.takeAll()).map(({ changes, dataPathMtu }) => [changes, dataPathMtu]),
+      [[[], 1400]],
+    )
+  })
+
   it('take a task out of service when it is to end, but keep its address until it has ended', async () => {
     await fixture.assign('t1', 'n1', on('back', '10.0.1.3'))
     await fixture.assign('t2', 'n2', on('back', '10.0.1.4'))
