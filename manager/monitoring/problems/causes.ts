@@ -69,6 +69,9 @@ export function linkCauses(tx: ReadTx, faults: readonly JudgedFault[], nowMs: nu
     const isCause = fault === cause || fault.id === cause?.causeId
     if (cause && !isCause && problemKindOf(fault.code).section !== 'host') link(fault, cause)
   }
+  // The host with the smaller MTU drops the others' large probes.
+  const differing = faults.find(({ code }) => code === 'mtus-differ')
+  for (const fault of faults) if (differing && fault.code === 'path-narrow') fault.causeId ||= differing.id
   const ofServices = faults.filter(
     ({ subject, code }) =>
       subject.kind === 'service' && code !== 'setting-invalid' && problemKindOf(code).section !== 'host',

@@ -9,6 +9,7 @@ import type { Steps } from '../../store/steps.js'
 import type { ReadTx } from '../../store/store.js'
 import { findMissingNode, linkCauses, type JudgedFault } from './causes.js'
 import { channelFaults } from './channel-faults.js'
+import { dataPathFactsOf } from './data-path-fault.js'
 import { keyFaults } from './key-faults.js'
 import { crowdingFaults } from './crowding-faults.js'
 import { explainSilence, halfBrokenFaults } from './half-broken.js'
@@ -62,7 +63,7 @@ export interface Evidence {
 /** Everything that is wrong in the swarm at this moment. Nothing else decides that. */
 export function* judgeSwarm({ tx, nowMs, answers, requests, services }: Evidence): Steps<JudgedFault[]> {
   const nodes = tx.list('node')
-  const found = [faultsBetweenHosts(nodes, answers, tx.list('cluster')[0]?.dataPathPort)]
+  const found = [faultsBetweenHosts(nodes, answers, dataPathFactsOf(tx))]
   yield
   found.push(reportedFaults(tx, answers), halfBrokenFaults(nodes, answers, nowMs))
   for (const service of services) {

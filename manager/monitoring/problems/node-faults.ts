@@ -5,9 +5,10 @@ import { nodeName, restartEffect, statusCauseOf, type Node } from '#model/node.j
 import { nodeSubject, swarmSubject, type Fault } from '#model/monitoring/problem.js'
 import { isRebooting, rebootLabel, rebootMarkOf } from '#model/hosts/reboot.js'
 import { isDeadHost } from '#model/hosts/outages.js'
-import { parseDataPathMessage } from '#model/monitoring/stored-text.js'
 import { answerWaitMaxMs } from '#model/questions/question.js'
 import { explainOutdated, isOutdated, outdatedRemedy } from '#model/release.js'
+import { defaultDataPath, describeDataPathFault, type DataPathFacts } from './data-path-fault.js'
+import { mtuFaults } from './mtu-faults.js'
 import { noAnswer, type NodeAnswer, type NodeAnswers } from './node-answers.js'
 
 /** Logs of services are sorted by time, and certificates have a first minute. */
@@ -17,23 +18,20 @@ const clockDifferenceMaxMs = 1_000
 export function faultsBetweenHosts(
   nodes: readonly Node[],
   answers: NodeAnswers,
-  dataPathPort: number = defaults.dataPathPort,
+  dataPath: DataPathFacts = defaultDataPath,
 ): Fault[] {
   const ofManagers = new Set(nodes.flatMap(({ managerStatus }) => managerStatus?.address.split(':').at(-1) ?? []))
-  const ports = {
-    managers: [...ofManagers].sort().join(' and ') || `${defaults.remoteApiPort}`,
-    dataPath: dataPathPort,
-  }
+  const managerPorts = [...ofManagers].sort().join(' and ') || `${defaults.remoteApiPort}`
   const answered = nodes.flatMap((node) => {
     const answer = answers.get(node.id)
     return typeof answer === 'object' ? [{ node, ...answer }] : []
   })
   return [
-    ...nodes.flatMap((node) => nodeFaults(node, nodes, answers.get(node.id), ports)),
+    ...nodes.flatMap((node) => nodeFaults(node, nodes, answers.get(node.id), { managerPorts, dataPath })),
     ...nodes.flatMap((node) => rebootFaults(node, nodes)),
     ...quorumFaults(nodes),
     ...clockFaults(answered),
-    ...mtuFaults(answered),
+    ...mtuFaults(answered, dataPath.mtu),
   ]
 }
 
@@ -41,7 +39,7 @@ function nodeFaults(
   node: Node,
   nodes: readonly Node[],
   answer: NodeAnswer | string | undefined,
-  ports: { managers: string; dataPath: number },
+  { managerPorts, dataPath }: { managerPorts: string; dataPath: DataPathFacts },
 ): Fault[] {
   const { id, status, managerStatus } = node
   const name = nodeName(node)
@@ -63,7 +61,7 @@ function nodeFaults(
     return [fault('node-down', 'problem', `${name} is down.`, { remedy })]
   }
   if (isDeadHost(node)) {
-    const remedy = `Start skepd there, and check that it can reach the managers on port ${ports.managers}/tcp. If it hangs, as with a frozen disk, turn the host off and fail over.`
+    const remedy = `Start skepd there, and check that it can reach the managers on port ${managerPorts}/tcp. If it hangs, as with a frozen disk, turn the host off and fail over.`
     return [fault('node-down', 'problem', `${name} (${status.address}) is down.`, { remedy })]
   }
   if (status.state === 'disconnected') {
@@ -76,12 +74,8 @@ function nodeFaults(
   if (status.state === 'unknown')
     found.push(fault('node-away', 'warning', `${name} has not reported to the leader yet.`, { isPassing: true }))
   else if (status.message !== '') {
-    const probePort = node.description?.dataPathProbePort ?? defaults.probePort
-    const remedy = `Open ${ports.dataPath}/udp and ${probePort}/udp between the hosts. If the address is wrong, run "skep swarm join --data-path-addr ADDRESS MANAGER" on ${name}.`
-    const cause = status.dataPathFault ?? parseDataPathMessage(status.message)
-    found.push(
-      fault('node-impaired', 'problem', `Overlay networks do not work on ${name}. ${asSentence(cause)}`, { remedy }),
-    )
+    const { level, message, remedy } = describeDataPathFault(node, answer, dataPath)
+    found.push(fault('node-impaired', level, message, { remedy }))
   }
   if (managerStatus?.reachability === 'unreachable') {
     const message = `The other managers cannot reach ${name} at ${managerStatus.address}.`
@@ -156,14 +150,4 @@ function clockFaults(answered: readonly Answered[]): Fault[] {
   if (differenceMs - first.errorMs - last.errorMs <= clockDifferenceMaxMs) return []
   const message = `The clock of ${nodeName(last.node)} is ${(differenceMs / 1000).toFixed(1)} s ahead of ${nodeName(first.node)}. Logs are out of order, and certificates may be rejected.`
   return [{ code: 'clocks-differ', subject: swarmSubject, level: 'problem', message }]
-}
-
-/** Overlay networks fit their packets to the sender's device. */
-function mtuFaults(answered: readonly Answered[]): Fault[] {
-  const reports = answered.map(({ report }) => report).filter(({ DataPathMtu }) => DataPathMtu > 0)
-  const [smallest] = reports.toSorted((a, b) => a.DataPathMtu - b.DataPathMtu)
-  const larger = reports.find(({ DataPathMtu }) => DataPathMtu > (smallest?.DataPathMtu ?? 0))
-  if (!smallest || !larger) return []
-  const message = `The MTU is ${larger.DataPathMtu} on ${larger.Hostname}, but ${smallest.DataPathMtu} on ${smallest.Hostname}. Large packets on overlay networks may be dropped.`
-  return [{ code: 'mtus-differ', subject: swarmSubject, level: 'problem', message }]
 }

@@ -47,6 +47,7 @@ import { stalledLogFindings } from './log-findings.js'
 import { lossFindings } from './loss-findings.js'
 import { memoryFindings } from './memory-findings.js'
 import { supersededFindings } from './move-findings.js'
+import { narrowPathFindings, withoutPassedMtu } from './mtu-findings.js'
 import { nameFindings } from './name-findings.js'
 import { usualPorts } from '../http/visit.js'
 import { networkFindings } from './network-findings.js'
@@ -197,6 +198,7 @@ export class Doctor {
       ...listMeshPorts(parts.networkTables),
       ...listProxyPorts(this.deps.proxy.openPorts),
     ])
+    const ofPaths = narrowPathFindings(report.Hostname, parts.networkTables, await parts.networkTables.probeSizes())
     const findings = [
       ...report.Findings.map((one) => raiseIfInUse(one, inUse)),
       ...runtimeFindings(context.runtimes, parts.engine.all()),
@@ -210,6 +212,7 @@ export class Doctor {
         parts.networkTables,
         await parts.networks.encryption.listNodesWithoutHandshake().catch(() => []),
       ),
+      ...ofPaths,
       ...(await dockerFindings(swarm.portsBesideDocker, hostPorts())),
       ...startFindings('plugin', parts.managedPlugins.startFailures()),
       ...containerFindings(parts.engine.all(), clock.monotonicMs()),
@@ -280,7 +283,8 @@ export class Doctor {
       ...report,
       NodeID: membership?.identity.nodeId ?? '',
       DataPathMtu: membership ? kernel.underlayMtu(membership.state.dataPathAddress) : 0,
-      Findings: findings,
+      ...(parts.networkTables.hasWorkingTunnels && { HasWorkingTunnels: true }),
+      Findings: ofPaths.length > 0 ? withoutPassedMtu(findings) : findings,
     }
   }
 }

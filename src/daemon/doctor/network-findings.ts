@@ -4,6 +4,7 @@ import type { ClusterTables, Path } from '#agent/network/tables/cluster-tables.j
 import { describeHolding, describeRelease, type PortHolder } from '#model/hosts/port-holder.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import { isEncrypted } from '#model/networks/encrypted-option.js'
+import { encryptionAdvice } from '#model/networks/inbound-advice.js'
 import { httpNetworkName } from '#model/http/http-network.js'
 import { problemCodes, type ProblemCode } from '#model/monitoring/problem-codes.js'
 import { mention } from '#model/access/mention.js'
@@ -73,14 +74,14 @@ function damageFindings(tables: ClusterTables): Finding[] {
     .map(({ key, text }) => ({ ...findingWithCode('network-damaged', asSentence(text)), Key: key }))
 }
 
-function pathFindings({ peers }: ClusterTables, { kind, nodeId, port }: Path): Finding[] {
+function pathFindings(tables: ClusterTables, { kind, nodeId, port }: Path): Finding[] {
   if (kind === 'wireguard') return []
-  const name = peers.get(nodeId)?.hostname ?? nodeId
+  const name = tables.peers.get(nodeId)?.hostname ?? nodeId
   const [message, Remedy] =
     kind === 'vxlan'
       ? [
           `A task on ${name} does not answer over VXLAN, so published ports cannot reach it.`,
-          `Open port ${port}/udp between the hosts.`,
+          `Open port ${port}/udp between the hosts. ${encryptionAdvice(name, tables.reachOnPath('wireguard', nodeId) === 'reached')}`,
         ]
       : [
           `The proxy of ${name} no longer answers on port ${port}/tcp.`,

@@ -1,6 +1,7 @@
 import { groupBy } from '#base/group.js'
 import { listSome } from '#base/list-some.js'
 import type { JudgedFault } from '#manager/monitoring/problems/causes.js'
+import { pathMtuOf } from '#manager/monitoring/problems/mtu-faults.js'
 import type { NodeAnswers } from '#manager/monitoring/problems/node-answers.js'
 import { listUnjudged } from '#manager/monitoring/problems/rows.js'
 import type { ReadTx } from '#manager/store/store.js'
@@ -12,6 +13,7 @@ import { findingOf } from '#model/monitoring/problem-json.js'
 import { isAsleep } from '#model/services/sleep.js'
 import { ok } from './finding.js'
 import { maintenanceFindings } from './maintenance-findings.js'
+import { isMtuProblem, withoutPassedMtu } from './mtu-findings.js'
 
 const routeChecks = new Set(['proxy', 'route', 'certificate', 'name'])
 /** These faults keep clients from services whose tasks run. */
@@ -22,6 +24,7 @@ const trafficCodes = new Set<string>([
   'route-failing',
   'network-damaged',
   'tunnel-down',
+  'path-narrow',
 ] satisfies ProblemCode[])
 
 type ShownFault = JudgedFault | (Problem & { finding?: never })
@@ -59,9 +62,11 @@ export function swarmReport(
   const between = [...(sections.get('between') ?? []), ...unreported].map(show)
   const services = [...(sections.get('services') ?? []).map(show), ...ofNames]
   const isTrafficBroken = faults.some(({ code }) => trafficCodes.has(code))
+  const isMtuWrong = [...between, ...Hosts.flatMap(({ Findings }) => Findings)].some(isMtuProblem)
+  const truthful = (findings: Finding[]): Finding[] => (isMtuWrong ? withoutPassedMtu(findings) : findings)
   return {
-    Hosts,
-    Between: [...passedBetween(tx, Hosts, between), ...between],
+    Hosts: Hosts.map((host) => ({ ...host, Findings: truthful(host.Findings) })),
+    Between: truthful([...passedBetween(tx, Hosts, between), ...between]),
     Services: [
       ...(isTrafficBroken ? [] : passedOfServices(tx, services, faults)),
       ...maintenanceFindings(tx),
@@ -76,8 +81,9 @@ function passedBetween(tx: ReadTx, hosts: readonly HostReport[], found: readonly
     .list('node')
     .flatMap((node) => (subjects.has(node.id) ? [] : ok('nodes', `${nodeName(node)} answers`)))
   if (hosts.length > 1 && !codes.has('clocks-differ')) passed.push(ok('clocks', 'show the same time'))
-  const mtus = hosts.map(({ DataPathMtu }) => DataPathMtu).filter((mtu) => mtu > 0)
-  if (mtus.length > 1 && !codes.has('mtus-differ')) passed.push(ok('mtu', `${mtus[0]} on all hosts`))
+  const setting = tx.list('cluster')[0]?.spec.dataPathMtu
+  const mtus = hosts.map((host) => pathMtuOf(tx.get('node', host.NodeID), host, setting)).filter((mtu) => mtu > 0)
+  if (mtus.length > 1) passed.push(ok('mtu', `${mtus[0]} on all hosts`))
   return passed
 }
 

@@ -17,8 +17,10 @@ export interface HostReport {
   Hostname: string
   /** Empty outside of a swarm. */
   NodeID: string
-  /** The largest packet on the way to other nodes. 0 outside of a swarm. */
+  /** The MTU of the interface to other nodes. 0 outside of a swarm. */
   DataPathMtu: number
+  /** Set if its WireGuard tunnels were seen to reach other nodes. */
+  HasWorkingTunnels?: boolean
   Findings: Finding[]
 }
 

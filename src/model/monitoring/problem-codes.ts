@@ -99,8 +99,8 @@ export const problemCodes = {
   'mtus-differ': {
     section: 'between',
     check: 'mtu',
-    meaning: 'The interfaces between the hosts have different MTUs.',
-    remedy: 'Give the interfaces between the hosts the same MTU, then restart skepd.',
+    meaning: 'The nodes use different MTUs between the hosts.',
+    remedy: 'Run "skep swarm update --data-path-mtu N" with the smallest.',
   },
   'service-down': {
     section: 'services',
@@ -477,6 +477,12 @@ export const problemCodes = {
     check: 'ports',
     meaning: 'A node reaches another one, but not its tasks over VXLAN, or no longer its HTTPS port.',
     remedy: 'Open the port in the firewalls between the hosts.',
+  },
+  'path-narrow': {
+    section: 'host',
+    check: 'mtu',
+    meaning: 'Small packets pass between two nodes, but large ones are lost.',
+    remedy: 'Run "skep swarm update --data-path-mtu N" with the size that passes.',
   },
   'tunnel-down': {
     section: 'host',

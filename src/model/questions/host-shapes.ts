@@ -40,6 +40,7 @@ const reportFields = shape<Partial<HostReport>>({
   Hostname: text,
   NodeID: text,
   DataPathMtu: whole,
+  HasWorkingTunnels: flag,
   Findings: listOf(
     // Only the findings of a manager about services have a failure.
     complete<Omit<Finding, 'Failure'>>({

@@ -28,6 +28,7 @@ const publicCodes: readonly string[] = [
   'host-certificate-late',
   'firewall-drops',
   'port-blocked',
+  'path-narrow',
   'tunnel-down',
   'routes-unencrypted',
 ] satisfies ProblemCode[]

@@ -50,6 +50,16 @@ describe("the doctor's findings for the way from the proxy to tasks", () => {
     )
   })
 
+  it('advise encryption where VXLAN is blocked, and say if the tunnel works', () => {
+    const tables = tablesOf(true, ['a', 'b'])
+    tables.probePaths = () => [{ kind: 'vxlan', nodeId: 'b', port: 4789, isOpen: async () => false }]
+    const remedy = (): string => networkFindings(tables, [])[0]?.Remedy ?? ''
+    assert.match(remedy(), /^Open port 4789\/udp between the hosts\. For a host that .*"--opt encrypted"/)
+    tables.reachOnPath = (kind, nodeId) => (kind === 'wireguard' && nodeId === 'b' ? 'reached' : 'unknown')
+    assert.match(remedy(), /Encrypted networks and routes do reach host-b\./)
+    assert.equal(tables.hasWorkingTunnels, true)
+  })
+
   it('name nodes without a handshake, unless they do not answer at all', () => {
     const tables = tablesOf(true, ['a', 'b', 'c'])
     tables.setLostNodes(new Set(['c']))

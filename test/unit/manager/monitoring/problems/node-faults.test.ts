@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import { defaultDataPath } from '#manager/monitoring/problems/data-path-fault.js'
 import { explainSilence, type NodeAnswer } from '#manager/monitoring/problems/node-answers.js'
 import { faultsBetweenHosts } from '#manager/monitoring/problems/node-faults.js'
 import type { HostReport } from '#model/monitoring/doctor-report.js'
@@ -40,6 +41,30 @@ describe('the comparison of hosts', () => {
   it('names hosts that send larger packets than others take', () => {
     const all = found([node('a'), node('b')], answer('a', 0, 9000), answer('b', 0))
     assert.ok(all.some((one) => one.startsWith('problem mtu: The MTU is 9000 on a, but 1500 on b.')))
+  })
+
+  it("gives the command for different MTUs, and names the nodes that the swarm's setting waits for", () => {
+    const remedies = (release: string, mtu?: number): unknown[] => {
+      const nodes = [{ ...node('a'), description: { engineVersion: release } } as Node, node('b')]
+      const answers = new Map([answer('a', 0, 9000), answer('b', 0)])
+      return faultsBetweenHosts(nodes, answers, { ...defaultDataPath, mtu }).map(({ remedy }) => remedy)
+    }
+    assert.deepEqual(remedies('0.5.0'), ['Run "skep swarm update --data-path-mtu 1500" on a manager.'])
+    assert.deepEqual(remedies('0.5.0', 1500), [])
+    assert.deepEqual(remedies('0.4.0', 1500), ['Run "skep swarm upgrade".'])
+  })
+
+  it('advises encryption for a node that only tunnels reach, and only warns if its tasks need nothing else', () => {
+    const judge = (HasWorkingTunnels: boolean, needsPlainPath: boolean): string => {
+      const [, { report, ...times }] = answer('home', 0)
+      const answers = new Map([['home', { ...times, report: { ...report, HasWorkingTunnels } }]])
+      const dataPath = { ...defaultDataPath, needsPlainPath: () => needsPlainPath }
+      const [fault] = faultsBetweenHosts([node('home', { message: 'it is not reachable' })], answers, dataPath)
+      return `${fault?.level}: ${fault?.message} ${fault?.remedy}`
+    }
+    assert.match(judge(true, true), /^problem: Unencrypted .* routes do reach home\. .*"--opt encrypted"/)
+    assert.match(judge(true, false), /^warning: Unencrypted /)
+    assert.match(judge(false, false), /^problem: Overlay networks do not work(?!.*do reach)/)
   })
 
   it("names no address for a node from a swarm's backup", () => {
