@@ -30,8 +30,9 @@ describe('a path between hosts that loses large packets', function () {
   })
   after(() => lab?.close())
 
+  /** Its first interface leads to the default bridge. */
   const taskMtu = async (): Promise<number> =>
-    Number(await manager.skep('service', 'exec', 'web', 'cat', '/sys/class/net/eth0/mtu'))
+    Number(await manager.skep('service', 'exec', 'web', 'cat', '/sys/class/net/eth1/mtu'))
   const dropOnWorker = (rule: string): Promise<unknown> =>
     worker.runOk('nft', [`table inet path { chain in { type filter hook input priority 0; ${rule} drop; }; }`])
   const doctorSays = (wanted: RegExp): Promise<string> =>
