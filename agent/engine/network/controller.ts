@@ -17,7 +17,7 @@ import { noOverlayNames, type OverlayNames } from './dns/overlay-names.js'
 import { DnsStandby, type DnsStandbyOptions } from './dns/standby.js'
 import { EndpointTable } from './endpoint-table.js'
 import { memberOf, publicEndpoint } from './endpoint-view.js'
-import type { Endpoint, Sandbox } from './endpoint.js'
+import type { Endpoint, Sandbox, SandboxPort } from './endpoint.js'
 import { HostFirewall, type FirewallState } from './firewall/host-firewall.js'
 import type { OpenPort } from './firewall/port-gaps.js'
 import { HostKernel } from './host-kernel.js'
@@ -404,6 +404,11 @@ export class NetworkController implements Disposable {
   /** The currently published ports. */
   published(containerId: string): PublishedPort[] {
     return this.ports.published(containerId)
+  }
+
+  /** The published ports with the restrictions that their rules have. */
+  publishedWithRestrictions(containerId: string): readonly SandboxPort[] {
+    return this.endpoints.sandbox(containerId)?.published ?? []
   }
 
   /** Leaves the containers' queries to the standby, without losing one. Dispose the controller next. */

@@ -143,16 +143,17 @@ export class IngressPorts {
     return ours
   }
 
-  /** The ports that this node has, for `doctor --ports`. */
+  /** The reserved ports, also those at addresses that this host lacks. */
   get open(): OpenPort[] {
     return [...this.taken.values()].flatMap(({ port, families, proxy }) =>
       [...families].map((family) => ({
-        Address: anyAddress[family],
+        Address: addressIn(family, port.access),
         Port: port.port,
         Protocol: port.protocol,
         Kind: 'ingress' as const,
         Name: port.serviceName,
         ServiceID: port.serviceId,
+        ...(port.access?.allowedSubnets.length && { Allow: port.access.allowedSubnets }),
         ...(!proxy && !port.backends.some(({ address }) => familyOf(address) === family) && { HasNoTask: true }),
       })),
     )

@@ -4,9 +4,12 @@ import { listOuterAddresses } from '#agent/http/name-server/challenge-server.js'
 import type { Container } from '#engine/containers/container.js'
 import { processesOf } from '#engine/containers/view/top.js'
 import { listListeningSockets } from '#engine/kernel/listening-sockets.js'
+import { hostAddressesOf } from '#engine/network/host-addresses.js'
+import { isWildcard } from '#engine/network/ports/port-allocator.js'
 import { apiPortIn } from '#manager/users/rules/api-addresses.js'
 import { defaults } from '#model/defaults.js'
 import type { HostOpenPorts, OpenPort } from '#model/monitoring/open-ports.js'
+import { isLoopback } from '#model/networks/port-access.js'
 import { splitAddress } from '#node/addresses.js'
 import type { LocalAgent } from '#node/local-agent.js'
 import type { SwarmNode } from '#node/swarm-node.js'
@@ -29,12 +32,13 @@ export async function listHostPorts(deps: HostPortsDeps): Promise<HostOpenPorts>
   const published = [
     ...networkTables.openPorts(),
     ...running.flatMap((container) =>
-      networks.published(container.id).map(
-        ({ hostIp, hostPort, protocol }): OpenPort => ({
+      networks.publishedWithRestrictions(container.id).map(
+        ({ hostIp, hostPort, protocol, restriction }): OpenPort => ({
           Address: hostIp,
           Port: hostPort,
           Protocol: protocol,
           ...useOf('published', container),
+          ...(restriction?.allowedSubnets.length && { Allow: restriction.allowedSubnets }),
         }),
       ),
     ),
@@ -46,7 +50,14 @@ export async function listHostPorts(deps: HostPortsDeps): Promise<HostOpenPorts>
         processesOf(engine.context, container).map((pid) => [pid, useOf('host-network', container)] as const),
       ),
   )
-  const ports = [...published, ...(await describeSockets(sockets, { own: ownPortsOf(deps), published, containers }))]
+  // Every node reserves a service's port, but only those with its address have it open.
+  const addresses = hostAddressesOf(networks.kernel)
+  const isHere = ({ Address }: OpenPort): boolean =>
+    !addresses || isWildcard(Address) || isLoopback(Address) || addresses.includes(Address)
+  const ports = [
+    ...published.filter(isHere),
+    ...(await describeSockets(sockets, { own: ownPortsOf(deps), published, containers })),
+  ]
   const unknown = explainGaps(deps)
   return {
     Hostname: hostname(),
