@@ -86,6 +86,7 @@ describe('the maintenance page on two managers', function () {
       await leader.skep('events', '--since', '1h', '--until', '0s', '--filter', 'event=maintenance'),
       /maintenance shop .*state=on/,
     )
+    assert.match((await leader.trySkep('network', 'trace', url)).stdout, /ok +maintenance .*ok +answer +.*503/s)
     assert.match(await follower.skep('audit'), /stack maintenance on +shop/)
   })
 
