@@ -26,6 +26,7 @@ import { OutboundIpv6 } from './outbound-ipv6.js'
 import { Repairs, type Part } from './repairs.js'
 import { Networks, publicNetwork } from './networks.js'
 import type { DataPath } from './drivers/overlay/data-path.js'
+import { VxlanFilter } from './drivers/overlay/vxlan-filter.js'
 import { NetworkPlugins } from './drivers/plugin/network-plugins.js'
 import type { HeldPort } from './ports/port-allocator.js'
 import { gatewayNetworkName } from './predefined.js'
@@ -96,6 +97,7 @@ export class NetworkController implements Disposable {
   private readonly ports: ContainerPorts
   private readonly linked: LinkedContainers
   private readonly outbound: OutboundIpv6
+  private readonly vxlanFilter: VxlanFilter
   /** The data path's port on the host. It stays open without a daemon, as the networks do. */
   private exposed: { port: number; held: HeldPort | undefined } | undefined
 
@@ -112,8 +114,16 @@ export class NetworkController implements Disposable {
     const host = { ...deps, kernel: this.kernel, table: this.firewall.table, endpoints: this.endpoints }
     this.plugins = deps.plugins && new NetworkPlugins({ ...deps, kernel: this.kernel, plugins: deps.plugins })
     const { plugins: _, ...others } = host
+    this.vxlanFilter = new VxlanFilter({
+      kernel: this.kernel,
+      guard: this.firewall.guard,
+      options,
+      dataPath: () => this.dataPath,
+      networks: () => this.networks.all(),
+    })
     this.networks = new Networks({
       ...others,
+      onClusterNetworks: () => this.vxlanFilter.update(),
       ...(this.plugins && { plugins: this.plugins }),
       encryption: this.encryption,
       forwarding: this.firewall.forwarding,
@@ -254,6 +264,7 @@ export class NetworkController implements Disposable {
     this.networks.overlayDriver.setDataPath(dataPath)
     if (dataPath) await this.deps.store.put(dataPathKey, dataPath)
     else await this.deps.store.delete(dataPathKey)
+    this.vxlanFilter.update()
     void this.plugins?.setNodeAddress(dataPath?.address, this.networks.pluginDrivers())
   }
 
@@ -442,6 +453,7 @@ export class NetworkController implements Disposable {
     await this.firewall.others.remove()
     await this.networks.tearDown()
     this.firewall.table.remove()
+    this.vxlanFilter.remove()
   }
 
   private get networkParts(): Part[] {
@@ -458,6 +470,7 @@ export class NetworkController implements Disposable {
     await this.networks.start(forwards, this.linked.openings(this.networks.all()))
     for (const { id } of this.networks.all()) await this.connections.applyLinks(id)
     await this.firewall.start(() => this.networks.forwardedFamilies())
+    this.vxlanFilter.update()
     for (const endpoint of this.endpoints.all()) {
       try {
         this.addresses.adopt(endpoint)

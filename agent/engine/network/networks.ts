@@ -62,6 +62,8 @@ export interface NetworksDeps {
   overlayDir: string
   encryption: Encryption
   forwarding: Forwarding
+  /** Called when a network of the cluster was added, changed or removed. */
+  onClusterNetworks: () => void
   plugins?: NetworkPlugins
 }
 
@@ -292,7 +294,9 @@ export class Networks {
     if (present) this.deps.addresses.removeNetwork(network.id)
     this.deps.addresses.addNetwork(network)
     for (const endpoint of this.deps.endpoints.ofNetwork(network.id)) this.deps.addresses.adopt(endpoint)
-    await this.table.put(network)
+    const saved = this.table.put(network)
+    this.deps.onClusterNetworks()
+    await saved
   }
 
   /** The network that connects containers of overlay networks to the outside. Created when it is first needed. */
@@ -379,6 +383,7 @@ export class Networks {
     this.deps.addresses.removeNetwork(id)
     if (pools) await this.deps.plugins?.ipam.releasePools(ipam.driver, { config: ipam.config, pools })
     await this.table.delete(id)
+    if (network.scope === 'swarm') this.deps.onClusterNetworks()
   }
 
   /** The request with all its settings, which its driver has accepted. */

@@ -40,6 +40,7 @@ class Fixture {
       options: {},
       overlayDir: '/nowhere',
       encryption: {},
+      onClusterNetworks: () => undefined,
     } as unknown as NetworksDeps
     this.networks = new Networks(given)
     this.networks.overlayDriver.removeNetwork = async ({ id }) => {
