@@ -21,7 +21,7 @@ import { leaderLoops } from './leader-loops.js'
 import { Leader, type LoopReport } from './leadership/leader.js'
 import { LeaderTracker } from './leadership/leader-tracker.js'
 import { followTerms } from './leadership/terms.js'
-import { grpcNetwork, type ManagerNetwork } from './membership/manager-network.js'
+import { grpcNetwork, type Listener, type ManagerNetwork } from './membership/manager-network.js'
 import { openRaft, type OpenRaftOptions } from './membership/open-raft.js'
 import { RaftGroup } from './membership/raft-membership.js'
 import type { AlertSender } from './monitoring/alerts/notification.js'
@@ -43,6 +43,8 @@ import { followUnlockKey } from './trust/keys/disk-seal.js'
 export interface ManagerOptions extends Omit<OpenRaftOptions, 'store' | 'released' | 'connections'> {
   /** `0.0.0.0:2377` */
   listenAddress: string
+  /** See `GrpcServerOptions`. */
+  mayLackAddress?: boolean | undefined
   /** Aborted when the manager is no longer wanted. */
   signal?: AbortSignal
   ids: IdSource
@@ -85,8 +87,7 @@ export class Manager implements AsyncDisposable {
     services: Pick<Manager, 'control' | 'ca' | 'usage'>,
     /** Opens streams to nodes. */
     readonly tunnels: TunnelClient,
-    /** The port of the services. */
-    readonly port: number,
+    private readonly listener: Listener,
     private readonly leadership: LeaderTracker,
     private readonly leader: Leader,
     readonly buildLogs: BuildLogs,
@@ -142,9 +143,12 @@ export class Manager implements AsyncDisposable {
       ask(asking, nodeId, questions.tunnel, identity.current().nodeId, signal)
     const tunnels = new TunnelClient({ askToDial, clock })
     const onTunnel = (nodeId: string, socket: TLSSocket): void => tunnels.accept(nodeId, socket)
-    const { listenAddress: address, onPeer } = options
+    const { listenAddress: address, mayLackAddress, onPeer } = options
     const server = scope.use(
-      await network.listen({ address, identity, isRevoked, onTunnel, onPeer, clock, log }, services.methods),
+      await network.listen(
+        { address, mayLackAddress, identity, isRevoked, onTunnel, onPeer, clock, log },
+        services.methods,
+      ),
     )
 
     // It ends before the server, which would wait for its connections.
@@ -203,7 +207,17 @@ export class Manager implements AsyncDisposable {
         ...deps,
         log: log.child({ part: 'keys' }),
       })
-    return new Manager(scope, store, node, services, tunnels, server.port, leadership, leader, buildLogs)
+    return new Manager(scope, store, node, services, tunnels, server, leadership, leader, buildLogs)
+  }
+
+  /** The port of the services. */
+  get port(): number {
+    return this.listener.port
+  }
+
+  /** Their port on 127.0.0.1, with `mayLackAddress`. */
+  get loopbackPort(): number | undefined {
+    return this.listener.loopbackPort
   }
 
   /** Whether this manager leads and is ready to serve as the leader. */

@@ -96,10 +96,17 @@ export class ClusterNetworking implements Disposable {
   }
 
   /** Sets this node's addresses on the data path, as in `DataPath`. Called again when they change. */
-  async begin(nodeId: string, address: string, publicAddress?: string): Promise<void> {
+  async begin(nodeId: string, address: string, publicAddress?: string, mayLackAddress = false): Promise<void> {
     const { controller } = this.deps
     const { port = 0, mtu } = controller.dataPath ?? {}
-    await controller.setDataPath({ nodeId, address, port, mtu, ...(publicAddress !== undefined && { publicAddress }) })
+    await controller.setDataPath({
+      nodeId,
+      address,
+      port,
+      mtu,
+      ...(publicAddress !== undefined && { publicAddress }),
+      ...(mayLackAddress && { mayLackAddress }),
+    })
     await this.work.run(() => this.repairs.check(this.meshPart))
   }
 

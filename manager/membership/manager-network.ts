@@ -14,6 +14,7 @@ export interface Connections extends Disposable {
 /** The port at which other nodes reach a manager. */
 export interface Listener extends AsyncDisposable {
   readonly port: number
+  readonly loopbackPort?: number | undefined
 }
 
 /** How a manager reaches other nodes, and how they reach it. */

@@ -3,6 +3,15 @@ import { defaults } from '#model/defaults.js'
 import { interfaceWith, joinAddress, outsideAddresses, splitAddress, type Interfaces } from './addresses.js'
 import type { FollowedAddress, SwarmState } from './state-file.js'
 
+/** An address that a node has in its swarm, while its host lacks it. */
+export interface MissingAddress {
+  address: string
+  /** The interface that had it. Empty if unknown. */
+  device: string
+  /** Whether the node advertises it or listens on it. Otherwise only overlay networks use it. */
+  isForManagement: boolean
+}
+
 const hostOf = (address: string): string => splitAddress(address, defaults.remoteApiPort).host
 
 /** The host's own addresses among the addresses of a node, with what is needed to recognise their successors. */
@@ -16,7 +25,11 @@ export function addressesToFollow(state: SwarmState, interfaces: Interfaces): Fo
     .map((address) => {
       // Release 0.1.0 did not note the interface, and the address may have changed since.
       const device = interfaceWith(address, interfaces) ?? ''
-      const all = device === '' ? [] : candidates(address, interfaces).map((one) => one.address)
+      // An interface of the other family shows that this one is not the host's only way out, and may be a VPN.
+      const elsewhere = outsideAddresses(interfaces).filter(
+        (one) => one.name !== device && isIP(one.address) !== isIP(address),
+      )
+      const all = device === '' ? [] : [...candidates(address, interfaces), ...elsewhere].map((one) => one.address)
       return { current: address, first: address, device, others: all.filter((one) => one !== address) }
     })
 }
@@ -46,6 +59,22 @@ export function withChangedAddresses(
     ),
     managers: state.managers.map((one) => (one.nodeId === nodeId ? { ...one, address: advertiseAddress } : one)),
   }
+}
+
+export function listMissingAddresses(state: SwarmState, interfaces: Interfaces): MissingAddress[] {
+  const forManagement = [state.advertiseAddress, state.listenAddress].map(hostOf)
+  return (state.followed ?? [])
+    .filter(({ current }) => interfaceWith(current, interfaces) === undefined)
+    .map(({ current, device }) => ({ address: current, device, isForManagement: forManagement.includes(current) }))
+}
+
+/**
+ * Whether this very daemon has had the address, which may have a port. It then goes on working without it. A daemon with
+ * a backup of another's state does not, because the other may be running the same tasks.
+ */
+export function hasHadAddress(state: SwarmState, engineId: string, address: string): boolean {
+  const isSeen = ({ current, device }: FollowedAddress): boolean => current === hostOf(address) && device !== ''
+  return state.engineId === engineId && (state.followed ?? []).some(isSeen)
 }
 
 /** Whether a manager listens at the advertised address and port itself, so that nothing has to translate them. */

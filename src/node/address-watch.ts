@@ -3,7 +3,12 @@ import type { Logger } from '#base/log.js'
 import { NodeRole } from '#model/node.js'
 import { builtInAuthorities } from '#sys/built-in-authorities.js'
 import type { NodeIdentity } from '#agent/identity/node-identity.js'
-import { addressesToFollow, withChangedAddresses } from './address-changes.js'
+import {
+  addressesToFollow,
+  listMissingAddresses,
+  withChangedAddresses,
+  type MissingAddress,
+} from './address-changes.js'
 import type { Interfaces } from './addresses.js'
 import { managerAt } from './manager-at.js'
 import type { SwarmState } from './state-file.js'
@@ -46,24 +51,31 @@ export class AddressWatch implements Disposable {
     const { interfaces, clock, log } = this.deps
     const state = stored.followed ? stored : this.follow(stored)
     const changed = withChangedAddresses(state, identity.nodeId, interfaces())
-    if (!changed) return state
-    const [old, next] = [state.advertiseAddress, changed.advertiseAddress]
-    const isManagerWithNewAddress = identity.role === NodeRole.manager && old !== next
-    if (isManagerWithNewAddress) {
+    const [old, next] = [state.advertiseAddress, (changed ?? state).advertiseAddress]
+    const isManager = identity.role === NodeRole.manager
+    const isManagerWithNewAddress = isManager && old !== next
+    const lacksAddress = listMissingAddresses(state, interfaces()).some(({ isForManagement }) => isForManagement)
+    if (isManagerWithNewAddress || (isManager && lacksAddress)) {
       await builtInAuthorities()
       if ((await managerAt(old, identity.current(), clock)) === identity.nodeId)
         throw new CopyOfManagerError(`another host with the same certificate is the manager at ${old}`)
-      // The original may only be restarting, or out of this host's reach.
-      if (state.engineId !== this.deps.engineId) {
-        log.warn(
-          `this host has a backup of the manager at ${old}, and does not take its place: to make a swarm of it, run "skep swarm init --force-new-cluster --advertise-addr ${next}"`,
-        )
-        return { ...state, followed: [] }
-      }
+    }
+    if (!changed) return state
+    // The original may only be restarting, or out of this host's reach.
+    if (isManagerWithNewAddress && state.engineId !== this.deps.engineId) {
+      log.warn(
+        `this host has a backup of the manager at ${old}, and does not take its place: to make a swarm of it, run "skep swarm init --force-new-cluster --advertise-addr ${next}"`,
+      )
+      return { ...state, followed: [] }
     }
     log.info('an address of this host has changed', { advertised: next, dataPath: changed.dataPathAddress })
     // A state of release 0.1.0 does not tell a move from a backup, so it calls no workers.
     return isManagerWithNewAddress && !stored.followed ? this.follow(changed) : changed
+  }
+
+  listMissing(): MissingAddress[] {
+    const member = this.deps.member()
+    return member ? listMissingAddresses(member.state, this.deps.interfaces()) : []
   }
 
   [Symbol.dispose](): void {

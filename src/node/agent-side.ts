@@ -19,6 +19,8 @@ export type DataPathReport = Omit<ReportDataPathRequest, 'sessionId'>
 export interface SwarmAccess {
   /** This host's address for packets of overlay networks. */
   dataPathAddress: string
+  /** Whether the host has had that address, so that its networks work on without it. */
+  mayLackDataPathAddress?: boolean
   /** The address that other nodes send them to, if a router translates it. */
   publicDataPathAddress?: string
   /** The UDP port for health checks between nodes, unless it is the default one. */

@@ -24,6 +24,8 @@ export interface DataPathWatchDeps {
 
 /** A lost report is repeated. */
 const retryMs = 5_000
+/** How often a probe is tried that could not be opened, as while the host lacks its address. */
+const reopenMs = 2_000
 const nothing: ProbeResult = { silent: [], answering: 0 }
 
 /** Checks the data path between this node and others, and reports faults to the managers. */
@@ -34,6 +36,7 @@ export class DataPathWatch {
   private swarm: SwarmAccess | undefined
   private nodeId = ''
   private retry: Timer | undefined
+  private reopening: Timer | undefined
   private stopped = new AbortController()
 
   constructor(private readonly deps: DataPathWatchDeps) {}
@@ -67,6 +70,8 @@ export class DataPathWatch {
   end(): void {
     this.stopped.abort(new Error('this node is not part of a swarm'))
     this.retry?.cancel()
+    this.reopening?.cancel()
+    this.reopening = undefined
     this.probe?.[Symbol.dispose]()
     this.probe = undefined
     this.exposed?.close()
@@ -84,6 +89,7 @@ export class DataPathWatch {
     const { swarm, nodeId } = this
     const { controller, tables, clock, rng, log } = this.deps
     if (!swarm) return
+    this.reopening?.cancel()
     try {
       const probe = await DataPathProbe.open({
         nodeId,
@@ -107,15 +113,20 @@ export class DataPathWatch {
       this.probe = probe
       if (controller.kernel.isOutside(swarm.dataPathAddress))
         this.exposed = controller.kernel.expose('udp', '0.0.0.0', probe.port)
+      // The managers have this node's description without the port.
+      if (this.reopening) swarm.describeAgain()
+      this.reopening = undefined
     } catch (thrown) {
-      log.warn('cannot answer health checks of the data path', { err: thrown, address: swarm.dataPathAddress })
+      if (!this.reopening)
+        log.warn('cannot answer health checks of the data path', { err: thrown, address: swarm.dataPathAddress })
+      if (this.swarm === swarm && !this.probe) this.reopening = clock.setTimer(reopenMs, () => void this.open())
     }
   }
 
   private report({ silent, answering }: ProbeResult): void {
     const { swarm } = this
     if (!swarm) return
-    const report = { problem: this.problem(swarm.dataPathAddress), silent, answering }
+    const report = { problem: this.problem(swarm), silent, answering }
     this.deps.log.debug('data path reachability changed', report)
     this.retry?.cancel()
     swarm.reportDataPath(report, this.stopped.signal).catch((thrown: unknown) => {
@@ -125,9 +136,10 @@ export class DataPathWatch {
     })
   }
 
-  private problem(address: string): string {
+  /** An address that the host has had is reported as a problem of the host, which needs no session. */
+  private problem({ dataPathAddress: address, mayLackDataPathAddress }: SwarmAccess): string {
     const { kernel } = this.deps.controller
-    if (hasAddress(kernel.links, kernel.localAddress(address))) return ''
+    if (mayLackDataPathAddress || hasAddress(kernel.links, kernel.localAddress(address))) return ''
     return `its data path address ${address} is none of its own: networks of the swarm cannot be used on it; run "swarm join" there again, without a token and with --advertise-addr or --data-path-addr`
   }
 }

@@ -277,7 +277,7 @@ export class LocalAgent implements AgentSide, Disposable {
   async begin(nodeId: string, swarm: SwarmAccess): Promise<void> {
     this.nodeId = nodeId
     this.swarm = swarm
-    await this.cluster.begin(nodeId, swarm.dataPathAddress, swarm.publicDataPathAddress)
+    await this.cluster.begin(nodeId, swarm.dataPathAddress, swarm.publicDataPathAddress, swarm.mayLackDataPathAddress)
     await this.dataPath.begin(nodeId, swarm)
     this.proxy.begin(nodeId)
     this.host.begin(swarm, this.deps.parts.events)

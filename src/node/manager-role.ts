@@ -34,6 +34,8 @@ const rejoinAfterMs = 2_000
 export interface ManagerRoleDeps {
   disk: ManagerDisk
   state: Pick<SwarmState, 'listenAddress' | 'advertiseAddress'>
+  /** Whether the host may lack the address to listen on for a time. */
+  mayLackAddress?: boolean
   identity: IdentitySource & { readonly role: NodeRole; renewSoon(): void }
   /** host:port of the other known managers. */
   otherManagers: () => readonly string[]
@@ -235,6 +237,7 @@ export async function managerOptions(
   {
     disk,
     state,
+    mayLackAddress,
     identity,
     networkPlugins,
     acmeNetwork,
@@ -265,6 +268,7 @@ export async function managerOptions(
     dir: disk.raftFolder,
     identity,
     listenAddress: state.listenAddress,
+    mayLackAddress,
     advertiseAddress: state.advertiseAddress,
     ...(keys && { seal: { keys, follow, renewed: (keyId) => lock.renewed(keyId) } }),
     ...(networkPlugins && { networkPlugins }),

@@ -29,7 +29,7 @@ import type { WeightedPeer } from '#wire/services/dispatcher-service.js'
 import { imagesService } from '#wire/services/images-service.js'
 import { clientOf } from '#wire/transport.js'
 import { TunnelServer, type TunnelServices } from '#wire/tunnel/tunnel-server.js'
-import { hasMoved, listensAsAdvertised } from './address-changes.js'
+import { hasHadAddress, hasMoved, listensAsAdvertised } from './address-changes.js'
 import { joinAddress, reachedLocallyAt, splitAddress } from './addresses.js'
 import type { AgentSide, SwarmAccess } from './agent-side.js'
 import { callAbsentNodes } from './manager-calls.js'
@@ -46,6 +46,7 @@ const missingVolumeTimeoutMs = 5_000
 
 interface SwarmMembershipDeps {
   state: SwarmState
+  engineId: string
   identity: NodeIdentity
   disk: ManagerDisk
   agent: AgentSide
@@ -91,11 +92,14 @@ export class SwarmMembership {
     this.managers = new ManagerList(rng, state.managers)
     const pool = this.scope.use(new ConnectionPool(identity, clock, agentLimits))
     const listenAddress = deps.outside ? joinAddress('0.0.0.0', this.listening.port) : state.listenAddress
-    // Behind NAT or a forwarded port, a host may not reach the address that it advertises. An address of its own is
-    // used as it is, so that after a boot no task starts before DHCP has answered.
-    const translated = listensAsAdvertised(state) ? undefined : state.advertiseAddress
-    const route = (address: string): string =>
-      this.role.manager && address === translated ? reachedLocallyAt(listenAddress) : address
+    // A host may not reach the address that it advertises: behind NAT, or while its VPN is down. One with a backup of
+    // another's state has to, so that it runs no tasks beside the original.
+    const isAskedLocally = !listensAsAdvertised(state) || this.hasHad(state.advertiseAddress)
+    const route = (address: string): string => {
+      const { manager } = this.role
+      if (!manager || !isAskedLocally || address !== state.advertiseAddress) return address
+      return manager.loopbackPort ? joinAddress('127.0.0.1', manager.loopbackPort) : reachedLocallyAt(listenAddress)
+    }
     this.connections = {
       to: (address) => pool.to(route(address)),
       stopConnecting: (address) => pool.stopConnecting(route(address)),
@@ -169,6 +173,7 @@ export class SwarmMembership {
     this.role = new ManagerRole({
       disk,
       state: { ...state, listenAddress },
+      mayLackAddress: this.hasHad(listenAddress) && !listenAddress.startsWith('127.'),
       identity,
       otherManagers,
       hasSession: () => this.session.state.connected,
@@ -245,7 +250,7 @@ export class SwarmMembership {
       const address = session.state.connected ? session.state.manager : managers.choose()
       return clientOf(caService, connections.to(address ?? state.advertiseAddress))
     }
-    await agent.begin(identity.nodeId, createSwarmAccess(this))
+    await agent.begin(identity.nodeId, createSwarmAccess(this, this.hasHad(state.dataPathAddress)))
     const background = [
       session.run(scope.signal),
       identity.keepRenewed(ca, scope.signal),
@@ -257,6 +262,10 @@ export class SwarmMembership {
   /** Tells this node's manager where the others are known to be, in case that it has lost them. */
   locateManagers(): void {
     for (const { nodeId, address } of this.state.managers) this.manager?.raft.locate(nodeId, address)
+  }
+
+  private hasHad(address: string): boolean {
+    return hasHadAddress(this.deps.state, this.deps.engineId, address)
   }
 
   private async beginManager(start: ManagerStart | undefined): Promise<void> {
@@ -278,11 +287,12 @@ export class SwarmMembership {
 }
 
 /** The managers' services for this host, through the session with a manager. Callers limit the time by their signal. */
-function createSwarmAccess(membership: SwarmMembership): SwarmAccess {
+function createSwarmAccess(membership: SwarmMembership, mayLackDataPathAddress: boolean): SwarmAccess {
   const { session, managers, state } = membership
   const { dataPathAddress, publicDataPathAddress } = state
   return {
     dataPathAddress,
+    mayLackDataPathAddress,
     ...(publicDataPathAddress !== undefined && { publicDataPathAddress }),
     probePort: state.probePort,
     suggestManager: (host, port) => managers.suggest(joinAddress(host, port)),

@@ -6,6 +6,7 @@ import type { Control } from '#model/control.js'
 import { defaults } from '#model/defaults.js'
 import type { NodePorts } from '#model/engine-api/swarm.js'
 import type { SwarmRestoreResult } from '#model/data/swarm-backup.js'
+import type { MissingAddress } from './address-changes.js'
 import { AddressChoice } from './address-choice.js'
 import { AddressWatch } from './address-watch.js'
 import { splitAddress } from './addresses.js'
@@ -62,6 +63,11 @@ export class SwarmNode implements AsyncDisposable {
       >
     | undefined {
     return this.node.membership
+  }
+
+  /** This node's addresses that its host lacks now. */
+  get missingAddresses(): MissingAddress[] {
+    return this.addresses.listMissing()
   }
 
   /** Undefined unless this node keeps off the ports of Docker's swarm. */

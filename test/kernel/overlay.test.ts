@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import { execFileSync } from 'node:child_process'
 import { createServer, Socket } from 'node:net'
 import { join } from 'node:path'
 import { Links } from '#engine/kernel/link.js'
@@ -6,6 +7,7 @@ import { inNetns } from '#engine/kernel/netns.js'
 import { Nft } from '#engine/kernel/nft.js'
 import { openSocket } from '#engine/kernel/socket.js'
 import type { TableRow } from '#agent/network/tables/cluster-tables.js'
+import { vniOption } from '#model/network.js'
 import { traceService } from '#agent/network/trace/trace.js'
 import { vipTables } from '#agent/network/vip/vip-ruleset.js'
 import { systemClock } from '#sys/system-clock.js'
@@ -14,6 +16,7 @@ import { eventually } from '../support/eventually.js'
 import { ClusterNode } from '../support/networks/cluster-node.js'
 import { NetworkHost } from '../support/networks/network-host.js'
 import { clusterNetwork, endpointRow, serviceRow } from '../support/networks/network-rows.js'
+import { frameToUdp, vxlanPacket } from '../support/networks/vxlan-packet.js'
 
 describe('overlay networks in the kernel', function () {
   this.timeout(30_000)
@@ -363,6 +366,41 @@ describe('overlay networks in the kernel', function () {
       async () => one.cluster?.ensure(secret),
       /network back is encrypted, which this node cannot do/,
     )
+  })
+
+  it('take packets only at the data path address, unless a router translates it', async () => {
+    const run = (...command: string[]): unknown => execFileSync('nsenter', [`--net=${hosts.client}`, ...command])
+    run('ip', 'address', 'add', '192.0.2.22/24', 'dev', 'uplink0')
+    const received: string[] = []
+    hosts.udpSocket(await two.container('b', '10.0.1.4'), 9).on('message', (text) => received.push(String(text)))
+    const sender = hosts.udpSocket(hosts.host, 0)
+    const vni = Number(clusterNetwork('back').driverState?.options[vniOption])
+    const sendUntilOneArrives = async (awaited: string): Promise<void> => {
+      received.length = 0
+      await eventually(`a packet to ${awaited} arrives`, () => {
+        for (const text of ['192.0.2.22', '192.0.2.2'])
+          sender.send(
+            vxlanPacket(vni, frameToUdp({ source: '10.0.1.3', destination: '10.0.1.4', port: 9, text })),
+            4789,
+            text,
+          )
+        return received.filter((text) => text === awaited).length >= 3
+      })
+    }
+    const listRules = (): string => String(run('nft', 'list', 'ruleset'))
+    run('nft', 'delete table inet skep-vxlan')
+    await eventually('the table is back', () => listRules().includes('skep-vxlan'))
+    await sendUntilOneArrives('192.0.2.2')
+    assert.ok(!received.includes('192.0.2.22'))
+    await two.cluster?.begin('n2', '192.0.2.2', '203.0.113.2')
+    await sendUntilOneArrives('192.0.2.22')
+  })
+
+  it('work within a host that has lost its data path address', async () => {
+    await two.cluster?.begin('n2', '192.0.2.99', undefined, true)
+    const [b, c] = [await two.container('b', '10.0.1.4'), await two.container('c', '10.0.1.5')]
+    await hosts.serve(c, 80, 'c')
+    assert.equal(await hosts.ask(b, '10.0.1.5', 80), 'c 10.0.1.4')
   })
 
   it('refuse a data path address that is none of the host', async () => {

@@ -10,6 +10,7 @@ import type { Task } from '#model/task.js'
 import { VolumeHomes } from '../../data/rules/volume-homes.js'
 import { hasCrashed } from '../../orchestrator/rules/restart-count.js'
 import type { ReadTx } from '../../store/store.js'
+import { blameMissingAddresses } from './address-causes.js'
 import { findHalfBrokenCauses } from './half-broken.js'
 
 /** A fault with its place in the set. */
@@ -59,6 +60,7 @@ export function linkCauses(tx: ReadTx, faults: readonly JudgedFault[], nowMs: nu
     effect.causeId = cause.causeId || cause.id
     effect.nodeId ||= cause.nodeId ?? ''
   }
+  blameMissingAddresses(tx, faults)
   const byNode = (...codes: Fault['code'][]): Map<string | undefined, JudgedFault> =>
     new Map(
       faults.filter((fault) => codes.includes(fault.code) && !fault.isPassing).map((fault) => [fault.nodeId, fault]),

@@ -34,6 +34,7 @@ import type { HostParts } from '../host-parts.js'
 import type { LastSwarmBackup } from '../swarm-backups/last-backup.js'
 import { swarmBackupFindings } from '../swarm-backups/reports.js'
 import type { SwarmBackupSchedule } from '../swarm-backups/schedule.js'
+import { addressFindings, remedyByAddress } from './address-findings.js'
 import { backupFindings } from './backup-findings.js'
 import { BackupPlaces } from './backup-places.js'
 import { containerFindings } from './container-findings.js'
@@ -65,7 +66,10 @@ interface DoctorDeps {
   config: DaemonConfig
   parts: Pick<HostParts, 'networks' | 'networkTables' | 'engine' | 'managedPlugins' | 'volumes' | 'programs'>
   tools: HostTools
-  swarm: Pick<SwarmNode, 'membership' | 'error' | 'locked' | 'control' | 'portsBesideDocker' | 'formerStates'>
+  swarm: Pick<
+    SwarmNode,
+    'membership' | 'error' | 'locked' | 'control' | 'portsBesideDocker' | 'formerStates' | 'missingAddresses'
+  >
   schedules: Pick<DaemonBackupSchedules, 'listHere'>
   swarmSchedule: Pick<SwarmBackupSchedule, 'status'>
   lastSwarmBackup: Pick<LastSwarmBackup, 'listFindings'>
@@ -140,7 +144,7 @@ export class Doctor {
         unavailable('this manager does not hear from the leader'),
       )
     } catch (thrown) {
-      return { Hosts: [own], Between: [noLeaderFinding(manager, thrown)] }
+      return { Hosts: [own], Between: [noLeaderFinding(manager, thrown, remedyByAddress(swarm.missingAddresses))] }
     }
     const tx = store.view()
     const services = tx.list('service').toSorted((a, b) => (a.spec.name < b.spec.name ? -1 : 1))
@@ -260,6 +264,7 @@ export class Doctor {
           certificateFinding("this node's certificate", certPem, clock.nowMs(), { renewed: true, remedy }),
           'node',
         ),
+        ...addressFindings(swarm.missingAddresses),
         ...quorumFindings(membership.quorumFlappingSinceMs),
         ...(membership.managerFailure === '' ? [] : [membershipProblem(asSentence(membership.managerFailure))]),
       )
@@ -272,9 +277,10 @@ export class Doctor {
         findings.push(
           membershipProblem(
             `This node cannot reach the leader. ${asSentence(state.error)}`,
-            ofLoad.length > 0
-              ? 'Reduce the load of this host first. The node then reconnects by itself.'
-              : 'Start the managers. If addresses have changed, run "skep swarm join [--advertise-addr OWN] MANAGER" here, which keeps the tasks.',
+            remedyByAddress(swarm.missingAddresses) ??
+              (ofLoad.length > 0
+                ? 'Reduce the load of this host first. The node then reconnects by itself.'
+                : 'Start the managers. If addresses have changed, run "skep swarm join [--advertise-addr OWN] MANAGER" here, which keeps the tasks.'),
             sessionKey,
           ),
         )

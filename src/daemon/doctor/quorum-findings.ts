@@ -10,7 +10,11 @@ import { nodeName } from '#model/node.js'
 import { problem, withCode } from './finding.js'
 
 /** Why a manager cannot check the swarm, with the managers that it does not reach. */
-export function noLeaderFinding({ raft, store }: Pick<Manager, 'raft' | 'store'>, thrown: unknown): Finding {
+export function noLeaderFinding(
+  { raft, store }: Pick<Manager, 'raft' | 'store'>,
+  thrown: unknown,
+  remedy?: string,
+): Finding {
   const voters = raft.members().filter(({ learner }) => !learner)
   const missing = voters
     .filter(({ reachable }) => !reachable)
@@ -23,7 +27,13 @@ export function noLeaderFinding({ raft, store }: Pick<Manager, 'raft' | 'store'>
       ? asSentence(messageOf(thrown))
       : `This manager cannot reach ${listSome(missing.sort())}, and needs ${Math.floor(voters.length / 2) + 1} of ${voters.length} managers for a quorum.`
   const message = `The swarm cannot be checked. ${cause}`
-  return findingOf({ code: 'no-leader', subject: swarmSubject, level: 'problem', message })
+  return findingOf({
+    code: 'no-leader',
+    subject: swarmSubject,
+    level: 'problem',
+    message,
+    ...(remedy !== undefined && { remedy }),
+  })
 }
 
 export function quorumFindings(flappingSinceMs: number | undefined): Finding[] {

@@ -53,6 +53,9 @@ export const checkHostCommand = 'check-host'
 /** The `Key` of the finding of a node that has no session with the managers. */
 export const sessionKey = 'session'
 
+/** The `Key` of the finding `address-missing`. */
+export const addressUse = { management: 'management', dataPath: 'data-path' } as const
+
 export function isAboutSession({ Code, Key, Message }: Finding): boolean {
   return Key ? Code === 'membership-broken' && Key === sessionKey : isOldSessionFinding(Message)
 }

@@ -568,6 +568,12 @@ export const problemCodes = {
     meaning: 'A manager cannot open the port on which it serves users.',
     remedy: 'Stop the program that has the port, or choose another with "skep swarm update --api-port PORT".',
   },
+  'address-missing': {
+    section: 'host',
+    check: 'address',
+    meaning: "A host has lost its node's address.",
+    remedy: 'Bring the address back, for example by starting the VPN.',
+  },
   'membership-broken': {
     section: 'host',
     check: 'swarm',

@@ -64,6 +64,7 @@ export class Participation {
     await builtInAuthorities()
     const membership: SwarmMembership = new SwarmMembership({
       state,
+      engineId: this.deps.engineId,
       identity,
       disk,
       agent,

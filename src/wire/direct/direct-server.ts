@@ -37,6 +37,7 @@ const handshakeTimeoutMs = 10_000
  */
 export class DirectServer implements Disposable {
   private readonly sockets = new Set<TLSSocket>()
+  private readonly attached = new WeakSet<EventEmitter>()
   private isClosed = false
 
   constructor(private readonly deps: DirectServerDeps) {}
@@ -45,8 +46,11 @@ export class DirectServer implements Disposable {
   attach(server: Server): void {
     // The library has its listeners, but does not offer them. If its structure changes, all calls use gRPC.
     const { http2Servers } = server as unknown as { http2Servers?: Map<EventEmitter, unknown> }
-    for (const listener of http2Servers?.keys() ?? [])
+    for (const listener of http2Servers?.keys() ?? []) {
+      if (this.attached.has(listener)) continue
+      this.attached.add(listener)
       listener.on('unknownProtocol', (socket: TLSSocket) => void this.serve(socket).catch(() => socket.destroy()))
+    }
   }
 
   /** Breaks all calls. */

@@ -11,7 +11,7 @@ import {
   type ServerDuplexStream,
   type ServerUnaryCall,
 } from '@grpc/grpc-js'
-import { withTimeout, type Clock } from '#base/clock.js'
+import { delay, withTimeout, type Clock } from '#base/clock.js'
 import { StatusError } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { TimeSlice } from '#base/time-slice.js'
@@ -28,6 +28,7 @@ import { carryPath } from '../multiplex/multiplex-messages.js'
 import { MultiplexServer } from '../multiplex/multiplex-server.js'
 import { CallKind, type CallContext, type Caller, type CallerRole } from '../service-table.js'
 import { ServerCertificates, type IdentitySource } from './tls-identity.js'
+import { tryListening } from './try-listening.js'
 import { isMultiplexed, once, only, type OnBehalfOf, type ServedMethod } from '../transport.js'
 
 /** The request of a call may be absent if it is empty. */
@@ -36,6 +37,8 @@ type ReceivedCall = Omit<BatchedCall, 'request'> & { request?: Uint8Array }
 export interface GrpcServerOptions {
   /** `0.0.0.0:2377`; port 0 lets the system choose. */
   address: string
+  /** Whether the host may lack that address for a time. The server then waits for it, and also listens on loopback. */
+  mayLackAddress?: boolean | undefined
   identity: IdentitySource
   /** Whether a node was removed. Its certificate is then refused although it is still valid. */
   isRevoked: (nodeId: string) => boolean
@@ -73,6 +76,7 @@ const multiplexedMax = { worker: 64, manager: 200_000 } as const
 
 /** How long calls may take to finish when the server closes. */
 const closeGraceMs = 1_000
+const listenAgainAfterMs = 1_000
 
 /**
  * The cluster's port: gRPC with mutual TLS. A client certificate is requested but not required, because joining nodes
@@ -89,7 +93,9 @@ export class GrpcServer implements AsyncDisposable {
   private readonly direct: DirectServer
   /** For the calls that share a stream. */
   private readonly slice: TimeSlice
+  private readonly closing = new AbortController()
   private boundPort = 0
+  private boundLoopbackPort: number | undefined
 
   private constructor(private readonly options: GrpcServerOptions) {
     this.slice = new TimeSlice(callSliceMs, options.clock)
@@ -122,14 +128,23 @@ export class GrpcServer implements AsyncDisposable {
     server.register(exchangePath, (call, signal) => server.exchange(call, signal))
     server.register(carryPath, (call, signal) => server.serveMultiplexed(call, signal))
     server.serve(methods)
-    await server.bind()
-    server.direct.attach(server.server)
+    try {
+      await server.bindAll()
+    } catch (thrown) {
+      await server[Symbol.asyncDispose]()
+      throw thrown
+    }
     return server
   }
 
-  /** The port that it listens on. */
+  /** The port that it listens on, or 0 while it waits for its address. */
   get port(): number {
     return this.boundPort
+  }
+
+  /** Its port on 127.0.0.1, with `mayLackAddress`. */
+  get loopbackPort(): number | undefined {
+    return this.boundLoopbackPort
   }
 
   /** Adds methods. All others are answered with `unsupported`. */
@@ -154,6 +169,7 @@ export class GrpcServer implements AsyncDisposable {
 
   /** Stops listening and ends every call with `unavailable`. */
   async [Symbol.asyncDispose](): Promise<void> {
+    this.closing.abort()
     const ended = new Promise<void>((resolve) => this.server.tryShutdown(() => resolve()))
     this.direct[Symbol.dispose]()
     for (const call of this.calls) call.abort(new StatusError('unavailable', 'this manager is shutting down'))
@@ -163,25 +179,44 @@ export class GrpcServer implements AsyncDisposable {
     this.certificates.close()
   }
 
-  private bind(): Promise<void> {
+  private async bindAll(): Promise<void> {
+    const { address, mayLackAddress, log } = this.options
+    if (mayLackAddress) this.boundLoopbackPort = await this.bind('127.0.0.1:0')
+    if (mayLackAddress && (await tryListening(address)) === 'EADDRNOTAVAIL') {
+      log.warn('this host lacks the address for other nodes: waiting for it', { address })
+      this.bindLater().catch((err: unknown) => {
+        if (!this.closing.signal.aborted) log.error('cannot listen for other nodes', { err })
+      })
+    } else this.boundPort = await this.bind(address)
+  }
+
+  private async bindLater(): Promise<void> {
+    const { address, clock, log } = this.options
+    do await delay(clock, listenAgainAfterMs, this.closing.signal)
+    while ((await tryListening(address)) !== undefined)
+    this.boundPort = await this.bind(address)
+    log.info('this host has the address for other nodes again', { address })
+  }
+
+  /** Resolves with the port. */
+  private bind(address: string): Promise<number> {
     const credentials = experimental.createCertificateProviderServerCredentials(
       this.certificates,
       this.certificates,
       false,
     )
     return new Promise((resolve, reject) => {
-      this.server.bindAsync(this.options.address, credentials, (cause, port) => {
+      this.server.bindAsync(address, credentials, (cause, port) => {
         if (cause) {
-          this.certificates.close()
           // grpc-js reports the system's error only as text.
           const reason = cause.message.includes('EADDRINUSE')
             ? "address already in use (EADDRINUSE). Stop the program that has the port, such as Docker's swarm, or choose another port with --listen-addr and --advertise-addr"
             : cause.message
-          reject(new StatusError('unavailable', `cannot listen on ${this.options.address}: ${reason}`, { cause }))
+          reject(new StatusError('unavailable', `cannot listen on ${address}: ${reason}`, { cause }))
           return
         }
-        this.boundPort = port
-        resolve()
+        this.direct.attach(this.server)
+        resolve(port)
       })
     })
   }

@@ -1,6 +1,12 @@
 import { strict as assert } from 'node:assert'
 import type { NetworkInterfaceInfo } from 'node:os'
-import { addressesToFollow, hasMoved, withChangedAddresses } from '#node/address-changes.js'
+import {
+  addressesToFollow,
+  hasHadAddress,
+  hasMoved,
+  listMissingAddresses,
+  withChangedAddresses,
+} from '#node/address-changes.js'
 import { chooseAddresses, type Interfaces } from '#node/addresses.js'
 import type { SwarmState } from '#node/state-file.js'
 
@@ -46,6 +52,28 @@ describe('a node whose host changes its address', () => {
     assert.equal(after(onVpn, { eth0: '203.0.113.6', vpn0: '100.64.0.6' }).dataPathAddress, '100.64.0.6')
     const alias = joined(host({ eth0: '203.0.113.5 10.0.0.5' }), { advertiseAddr: '10.0.0.5' })
     assert.equal(after(alias, { eth0: '203.0.113.5' }), alias)
+  })
+
+  it('stays on its VPN if its public interface had only the other family', () => {
+    const onVpn = joined(host({ eth0: '2001:db8::5', vpn0: '100.64.0.5' }), { advertiseAddr: 'vpn0' })
+    assert.equal(after(onVpn, { eth0: '2001:db8::5 203.0.113.5' }), onVpn)
+  })
+
+  it('names the addresses that it lacks, and their use', () => {
+    const both = host({ eth0: '203.0.113.5', vpn0: '100.64.0.5' })
+    const missing = (options: Parameters<typeof joined>[1]) =>
+      listMissingAddresses(joined(both, options), host({ eth0: '203.0.113.5', 'sk-ingress': '100.64.0.5' }))
+    const vpn = { address: '100.64.0.5', device: 'vpn0' }
+    assert.deepEqual(missing({ advertiseAddr: 'vpn0' }), [{ ...vpn, isForManagement: true }])
+    assert.deepEqual(missing({ advertiseAddr: 'eth0', dataPathAddr: 'vpn0' }), [{ ...vpn, isForManagement: false }])
+    assert.deepEqual(missing({ advertiseAddr: '198.51.100.5', listenAddr: 'eth0' }), [])
+  })
+
+  it('works on without an address only if this very daemon has had it', () => {
+    const state = { ...plain, engineId: 'original' }
+    assert.equal(hasHadAddress(state, 'original', '10.0.0.5:2377'), true)
+    assert.equal(hasHadAddress(state, 'restored', '10.0.0.5:2377'), false)
+    assert.equal(hasHadAddress({ ...state, followed: addressesToFollow(plain, {}) }, 'original', '10.0.0.5'), false)
   })
 
   it('follows its only address to another interface, and returns to the first', () => {

@@ -13,6 +13,8 @@ export interface DataPath {
   address: string
   /** The address that other nodes send to, if a router translates it into `address`. */
   publicAddress?: string
+  /** Whether the host has had `address`. Networks then work within the host while it lacks it, as when a VPN is down. */
+  mayLackAddress?: boolean
   /** The UDP port. */
   port: number
   /** The swarm's setting for the largest packet between its hosts. */

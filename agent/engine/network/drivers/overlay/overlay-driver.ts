@@ -309,7 +309,7 @@ export class OverlayDriver implements NetworkDriver {
     const { dataPath } = this
     if (!dataPath)
       throw unavailable(`network ${network.name} cannot be used here yet: this node is waiting for the managers`)
-    if (!hasAddress(this.kernel.links, this.kernel.localAddress(dataPath.address))) {
+    if (!dataPath.mayLackAddress && !hasAddress(this.kernel.links, this.kernel.localAddress(dataPath.address))) {
       throw new StatusError(
         'unavailable',
         `network ${network.name} cannot be used on this node: its data path address ${dataPath.address} is none of this host's; run "swarm join" there again, without a token and with --data-path-addr`,

@@ -109,6 +109,17 @@ describe('the problems of a node that is half broken or busy', () => {
     ])
   })
 
+  it("blames a node's missing address only for what that address serves", async () => {
+    swarm.findings.set('n2', [finding('address-missing', 'lost', 'data-path'), finding('tunnel-down', 'silent')])
+    swarm.findings.set('n3', [finding('tunnel-down', 'silent')])
+    await swarm.pass(15)
+    assert.deepEqual(open(), [
+      'address-missing/n2/data-path',
+      'tunnel-down/n2 < address-missing/n2/data-path',
+      'tunnel-down/n3',
+    ])
+  })
+
   it('has one cause for a quorum that all managers keep losing, and for a load on all hosts', async () => {
     const own = [finding('quorum-flapping', 'again'), finding('host-busy', 'full', 'cpu')]
     const outdated = finding('membership-broken', 'This node cannot reach the leader. Too slow.')
