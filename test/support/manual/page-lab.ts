@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { Lab } from '../../lab/lab.js'
+import { Lab, type LabOptions } from '../../lab/lab.js'
 import { builtDaemon, type Outcome } from '../../lab/lab-host.js'
 import { repositoryRoot } from '../../lab/lab-paths.js'
 import { skepScript, SshHosts } from '../../lab/ssh-hosts.js'
@@ -48,8 +48,8 @@ export class PageLab {
   }
 
   /** The caller starts the daemons, and closes the lab. */
-  static async create({ hosts = 3, daemon = builtDaemon } = {}): Promise<PageLab> {
-    return new PageLab(await Lab.create({ hosts, daemon: ['sh', '-c', renameHost, 'sh', ...daemon] }))
+  static async create({ hosts = 3, daemon = builtDaemon, ...more }: Partial<LabOptions> = {}): Promise<PageLab> {
+    return new PageLab(await Lab.create({ ...more, hosts, daemon: ['sh', '-c', renameHost, 'sh', ...daemon] }))
   }
 
   /** Lets the commands after `laptop$` log in to the hosts, which have skep already. */
