@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import { invalid, notFound } from '#base/errors.js'
 import { httpRoutesOf } from '#model/http/http-route.js'
 import {
@@ -7,7 +8,6 @@ import {
   type MaintenanceChange,
   type MaintenanceState,
 } from '#model/stacks/stack-maintenance.js'
-import { digestOf } from '#sys/digest.js'
 import { maintenanceRowOf } from './rules/maintenance.js'
 import { membersOf } from './rules/members.js'
 import { updateStackRow } from './rules/stack-row.js'
@@ -38,7 +38,7 @@ export function setMaintenance(tx: WriteTx, change: MaintenanceChange, { actor, 
   tx.actor = actor
   updateStackRow(tx, stack, { maintenance: rules && { actor, sinceMs: nowMs, ...old?.maintenance, ...rules }, page })
   const row = maintenanceRowOf(tx, stack)
-  return { stack, digest: row === undefined ? '' : digestOf(row) }
+  return { stack, digest: row === undefined ? '' : `sha256:${createHash('sha256').update(row).digest('hex')}` }
 }
 
 function checkHasRoutes(tx: ReadTx, stack: string): void {

@@ -124,7 +124,7 @@ const layers: Record<string, readonly string[]> = {
   'manager/scheduler': onStore,
   'manager/orchestrator': [...onStore, 'manager/specs', 'manager/scheduler'],
   'manager/dispatcher': [...withWire, 'manager/store', ...rules, 'manager/specs'],
-  'manager/monitoring': [...withWire, 'manager/store'],
+  'manager/monitoring': [...withWire, 'manager/store', 'manager/stacks/rules'],
   'manager/monitoring/problems': [...onStore, 'manager/http', 'manager/monitoring'],
   'manager/http': [...onStore, 'src/pki'],
   'manager/http/acme': [...onStore, 'src/pki', 'src/registry', 'src/sys'],

@@ -1,4 +1,3 @@
-import { setMaxListeners } from 'node:events'
 import { TimeLimit } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import { Semaphore } from '#base/semaphore.js'
@@ -19,8 +18,6 @@ export async function waitForMaintenance(
   signal: AbortSignal,
 ): Promise<MissingNodeJson[]> {
   using limit = new TimeLimit(deps.clock, waitMaxMs, () => unavailable('the nodes are slow'), signal)
-  // Each node that waits for its turn listens.
-  setMaxListeners(0, limit.signal)
   const turns = new Semaphore(askedAtOnce)
   const findCause = async (node: Node): Promise<MissingNodeJson['Cause'] | 'served'> => {
     const { id, status } = node

@@ -42,7 +42,7 @@ export interface MaintenanceRow {
 /** What a proxy has to serve for a stack. */
 export interface MaintenanceState {
   stack: string
-  /** The digest of the stack's row, or empty for no row. */
+  /** `sha256:` and the digest of the stack's row, or empty for no row. */
   digest: string
 }
 
