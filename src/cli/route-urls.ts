@@ -1,10 +1,13 @@
+import { groupBy } from '#base/group.js'
+import { listSome } from '#base/list-some.js'
 import { asSentence } from '#base/sentence.js'
 import type { EngineApi } from '#client/engine.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { httpRoutesOf } from '#model/http/http-route.js'
 import { routeUrl } from '#model/http/http-settings.js'
-import type { HttpRouteStatus } from '#model/http/http-status.js'
-import { escapeInLines } from './terminal-text.js'
+import type { HttpProxyProblem, HttpRouteStatus } from '#model/http/http-status.js'
+import type { Context } from './context.js'
+import { escapeControls, escapeInLines } from './terminal-text.js'
 
 /** The URL of each HTTP route of a service, with the port of the tasks. */
 export type RouteUrls = (spec: ServiceSpec | undefined) => { url: string; port: number }[]
@@ -44,6 +47,13 @@ export async function routeLines(
   })
   if (problem) lines.push(`${asSentence(problem.Error)}\n`)
   return escapeInLines(lines.join(''))
+}
+
+export function warnOfProxies(context: Pick<Context, 'stderr'>, problems: readonly HttpProxyProblem[]): void {
+  for (const [error, nodes] of groupBy(problems, ({ Error: error }) => error)) {
+    const names = listSome(nodes.map(({ NodeName }) => NodeName))
+    context.stderr.write(`${escapeControls(`WARNING: the proxy on ${names}: ${error}`)}\n`)
+  }
 }
 
 /** What has to happen before the route answers, as the end of a sentence. Undefined if it does. */

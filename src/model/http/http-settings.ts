@@ -91,11 +91,11 @@ export function checkHttpConfig(config: HttpConfig): void {
     throw invalid('the key for external account binding must be in base64url, as the authority gave it')
 }
 
-/** The URL under which users reach the route. */
+/** The URL under which users reach the route. If only another proxy can use its ports, users come to that one's. */
 export function routeUrl(
-  { name, path, https }: Pick<HttpRoute, 'name' | 'path' | 'https'>,
+  { name, path, https, isTrustedOnly }: Pick<HttpRoute, 'name' | 'path' | 'https' | 'isTrustedOnly'>,
   { httpPort, httpsPort }: Pick<HttpSettings, 'httpPort' | 'httpsPort'>,
 ): string {
   const [scheme, port, usualPort] = https === 'off' ? ['http', httpPort, 80] : ['https', httpsPort, 443]
-  return `${scheme}://${name.includes(':') ? `[${name}]` : name}${port === usualPort ? '' : `:${port}`}${path}`
+  return `${scheme}://${name.includes(':') ? `[${name}]` : name}${port === usualPort || isTrustedOnly ? '' : `:${port}`}${path}`
 }

@@ -57,6 +57,17 @@ describe('HTTP routes on the command line', () => {
     assert.equal(await labelOf('web'), undefined)
   })
 
+  it('are not promised to answer while a port of the proxy is held, also without a wait', async () => {
+    const problem = { NodeID: 'n1', NodeName: 'h1', Error: 'port 80 is in use' }
+    Object.assign(daemon.backends.http, { foreseeProxyProblems: async () => [problem] })
+    const { stderr } = await run(`${create} --http a.test=80 x:1`)
+    assert.match(
+      stderr,
+      /web has the route https:\/\/a.test, but the proxy on h1 has a problem\.\nPort 80 is in use\.\n$/,
+    )
+    assert.equal((await run('swarm update --http-port 81')).stderr, 'WARNING: the proxy on h1: port 80 is in use\n')
+  })
+
   it('are listed with the ports of the swarm', async () => {
     await succeed('swarm update --https-port 8443')
     await succeed(`${create} --http 'a.test=80, b.test=81 https=off, c.test=82, d.test=83' x:1`)

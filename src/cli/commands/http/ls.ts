@@ -1,11 +1,9 @@
 import { flag } from '#base/flags.js'
-import { groupBy } from '#base/group.js'
 import { humanDuration } from '#base/human-duration.js'
-import { listSome } from '#base/list-some.js'
 import type { HttpCertificateStatus, HttpRouteStatus } from '#model/http/http-status.js'
 import { verb } from '../../command.js'
 import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
-import { escapeControls } from '../../terminal-text.js'
+import { warnOfProxies } from '../../route-urls.js'
 
 interface Row {
   route: HttpRouteStatus
@@ -45,10 +43,7 @@ export const ls = verb({
     const nowMs = context.clock.nowMs()
     const rows = routes.map((route) => ({ route, certificate: firstToEnd(route.Certificates), nowMs }))
     printListing(context, rows, listing, flags)
-    for (const [error, nodes] of groupBy(problems, ({ Error: error }) => error)) {
-      const names = listSome(nodes.map(({ NodeName }) => NodeName))
-      context.stderr.write(`${escapeControls(`WARNING: the proxy on ${names}: ${error}`)}\n`)
-    }
+    warnOfProxies(context, problems)
     return 0
   },
 })

@@ -3,6 +3,7 @@ import { verb } from '../../command.js'
 import { flag } from '#base/flags.js'
 import { prompt, tokenFrom } from '../../prompt.js'
 import { checkRights } from '../../rights.js'
+import { warnOfProxies } from '../../route-urls.js'
 import { warnOfCronjobZone } from './cronjob-flags.js'
 import { mtuWarnings } from './mtu-warnings.js'
 import { applySwarmFlags, swarmSpecFlags } from './spec-flags.js'
@@ -66,6 +67,8 @@ export const update = verb({
     stdout.write('Swarm updated.\n')
     const mtu = flags['data-path-mtu']
     if (mtu !== undefined) context.stderr.write(mtuWarnings(await api.nodes.list(), mtu))
+    if (given.has('http-port') || given.has('https-port'))
+      warnOfProxies(context, await api.http.listProxyProblems({ ports: true }).catch(() => []))
     const [oldPort, port] = [current.Spec?.Skep?.API?.Port, flags['api-port']]
     if (oldPort && port && port !== oldPort)
       context.stderr.write(

@@ -156,6 +156,8 @@ describe('the settings for HTTP routes', () => {
     assert.match(httpSettingsOf({ http: config({ acmeStaging: true }) }).acmeDirectoryUrl, /acme-staging-v02/)
     assert.equal(routeUrl(parseHttpRoute('a.test/b=1'), usual), 'https://a.test/b')
     assert.equal(routeUrl(parseHttpRoute('fd00::1=1 https=off'), { ...usual, httpPort: 81 }), 'http://[fd00::1]:81')
+    const behindProxy = parseHttpRoute('a.test=1 trusted-proxy-only')
+    assert.equal(routeUrl(behindProxy, { ...usual, httpsPort: 18443 }), 'https://a.test')
   })
 
   it('are refused if they cannot work', () => {
