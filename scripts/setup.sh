@@ -123,6 +123,7 @@ if [ $with_long = 1 ]; then
   need mariadb-server-core /usr/sbin/mariadbd
   need mariadb-client-core mariadb
   need nats-server /usr/sbin/nats-server
+  need caddy /usr/bin/caddy
 fi
 if [ $with_host = 1 ]; then
   need qemu-system-x86 qemu-system-x86_64
