@@ -1,0 +1,112 @@
+import { strict as assert } from 'node:assert'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Lab } from '../../lab/lab.js'
+import type { LabHost } from '../../lab/lab-host.js'
+import { printLogs, startSwarm } from '../../lab/swarm.js'
+import { eventually } from '../../support/eventually.js'
+import { earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
+import { skipBecause } from '../../support/skip.js'
+import { ask, loadNetworkImages } from './network-support.js'
+
+describe('private ports, while a swarm is upgraded from 0.4.0', function () {
+  this.timeout(180_000)
+  let lab: Lab
+  let manager: LabHost
+  let worker: LabHost
+
+  before(async function () {
+    if (!isInHistory('0.4.0')) skipBecause(this, 'the upgrade from 0.4.0 needs the git history: git fetch --unshallow')
+    this.timeout(600_000)
+    lab = await startSwarm({ hosts: 2, managers: 1, daemon: await earlierDaemon('0.4.0') })
+    ;[manager, worker] = [lab.host(1), lab.host(2)]
+    await loadNetworkImages(lab)
+  })
+  afterEach(async function () {
+    if (this.currentTest?.state === 'failed') await printLogs(lab)
+  })
+  after(() => lab?.close())
+
+  const writeFile = (name: string, service: object): string => {
+    const path = join(lab.folder, `${name}.yml`)
+    writeFileSync(
+      path,
+      JSON.stringify({ services: { web: { image: 'asked:1', stop_grace_period: '0s', ...service } } }),
+    )
+    return path
+  }
+  /** The task runs on the worker. Returns what the command has said. */
+  const deploy = async (first: string, ...flags: string[]): Promise<string> => {
+    const file = writeFile('db', {
+      deploy: { placement: { constraints: ['node.role==worker'] } },
+      ports: [
+        first,
+        '127.0.0.1:5432:80',
+        { published: 9000, target: 80, allow: [lab.outside.ipv4] },
+        { published: 9001, target: 80, mode: 'host', allow: [lab.outside.ipv4] },
+      ],
+    })
+    const { code, stdout, stderr } = await manager.trySkep(
+      'stack',
+      'deploy',
+      '--resolve-image=never',
+      ...flags,
+      '-c',
+      file,
+      'db',
+    )
+    assert(code === 0 || flags.includes('--plan'), stdout + stderr)
+    return stdout + stderr
+  }
+  /** Waits until exactly these ports of a host answer: on its loopback, and from outside in each family. */
+  const reaches = (host: LabHost, loopback: number[], ipv4: number[], ipv6: number[]): Promise<unknown> =>
+    eventually(`the ports of ${host.name}`, async () => {
+      const scan = async (netns: string, address: string): Promise<number[]> => {
+        const ports = [5432, 7000, 8080, 9000, 9001]
+        const answers = await Promise.all(ports.map((port) => ask(netns, address, port, undefined, 500)))
+        return ports.filter((_, at) => answers[at]?.includes('asked by'))
+      }
+      const { netns } = lab.outside
+      const found = await Promise.all([scan(host.netns, '127.0.0.1'), scan(netns, host.ipv4), scan(netns, host.ipv6)])
+      assert.deepEqual(found, [loopback, ipv4, ipv6])
+      return true
+    })
+  const isReported = (text: RegExp): Promise<unknown> =>
+    eventually(`doctor says ${text.source}`, async () => text.test((await manager.trySkep('doctor')).stdout))
+
+  it('stay closed under an older leader, with a warning', async () => {
+    assert.match(await deploy('8080:80', '--detach=false'), /WARNING: The private port .* of db_web is closed/)
+    for (const host of lab.hosts) await reaches(host, [8080], [8080], [8080])
+  })
+
+  it('open after the upgrade of the manager, but not on the older worker', async () => {
+    await manager.upgrade()
+    await reaches(manager, [5432, 8080], [8080, 9000], [8080])
+    await reaches(worker, [8080], [8080], [8080])
+    await isReported(new RegExp(`of db_web is closed on ${worker.name}`))
+  })
+
+  it("open on the upgraded worker, and stay private through Docker's client", async () => {
+    await worker.upgrade()
+    await reaches(worker, [5432, 8080], [8080, 9000], [8080])
+    await isReported(/service update --force db_web/)
+    await manager.docker('service', 'update', '-d', '--force', '--publish-add', '7000:80', 'db_web')
+    await reaches(worker, [5432, 7000, 8080], [7000, 8080, 9000, 9001], [7000, 8080])
+    assert.match(await manager.skep('service', 'ps', 'db_web'), new RegExp(`9001->80/tcp allow=${lab.outside.ipv4}/32`))
+    assert.match(await manager.skep('network', 'trace', 'db_web'), /127\.0\.0\.1:5432\/tcp .* yes/)
+  })
+
+  it('close a public port when its file gives it an address', async () => {
+    assert.match(await deploy('127.0.0.1:8080:80', '--plan'), /The port closes, except at 127\.0\.0\.1/)
+    await deploy('127.0.0.1:8080:80', '--detach=false')
+    await reaches(manager, [5432, 8080], [9000], [])
+    assert.doesNotMatch((await manager.trySkep('doctor')).stdout, /db_web/)
+  })
+
+  it('stay private when a stack replaces a Compose project', async () => {
+    const file = writeFile('notes', { ports: ['127.0.0.1:7000:80'] })
+    await manager.skep('compose', '-p', 'notes', '-f', file, 'up', '-d')
+    await manager.skep('stack', 'deploy', '--resolve-image=never', '-c', file, 'notes')
+    for (const host of lab.hosts) await reaches(host, [5432, 7000, 8080], host === worker ? [9000, 9001] : [9000], [])
+  })
+})
