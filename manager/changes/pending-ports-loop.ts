@@ -1,5 +1,6 @@
 import { StatusError } from '#base/errors.js'
 import type { ServiceId } from '#model/ids.js'
+import { isHelperJob } from '#model/jobs/helper-job.js'
 import { pendingPortsLabel, privatePortsLabel, privatePortsSince } from '#model/networks/private-port-label.js'
 import { deepEqual } from '#model/schema/equality.js'
 import type { Service } from '#model/service.js'
@@ -56,9 +57,10 @@ class PendingPorts implements LoopHandler {
   }
 }
 
+/** An older leader copies the labels of a service to the jobs that it derives from it. */
 function isWaiting({ spec }: Service): boolean {
   const hasLabel = pendingPortsLabel in spec.labels || privatePortsLabel in spec.labels
-  return hasLabel && !deepEqual(withPrivatePorts(spec).endpoint, spec.endpoint)
+  return hasLabel && !isHelperJob(spec) && !deepEqual(withPrivatePorts(spec).endpoint, spec.endpoint)
 }
 
 /** The loop that opens private ports after an upgrade. Start it while leading. */

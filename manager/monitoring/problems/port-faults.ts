@@ -1,4 +1,5 @@
 import { listSome } from '#base/list-some.js'
+import { isHelperJob } from '#model/jobs/helper-job.js'
 import { serviceSubject, type Fault } from '#model/monitoring/problem.js'
 import {
   isPrivate,
@@ -19,7 +20,7 @@ type Closed = Pick<Fault, 'message' | 'remedy'> & { kind: string }
 export function privatePortFaults(tx: ReadTx): Fault[] {
   return tx
     .list('service')
-    .filter(({ spec: { labels } }) => privatePortsLabel in labels || pendingPortsLabel in labels)
+    .filter(({ spec }) => (privatePortsLabel in spec.labels || pendingPortsLabel in spec.labels) && !isHelperJob(spec))
     .flatMap((service) =>
       [...findClosedPorts(tx, service.spec), ...findUnbound(tx, service)].map(
         ({ kind: key, ...texts }): Fault => ({
