@@ -1,5 +1,5 @@
 import { listSome } from '#base/list-some.js'
-import { boundAddressOf, portName } from '#model/networks/port-access.js'
+import { boundAddressOf } from '#model/networks/port-access.js'
 import {
   formatPrivatePorts,
   isPrivate,
@@ -13,6 +13,7 @@ import {
 } from '#model/networks/private-port-label.js'
 import { EndpointMode, type PortConfig, type ServiceSpec } from '#model/service.js'
 import { once, type FormCheck } from './check.js'
+import { namePorts } from './rules/closed-ports.js'
 import { managersBefore } from '../store/releases.js'
 import type { ReadTx } from '../store/store.js'
 
@@ -88,13 +89,8 @@ export const checkPendingPorts: FormCheck = once(({ labels }) =>
   parsePrivatePorts(labels[pendingPortsLabel] ?? '', pendingPortsLabel),
 )
 
-const namesOf = (ports: readonly PortConfig[]): string =>
-  listSome([
-    ...new Set(ports.map((port) => portName({ ...port, publishedPort: port.publishedPort || port.targetPort }))),
-  ])
-
 /** Those of `ports` that have the numbers of one of `others`. */
-function counterparts(ports: readonly PortConfig[], others: readonly PortConfig[]): PortConfig[] {
+function counterparts<Port extends PortConfig>(ports: readonly Port[], others: readonly PortConfig[]): Port[] {
   const keys = new Set(others.map(keyOf))
   return ports.filter((port) => keys.has(keyOf(port)))
 }
@@ -109,7 +105,7 @@ export function lostRestrictions(old: ServiceSpec, next: ServiceSpec): string[] 
     publicPortsOf(next),
   )
   if (opened.length === 0) return []
-  return [`service ${next.name} loses the restriction of port ${namesOf(opened)}, which opens to every client`]
+  return [`service ${next.name} loses the restriction of port ${namePorts(opened)}, which opens to every client`]
 }
 
 /** What a client should know about the ports of its change. `given` is what it has sent, and `next` the usual form. */
@@ -118,7 +114,7 @@ export function portChangeWarnings(old: ServiceSpec, given: ServiceSpec, next: S
   if (restricted.length === 0) return []
   if (!hasPortLabel(given))
     return [
-      `service ${next.name} keeps port ${namesOf(restricted)} private, because this client says nothing about addresses. To open it to all, set the label ${privatePortsLabel} to an empty value`,
+      `service ${next.name} keeps port ${namePorts(restricted)} private, because this client says nothing about addresses. To open it to all, set the label ${privatePortsLabel} to an empty value`,
     ]
   const stayOpen = new Set(publicPortsOf(next).map(keyOf))
   const closing = counterparts(
@@ -126,10 +122,9 @@ export function portChangeWarnings(old: ServiceSpec, given: ServiceSpec, next: S
     publicPortsOf(old),
   )
   if (closing.length === 0) return []
-  const only = (port: PortConfig): string => describeRest(port as PrivatePort)
-  const ports = namesOf(closing.map(({ access: _, ...port }) => port))
+  const ports = namePorts(closing.map(({ access: _, ...port }) => port))
   return [
-    `service ${next.name} has had port ${ports} open to all. The port closes, except ${listSome([...new Set(closing.map(only))])}`,
+    `service ${next.name} has had port ${ports} open to all. The port closes, except ${listSome([...new Set(closing.map(describeRest))])}`,
   ]
 }
 

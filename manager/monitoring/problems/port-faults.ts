@@ -11,7 +11,7 @@ import { nodeName } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
-import { findClosedPorts, namePorts } from '../../specs/closed-ports.js'
+import { findClosedPorts, namePorts } from '../../specs/rules/closed-ports.js'
 import type { ReadTx } from '../../store/store.js'
 
 type Closed = Pick<Fault, 'message' | 'remedy'> & { kind: string }

@@ -69,7 +69,7 @@ export const portRule = fields<PortConfig>(
     targetPort: open,
     publishedPort: checkedAbove,
     publishMode: open,
-    access: open,
+    access: fields({ address: open, allowedSubnets: open }),
   },
   ({ publishedPort, protocol }) => [
     { kind: 'port', value: publishedPort === 0 ? chosenPort : `${publishedPort}/${protocol}` },

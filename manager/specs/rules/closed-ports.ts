@@ -1,17 +1,11 @@
 import { listSome } from '#base/list-some.js'
 import { boundAddressOf, isLoopback, portName } from '#model/networks/port-access.js'
-import {
-  isPrivate,
-  pendingPortsLabel,
-  portsInLabel,
-  privatePortsSince,
-  type PrivatePort,
-} from '#model/networks/private-port-label.js'
+import { isPrivate, pendingPortsLabel, portsInLabel, privatePortsSince } from '#model/networks/private-port-label.js'
 import { hostAddressesMax, nodeName, type Node } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
-import type { ServiceSpec } from '#model/service.js'
-import { managersBefore } from '../store/releases.js'
-import type { ReadTx } from '../store/store.js'
+import type { PortConfig, ServiceSpec } from '#model/service.js'
+import { managersBefore } from '../../store/releases.js'
+import type { ReadTx } from '../../store/store.js'
 
 /** Why private ports of a service are closed where the user expects them. */
 export interface ClosedPorts {
@@ -20,8 +14,11 @@ export interface ClosedPorts {
   remedy: string
 }
 
-export const namePorts = (ports: readonly PrivatePort[]): string =>
-  listSome(ports.map((port) => portName({ ...port, publishedPort: port.publishedPort || port.targetPort })))
+/** A port whose number the swarm chooses goes by its target. */
+export function namePorts(ports: readonly PortConfig[]): string {
+  const names = ports.map((port) => portName({ ...port, publishedPort: port.publishedPort || port.targetPort }))
+  return listSome([...new Set(names)])
+}
 
 /** `spec` is as it is stored. */
 export function findClosedPorts(tx: ReadTx, { name, labels, endpoint }: ServiceSpec): ClosedPorts[] {
