@@ -18,6 +18,7 @@
 #   npm run bench -- size                               the update of one service, and rest, among 200 services and among 2,500 tasks
 #   npm run bench -- http-cpu                           CPU per request of the HTTP proxy with each HAProxy, beside 0.3.0, HAProxy by hand and Traefik
 #   npm run bench -- http-cpu network --without versions,tables    only this skep and HAProxy; not the cost of large network tables
+#   npm run bench -- network --peer docker --without tables,overlay    only public and private published ports
 #   npm run bench -- http-routes http-changes           a new route beside 1,000 names; requests lost while the swarm changes
 #   npm run bench -- wake --peer docker                 from a sleeping service to its first answer, beside a scale from 0 to 1
 #   npm run bench -- autoscale idle-services            the replicas for a fivefold load; the CPU for sleeping services and schedules

@@ -108,6 +108,7 @@ const otherBenches: Readonly<Record<string, Bench>> = {
       daemon: resolve(values.daemon),
       peer: peer === 'docker',
       tables: !without.includes('tables'),
+      overlay: !without.includes('overlay'),
     }),
   encrypted: (context) => benchEncrypted(context, resolve(values.daemon)),
   'any-node': (context) => benchAnyNode(context, resolve(values.daemon)),

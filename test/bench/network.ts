@@ -20,18 +20,22 @@ export interface NetworkBenchDeps {
   peer: boolean
   /** Whether the cost of large tables is measured too. */
   tables: boolean
+  /** Whether streams and virtual IPs are measured too, and not only published ports. */
+  overlay: boolean
 }
 
 const usualRounds = 7
 const streamSeconds = 1.5
 const requestSeconds = 2
 const port = 8080
+const privatePort = 8081
 const handPort = 8090
 
 /**
  * Measures networks between two hosts in one run: streams over an overlay, plain VXLAN and the peer's overlay, a
- * virtual IP and the task's own address, published ports on the task's node and on another one, plain DNAT rules and
- * the peer's published port. Then measures the cost of large tables. All of one kind take turns, in both orders.
+ * virtual IP and the task's own address, published ports on the task's node and on another one, a private port, plain
+ * DNAT rules and the peer's published port. Then measures the cost of large tables. All of one kind take turns, in both
+ * orders.
  */
 export async function benchNetwork(context: BenchContext, deps: NetworkBenchDeps): Promise<Figure[]> {
   return [...(await benchDataPath(context, deps)), ...(deps.tables ? await benchNetworkScale(context) : [])]
@@ -43,7 +47,7 @@ interface Rate {
   measure: () => Promise<number>
 }
 
-async function benchDataPath(context: BenchContext, { daemon, peer }: NetworkBenchDeps): Promise<Figure[]> {
+async function benchDataPath(context: BenchContext, { daemon, peer, overlay }: NetworkBenchDeps): Promise<Figure[]> {
   const lab = await Lab.create({ hosts: peer ? 4 : 2, daemon: [daemon] })
   const tools = new NetworkTools(lab.folder)
   const skep = lab.hosts.slice(0, 2).map((host) => new SkepEngine(host))
@@ -53,14 +57,14 @@ async function benchDataPath(context: BenchContext, { daemon, peer }: NetworkBen
     const archive = join(lab.folder, 'busybox.tar')
     writeFileSync(archive, await busyboxArchive([{ name: 'busybox:latest', command: ['sleep', '86400'] }]))
     context.say('network: two hosts of skep')
-    const ours = await places(skep, archive)
+    const ours = await places(skep, archive, lab.outside.ipv4)
     const { virtualWay = ours.way } = ours
     const vxlan = await hand.vxlan()
     const [near, far] = [await hand.publishNear(handPort), await hand.publishFar(handPort)]
     let theirs: Places | undefined
     if (docker.length > 0) {
       context.say('network: two hosts of docker')
-      theirs = await places(docker, archive)
+      theirs = await places(docker, archive, lab.outside.ipv4)
     }
     const [one, two] = [lab.host(1).ipv4, lab.host(2).ipv4]
     const servers = [ours.server, ...(theirs ? [theirs.server] : [])]
@@ -77,21 +81,9 @@ async function benchDataPath(context: BenchContext, { daemon, peer }: NetworkBen
         tools.requests(from, address, at, requestSeconds, partOfPorts(part, of))
     const outside = (address: string): Way => ({ from: lab.outside.netns, address })
     const turns = (what: string, rates: Rate[]) => takeTurns(context, what, rates)
-    const overlay = await turns('streams between hosts', [
-      { name: 'skep', measure: stream(ours.way) },
-      { name: 'bare', measure: stream(vxlan.way) },
-      ...(theirs ? [{ name: 'docker', measure: stream(theirs.way) }] : []),
-    ])
-    const streams = await turns('streams to a virtual IP', [
-      { name: 'vip', measure: stream(virtualWay) },
-      { name: 'direct', measure: stream(ours.way) },
-    ])
-    const connections = await turns('connections to a virtual IP', [
-      { name: 'vip', measure: requests(virtualWay, 80, 0, 2) },
-      { name: 'direct', measure: requests(ours.way, 80, 1, 2) },
-    ])
     const published: (readonly [name: string, address: string, port: number])[] = [
       ['same node', two, port],
+      ['private', two, privatePort],
       ['other node', one, port],
       ['bare same node', two, handPort],
       ['bare other node', one, handPort],
@@ -120,19 +112,37 @@ async function benchDataPath(context: BenchContext, { daemon, peer }: NetworkBen
     })
     const share = (subject: string, of: string, turn: Turns, ours1: string, other: string): Figure =>
       figure(subject, `of ${of}`, '%', 100 * turn.ratio(ours1, other))
+    const overlayFigures = async (): Promise<Figure[]> => {
+      const between = await turns('streams between hosts', [
+        { name: 'skep', measure: stream(ours.way) },
+        { name: 'bare', measure: stream(vxlan.way) },
+        ...(theirs ? [{ name: 'docker', measure: stream(theirs.way) }] : []),
+      ])
+      const streams = await turns('streams to a virtual IP', [
+        { name: 'vip', measure: stream(virtualWay) },
+        { name: 'direct', measure: stream(ours.way) },
+      ])
+      const connections = await turns('connections to a virtual IP', [
+        { name: 'vip', measure: requests(virtualWay, 80, 0, 2) },
+        { name: 'direct', measure: requests(ours.way, 80, 1, 2) },
+      ])
+      return [
+        figure(
+          'overlay between two hosts, one stream',
+          'median',
+          'Mbit/s',
+          between.median('skep'),
+          theirs && between.median('docker'),
+        ),
+        share('overlay between two hosts, one stream', 'bare VXLAN', between, 'skep', 'bare'),
+        figure('virtual IP, one stream', 'median', 'Mbit/s', streams.median('vip')),
+        share('virtual IP, one stream', 'the task itself', streams, 'vip', 'direct'),
+        figure('virtual IP, a connection a request', 'median', '1/s', connections.median('vip')),
+        share('virtual IP, a connection a request', 'the task itself', connections, 'vip', 'direct'),
+      ]
+    }
     return [
-      figure(
-        'overlay between two hosts, one stream',
-        'median',
-        'Mbit/s',
-        overlay.median('skep'),
-        theirs && overlay.median('docker'),
-      ),
-      share('overlay between two hosts, one stream', 'bare VXLAN', overlay, 'skep', 'bare'),
-      figure('virtual IP, one stream', 'median', 'Mbit/s', streams.median('vip')),
-      share('virtual IP, one stream', 'the task itself', streams, 'vip', 'direct'),
-      figure('virtual IP, a connection a request', 'median', '1/s', connections.median('vip')),
-      share('virtual IP, a connection a request', 'the task itself', connections, 'vip', 'direct'),
+      ...(overlay ? await overlayFigures() : []),
       figure(
         'published port, task on the node',
         'median',
@@ -141,6 +151,8 @@ async function benchDataPath(context: BenchContext, { daemon, peer }: NetworkBen
         theirs && ingress.median('docker'),
       ),
       share('published port, task on the node', 'a DNAT rule', ingress, 'same node', 'bare same node'),
+      figure('private port, task on the node', 'median', '1/s', ingress.median('private')),
+      share('private port, task on the node', 'a public port', ingress, 'private', 'same node'),
       figure('published port, task on another node', 'median', '1/s', ingress.median('other node')),
       share('published port, task on another node', 'a DNAT rule', ingress, 'other node', 'bare other node'),
     ]
@@ -190,9 +202,10 @@ interface Places {
 /**
  * A swarm of two hosts with a container on each, on a network of the swarm, and port 80 of the second one published.
  * With skep, they are tasks of services. The peer's virtual IPs and routing mesh need a kernel with IPVS, so its
- * containers are attached to the network, and the container publishes the port.
+ * containers are attached to the network, and the container publishes the port. skep's task also has a private port,
+ * for the address `visitor`.
  */
-async function places(engines: readonly MeasuredEngine[], archive: string): Promise<Places> {
+async function places(engines: readonly MeasuredEngine[], archive: string, visitor: string): Promise<Places> {
   for (const engine of engines) {
     await engine.start()
     await engine.host.docker('load', '-q', '-i', archive)
@@ -213,7 +226,7 @@ async function places(engines: readonly MeasuredEngine[], archive: string): Prom
   await one.docker('network', 'create', '-d', 'overlay', '--attachable', 'back')
   if (ours) {
     const flags = ['-d', '--network', 'back', '--no-resolve-image']
-    await one.docker(
+    await one.skep(
       'service',
       'create',
       ...flags,
@@ -223,6 +236,8 @@ async function places(engines: readonly MeasuredEngine[], archive: string): Prom
       'node.role==worker',
       '-p',
       `${port}:80`,
+      '-p',
+      `published=${privatePort},target=80,allow=${visitor}`,
       'busybox:latest',
     )
     await one.docker(

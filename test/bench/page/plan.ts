@@ -60,7 +60,7 @@ export const plan: readonly PlannedBench[] = [
     name: 'network',
     ...besideDocker(0.3, '--without', 'tables'),
     seconds: 80,
-    shows: /^(overlay|published port, task on the node).*median$/,
+    shows: /^(overlay|(published|private) port, task on the node).*median$/,
   },
   {
     name: 'programs',
