@@ -10,7 +10,8 @@ import {
   ingressMark,
   ingressMarkText,
   keepSourceMark,
-  markChains,
+  markOutputChain,
+  markRule,
 } from '#engine/network/firewall/ingress-marks.js'
 
 /**
@@ -174,6 +175,7 @@ function privateParts(table: string, guards: readonly PortGuard[]): string {
 }`
 }
 
+/** Each chain of the type `filter` costs every packet about one percent of its time, so this has only one. */
 function hostSkeleton(table: string, local: string | undefined): string {
   const loopback4 = local === undefined ? 'masquerade' : `snat ip to ${local}`
   return `table inet ${table} {
@@ -192,18 +194,15 @@ function hostSkeleton(table: string, local: string | undefined): string {
     meta nfproto ipv4 meta l4proto { tcp, udp, sctp } meta l4proto . th dport vmap @ports4
     meta nfproto ipv6 meta l4proto { tcp, udp, sctp } meta l4proto . th dport vmap @ports6
   }
-  chain raw-prerouting {
-    type filter hook prerouting priority raw; policy accept;
-    iifname "${ingressDevice}" ip daddr 127.0.0.0/8 drop comment "route_localnet is on: keep tasks off the host's loopback"
-  }
-${markChains}
+${markOutputChain}
   chain prerouting {
     type nat hook prerouting priority -95; policy accept;
     ip6 saddr fe80::/10 return comment "a client on this link alone: nobody else can answer it"
     iifname != "${ingressDevice}" fib daddr type local jump publish
   }
-  chain near {
+  chain mark-prerouting {
     type filter hook prerouting priority -94; policy accept;
+    ${markRule}
     meta mark and ${ingressMarkText} != ${ingressMarkText} return
     meta iifkind "bridge" return
     ip protocol tcp meta mark set meta mark or ${localRouteMarkText}

@@ -69,6 +69,7 @@ export function fullTaskTable(
       ? ''
       : `chain datagrams {
     type nat hook prerouting priority dstnat; policy accept;
+    meta l4proto != udp accept
 ${handed.join('\n')}
   }`
   // Add these for all networks of the task, because the client's address may be in one of them.
@@ -78,23 +79,43 @@ ${handed.join('\n')}
       ? ''
       : `
     ${fromHost} ct state new ct mark set 0x${localMark.toString(16)}
-    ${fromHost} meta mark set ct mark`
+    ${fromHost} meta mark set ct mark accept`
+  const devices = localDevice === undefined ? [device] : [device, localDevice]
+  const untracked = [
+    ...(here === undefined || withoutStandIns ? [] : standIns(devices, here, own)),
+    ...(hasConntrackZones ? [zones(device, nodes, handedOver === '' ? undefined : fromHost)] : []),
+  ]
   return `table inet ${table} {
   map entries { type ether_addr : mark; ${elements} }
   chain arrive {
-    type filter hook prerouting priority mangle; policy accept;
+    type filter hook prerouting priority mangle; policy accept;${handedOver}
     iifname "${device}" ct state new ct mark set ether saddr map @entries
     iifname "${device}" ct state new ct mark 0 drop comment "only nodes may open a flow, not other tasks"
-    iifname "${device}" meta mark set ct mark${handedOver}
+    iifname "${device}" meta mark set ct mark
   }
   chain answer {
     type route hook output priority mangle; policy accept;
     ct mark != 0 meta mark set ct mark
   }
   ${datagrams}
-  ${here === undefined || withoutStandIns ? '' : standIns(localDevice === undefined ? [device] : [device, localDevice], here, own)}
-  ${hasConntrackZones ? zones(device, nodes, localDevice === undefined || here === undefined ? undefined : fromHost) : ''}
+  ${untrackedChain(untracked)}
 }`
+}
+
+/** Rules that come before connection tracking, and the maps and chains that they need. */
+interface UntrackedPart {
+  objects: string
+  rules: string[]
+}
+
+/** The parts share one chain, because each chain costs every packet about one percent of its time. */
+function untrackedChain(parts: readonly UntrackedPart[]): string {
+  if (parts.length === 0) return ''
+  return `${parts.map(({ objects }) => objects).join('\n  ')}
+  chain untracked {
+    type filter hook prerouting priority raw; policy accept;
+    ${parts.flatMap(({ rules }) => rules).join('\n    ')}
+  }`
 }
 
 /** RFC 3927 reserves the last 256 link-local addresses, so no real client has one. */
@@ -106,7 +127,7 @@ const standInsMax = 254
  * client under a stand-in address. The kernel checks the source before it could translate it for the flow, so each
  * packet is rewritten, outside of connection tracking.
  */
-function standIns(devices: readonly string[], here: string, own: TaskIngress['own']): string {
+function standIns(devices: readonly string[], here: string, own: TaskIngress['own']): UntrackedPart[] {
   // Before Linux 5.14, the first address of a subnet is a broadcast address too.
   const unanswerable = own.flatMap(({ address, prefixLength }) => {
     const subnet = parseSubnet(`${address}/${prefixLength}`)
@@ -115,18 +136,15 @@ function standIns(devices: readonly string[], here: string, own: TaskIngress['ow
   const pairs = [...new Set(unanswerable)]
     .slice(0, standInsMax)
     .map((client, i) => [client, `${standInPrefix}${i + 1}`])
-  if (pairs.length === 0) return ''
+  if (pairs.length === 0) return []
   const names = devices.map((name) => `"${name}"`).join(', ')
-  return `map stand-ins { type ipv4_addr : ipv4_addr; elements = { ${pairs.map((pair) => pair.join(' : ')).join(', ')} }; }
+  const objects = `map stand-ins { type ipv4_addr : ipv4_addr; elements = { ${pairs.map((pair) => pair.join(' : ')).join(', ')} }; }
   map clients { type ipv4_addr : ipv4_addr; elements = { ${pairs.map((pair) => pair.toReversed().join(' : ')).join(', ')} }; }
-  chain to-stand-in {
-    type filter hook prerouting priority raw - 1; policy accept;
-    ip daddr ${here} iifname { ${names} } ip saddr set ip saddr map @stand-ins
-  }
   chain to-client {
     type filter hook postrouting priority srcnat + 1; policy accept;
     ip daddr ${standInPrefix}0/24 ip daddr set ip daddr map @clients
   }`
+  return [{ objects, rules: [`ip daddr ${here} iifname { ${names} } ip saddr set ip saddr map @stand-ins`] }]
 }
 
 /**
@@ -134,15 +152,13 @@ function standIns(devices: readonly string[], here: string, own: TaskIngress['ow
  * second would be refused or get the first one's answers. So each node's incoming flows have their own connection
  * tracking zone, and outgoing flows share one, which makes the kernel give the second another source port.
  */
-function zones(device: string, nodes: readonly IngressNode[], fromHost: string | undefined): string {
+function zones(device: string, nodes: readonly IngressNode[], fromHost: string | undefined): UntrackedPart {
   const elements =
     nodes.length === 0 ? '' : `elements = { ${nodes.map(({ mac, zone }) => `${mac} : ${zone}`).join(', ')} };`
-  return `map zones { typeof ether saddr : ct zone; ${elements} }
-  chain zone {
-    type filter hook prerouting priority raw; policy accept;
-    iifname "${device}" ct original zone set ether saddr map @zones${fromHost === undefined ? '' : `\n    ${fromHost} ct original zone set ${localZone}`}
-  }
+  const objects = `map zones { typeof ether saddr : ct zone; ${elements} }
   chain unique {
     type nat hook input priority 100; policy accept; comment "to have the source ports looked at"
   }`
+  const local = fromHost === undefined ? [] : [`${fromHost} ct original zone set ${localZone}`]
+  return { objects, rules: [`iifname "${device}" ct original zone set ether saddr map @zones`, ...local] }
 }

@@ -182,7 +182,11 @@ ${directRouting ? directSets : ''}  map any4 { type inet_proto . inet_service : 
 
   chain raw-prerouting {
     type filter hook prerouting priority raw; policy accept;
-    iifname @bridges ip daddr 127.0.0.0/8 drop comment "route_localnet is on for published ports: keep containers off the host's loopback"
+    ip daddr 127.0.0.0/8 iifname != "lo" jump loopback
+  }
+  chain loopback {
+    iifname @bridges drop comment "route_localnet is on for published ports: keep containers off the host's loopback"
+    iifname "${ingressDevice}" drop
   }
   chain publish {
     ${transports} dnat ip to ip daddr . meta l4proto . th dport map @host4
@@ -201,8 +205,8 @@ ${directRouting ? directSets : ''}  map any4 { type inet_proto . inet_service : 
   }
   chain mark-containers {
     type filter hook forward priority mangle; policy accept;
-    iifname @bridges meta mark set meta mark or ${containerMark} comment "other firewalls let these packets pass"
-    oifname @bridges meta mark set meta mark or ${containerMark}
+    iifname @bridges meta mark set meta mark or ${containerMark} accept comment "other firewalls let these packets pass"
+    oifname @bridges meta mark set meta mark or ${containerMark} accept
     iifname "${ingressDevice}" meta mark set meta mark or ${containerMark}
     oifname "${ingressDevice}" meta mark set meta mark or ${containerMark}
   }

@@ -13,12 +13,11 @@ export const ingressMarkText = '0x01000000'
 /** The bit in packets' marks that keeps later rules from masquerading the source address. */
 export const keepSourceMark = '0x02000000'
 
-/** The chains that send the packets of a flow into the ingress network, by the flow's mark. */
-export const markChains = `  chain mark-prerouting {
-    type filter hook prerouting priority mangle; policy accept;
-    ct direction original ct mark and ${ingressMarkText} == ${ingressMarkText} meta mark set meta mark or ${ingressMarkText}
-  }
-  chain mark-output {
+/** The rule that sends the packets of a flow into the ingress network, by the flow's mark. */
+export const markRule = `ct direction original ct mark and ${ingressMarkText} == ${ingressMarkText} meta mark set meta mark or ${ingressMarkText}`
+
+/** The same for the host's own flows. */
+export const markOutputChain = `  chain mark-output {
     type route hook output priority mangle; policy accept;
-    ct direction original ct mark and ${ingressMarkText} == ${ingressMarkText} meta mark set meta mark or ${ingressMarkText}
+    ${markRule}
   }`

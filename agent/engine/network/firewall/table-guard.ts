@@ -4,7 +4,7 @@ import type { Logger } from '#base/log.js'
 import { NftWatch } from '../../kernel/nft-watch.js'
 import type { HostKernel } from '../host-kernel.js'
 import type { Part, Repairs } from '../repairs.js'
-import { markChains } from './ingress-marks.js'
+import { markOutputChain, markRule } from './ingress-marks.js'
 
 /** The shortest time between two restores, because another program may keep removing the tables. */
 const restorePeriodMs = 200
@@ -116,6 +116,10 @@ function guardTable(name: string): string {
   chain translate {
     type nat hook prerouting priority -90; policy accept;
   }
-${markChains}
+  chain mark-prerouting {
+    type filter hook prerouting priority mangle; policy accept;
+    ${markRule}
+  }
+${markOutputChain}
 }`
 }
