@@ -2,6 +2,7 @@ import { strict as assert } from 'node:assert'
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { Socket } from 'node:net'
+import { listMeshPorts } from '#daemon/doctor/served-ports.js'
 import { Links } from '#engine/kernel/link.js'
 import { inNetns } from '#engine/kernel/netns.js'
 import { openSocket } from '#engine/kernel/socket.js'
@@ -67,6 +68,26 @@ describe('published ports on the node of the task', function () {
     assert(byIngress() > before + 4 * asked)
     await two.controller?.disconnect('web', 'skep_gwbridge')
     assert.deepEqual(listLocalRoutes(), [])
+  })
+
+  it('are closed by a rule in DOCKER-USER, as those of other nodes are', async () => {
+    await mesh.task()
+    const rule = 'DOCKER-USER -p tcp -m conntrack --ctorigdstport 8080 --ctdir ORIGINAL -j REJECT'.split(' ')
+    for (const [at, { hostNetns, controller, tables }] of mesh.nodes.entries()) {
+      const address = `10.77.0.${at + 1}`
+      assert.equal(await ask(mesh.outside, address, 8080), 'web asked by 10.77.0.200')
+      run(hostNetns, 'iptables', '-I', ...rule)
+      assert.match(await askFrom('10.77.0.200', address, 8080), /ECONNREFUSED/)
+      controller?.firewall.others.changed()
+      await controller?.firewall.others.catchUp()
+      const { gaps = [] } = controller?.examineFirewall(() => listMeshPorts(tables)) ?? {}
+      assert.deepEqual(
+        gaps.map(({ open, cause }) => `${open.hostIp} ${open.port} ${cause}`),
+        [':: 8080 other-family'],
+      )
+      // The first connection may not have ended yet.
+      run(hostNetns, 'iptables', '-D', ...rule)
+    }
   })
 
   it('answer clients whose address is one of the networks of the task', async () => {

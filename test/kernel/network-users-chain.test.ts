@@ -3,9 +3,9 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { firewallFindings } from '#daemon/doctor/firewall-findings.js'
-import { listProxyPorts } from '#daemon/doctor/swarm-ports.js'
+import { listProxyPorts } from '#daemon/doctor/served-ports.js'
 import type { NetworkController } from '#engine/network/controller.js'
-import type { OpenPort } from '#engine/network/firewall/port-gaps.js'
+import type { ServedPort } from '#engine/network/firewall/port-gaps.js'
 import type { NetworkOptions } from '#engine/network/options.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import { eventually } from '#test/support/eventually.js'
@@ -60,7 +60,7 @@ describe('the chain DOCKER-USER', function () {
     assert.deepEqual(await Promise.all(answers), expected)
   }
 
-  async function examine(otherPorts: readonly OpenPort[] = []): Promise<Finding> {
+  async function examine(otherPorts: readonly ServedPort[] = []): Promise<Finding> {
     networks.firewall.others.changed()
     await networks.firewall.others.catchUp()
     const [finding, ...others] = firewallFindings(networks.examineFirewall(() => otherPorts))

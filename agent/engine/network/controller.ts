@@ -19,7 +19,7 @@ import { EndpointTable } from './endpoint-table.js'
 import { memberOf, publicEndpoint } from './endpoint-view.js'
 import type { Endpoint, Sandbox, SandboxPort } from './endpoint.js'
 import { HostFirewall, type FirewallState } from './firewall/host-firewall.js'
-import type { OpenPort } from './firewall/port-gaps.js'
+import type { ServedPort } from './firewall/port-gaps.js'
 import { HostKernel } from './host-kernel.js'
 import { listNetworkParts } from './network-parts.js'
 import { OutboundIpv6 } from './outbound-ipv6.js'
@@ -429,7 +429,7 @@ export class NetworkController implements Disposable {
   }
 
   /** `listOtherPorts` returns the host's open ports besides those of its containers. */
-  examineFirewall(listOtherPorts: () => readonly OpenPort[] = () => []): FirewallState {
+  examineFirewall(listOtherPorts: () => readonly ServedPort[] = () => []): FirewallState {
     return this.firewall.examine(() => [...this.ports.listOpen(this.deps.options?.unruled ?? []), ...listOtherPorts()])
   }
 

@@ -59,7 +59,7 @@ import { rivalFindings } from './rival-findings.js'
 import { raiseIfInUse, runtimeFindings } from './runtime-findings.js'
 import { snapshotFindings } from './snapshot-findings.js'
 import { subnetFindings } from './subnet-findings.js'
-import { listMeshPorts, listProxyPorts } from './swarm-ports.js'
+import { listMeshPorts, listProxyPorts } from './served-ports.js'
 import { swarmReport } from './swarm-report.js'
 
 interface DoctorDeps {

@@ -7,7 +7,7 @@ import { Forwarding } from './forwarding.js'
 import type { HostKernel } from '../host-kernel.js'
 import { keepHalfClosedConnections } from './half-closed.js'
 import { HostTable } from './host-table.js'
-import { findPortGaps, type Entrance, type OpenPort, type PortGap } from './port-gaps.js'
+import { findPortGaps, type Entrance, type ServedPort, type PortGap } from './port-gaps.js'
 import { listRefusedForwards, type RefusedForward } from './refused-forwards.js'
 import { ingressDevice } from './ingress-marks.js'
 import { TableGuard } from './table-guard.js'
@@ -106,7 +106,7 @@ export class HostFirewall implements Disposable {
   }
 
   /** `listPorts` returns the host's open ports, and is only called if there are rules to compare them with. */
-  examine(listPorts: () => readonly OpenPort[]): FirewallState {
+  examine(listPorts: () => readonly ServedPort[]): FirewallState {
     const { others, forwarding } = this
     const tables = others.filterTables
     const hasRules = tables.some(({ table }) => hasUsersRules(table))

@@ -6,7 +6,7 @@ import { hasUsersRules, isUsersJump, rulesOf, usersChain, type FilterTable } fro
 import { judgePacket, namesTargetPort, type StrangersPacket, type Verdict } from './filter-verdict.js'
 
 /** A port that this host opens to everybody, in one family. */
-export interface OpenPort {
+export interface ServedPort {
   protocol: Protocol
   port: number
   /** `0.0.0.0` or `::` for all addresses of the host. */
@@ -30,7 +30,7 @@ export interface FamilyTable {
 
 /** A port that the administrator's chain is meant to close, and that strangers reach all the same. */
 export interface PortGap {
-  open: OpenPort
+  open: ServedPort
   device: string
   cause: 'other-family' | 'not-forwarded' | 'accepted-earlier' | 'translated-port'
 }
@@ -38,7 +38,7 @@ export interface PortGap {
 /** Compares what the rules in DOCKER-USER say about these ports with what happens to a stranger's connection. */
 export function findPortGaps(
   tables: readonly FamilyTable[],
-  ports: readonly OpenPort[],
+  ports: readonly ServedPort[],
   entrances: readonly Entrance[],
 ): PortGap[] {
   const ruled = tables.filter(({ table }) => hasUsersRules(table))
@@ -56,14 +56,14 @@ export function findPortGaps(
 
 /** How a port is reached by one device. */
 interface Way {
-  open: OpenPort
+  open: ServedPort
   family: Family
   device: string
   /** The host's address. */
   address: string
 }
 
-function waysOf(sockets: readonly OpenPort[], addresses: readonly Entrance[]): Way[] {
+function waysOf(sockets: readonly ServedPort[], addresses: readonly Entrance[]): Way[] {
   return sockets.flatMap((open) => {
     const family = familyOf(open.hostIp)
     const isWildcard = open.hostIp === anyAddress[family]

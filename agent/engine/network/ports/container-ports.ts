@@ -9,7 +9,7 @@ import type { Endpoint, Sandbox } from '../endpoint.js'
 import type { HostKernel } from '../host-kernel.js'
 import { FamilyRelays } from './family-relay.js'
 import type { HostTable } from '../firewall/host-table.js'
-import type { OpenPort } from '../firewall/port-gaps.js'
+import type { ServedPort } from '../firewall/port-gaps.js'
 import type { Networks } from '../networks.js'
 import { PortAllocator } from './port-allocator.js'
 import { Publisher } from './publisher.js'
@@ -53,20 +53,22 @@ export class ContainerPorts {
     return (this.deps.endpoints.sandbox(containerId)?.published ?? []).map(publicPort)
   }
 
-  /** The ports of all containers. skepd relays those of a family that has no rules, or that the container lacks. */
-  listOpen(unruled: readonly Family[]): OpenPort[] {
+  /** The ports that admit every client. skepd relays those of a family that has no rules, or that the container lacks. */
+  listOpen(unruled: readonly Family[]): ServedPort[] {
     const { endpoints, networks } = this.deps
     return endpoints.allSandboxes().flatMap(({ containerId, published }) =>
-      published.flatMap(({ protocol, hostIp, hostPort: port, containerPort, endpointId }): OpenPort[] => {
-        const endpoint = endpoints.ofContainer(containerId).find((one) => one.endpointId === endpointId)
-        const network = endpoint && networks.get(endpoint.networkId)
-        if (!endpoint || !network) return []
-        const family = familyOf(hostIp)
-        const address = family === 4 ? endpoint.ipv4Address : endpoint.ipv6Address
-        const target = { address, port: containerPort, device: networks.bridgeDriver.options(network).device }
-        const carrier = address === '' || unruled.includes(family) ? 'relay' : 'kernel'
-        return [{ protocol, port, hostIp, carrier, target }]
-      }),
+      published.flatMap(
+        ({ protocol, hostIp, hostPort: port, containerPort, endpointId, restriction }): ServedPort[] => {
+          const endpoint = endpoints.ofContainer(containerId).find((one) => one.endpointId === endpointId)
+          const network = endpoint && networks.get(endpoint.networkId)
+          if (!endpoint || !network || restriction?.allowedSubnets.length) return []
+          const family = familyOf(hostIp)
+          const address = family === 4 ? endpoint.ipv4Address : endpoint.ipv6Address
+          const target = { address, port: containerPort, device: networks.bridgeDriver.options(network).device }
+          const carrier = address === '' || unruled.includes(family) ? 'relay' : 'kernel'
+          return [{ protocol, port, hostIp, carrier, target }]
+        },
+      ),
     )
   }
 

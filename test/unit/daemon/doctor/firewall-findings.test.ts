@@ -3,7 +3,7 @@ import { firewallFindings } from '#daemon/doctor/firewall-findings.js'
 import { parseFilterTable } from '#engine/network/firewall/filter-table.js'
 import { completeForwardChain } from '#engine/network/firewall/forward-chain.js'
 import type { FirewallState } from '#engine/network/firewall/host-firewall.js'
-import { findPortGaps, type OpenPort } from '#engine/network/firewall/port-gaps.js'
+import { findPortGaps, type ServedPort } from '#engine/network/firewall/port-gaps.js'
 
 const quiet: FirewallState = {
   passed: [],
@@ -50,7 +50,7 @@ describe('the findings about firewalls', () => {
 
   it('see that ufw closes a relayed port, unless it allows it', () => {
     const target = { address: '172.17.0.2', port: 80, device: 'skep0' }
-    const ports: OpenPort[] = [
+    const ports: ServedPort[] = [
       { protocol: 'tcp', port: 8080, hostIp: '0.0.0.0', carrier: 'kernel', target },
       { protocol: 'tcp', port: 8080, hostIp: '::', carrier: 'relay', target: { ...target, address: '' } },
     ]

@@ -2,13 +2,13 @@ import { familyOf } from '#base/ip-family.js'
 import type { ClusterTables } from '#agent/network/tables/cluster-tables.js'
 import { anyAddress } from '#engine/kernel/address-bytes.js'
 import { ingressDevice } from '#engine/network/firewall/ingress-marks.js'
-import type { OpenPort } from '#engine/network/firewall/port-gaps.js'
+import type { ServedPort } from '#engine/network/firewall/port-gaps.js'
 import { boundAddressOf, familiesOf, publishedPortsOf } from '#model/networks/port-access.js'
 
 const families = [4, 6] as const
 
 /** The ports of the routing mesh that are open to everybody on this node, and who takes their connections. */
-export function listMeshPorts(tables: ClusterTables): OpenPort[] {
+export function listMeshPorts(tables: ClusterTables): ServedPort[] {
   const ingress = [...tables.networks.values()].find(({ network }) => network.spec.ingress)
   if (!ingress) return []
   return [...ingress.services.values()].flatMap((service) => {
@@ -18,7 +18,7 @@ export function listMeshPorts(tables: ClusterTables): OpenPort[] {
       .filter(({ access }) => !access?.allowedSubnets.length)
       .filter(({ publishMode, publishedPort }) => publishMode === 'ingress' && publishedPort !== 0)
       .flatMap(({ protocol, publishedPort: port, targetPort, access }) =>
-        familiesOf(access).flatMap((family): OpenPort[] => {
+        familiesOf(access).flatMap((family): ServedPort[] => {
           // skepd takes the connection that wakes a service.
           const isRelayed = protocol === 'tcp' && (sleep !== undefined || proxyProtocolPorts.includes(port))
           const address = addresses.find((one) => familyOf(one) === family)
@@ -31,10 +31,10 @@ export function listMeshPorts(tables: ClusterTables): OpenPort[] {
   })
 }
 
-export function listProxyPorts(ports: readonly number[]): OpenPort[] {
+export function listProxyPorts(ports: readonly number[]): ServedPort[] {
   return ports.flatMap((port) =>
     families.map(
-      (family): OpenPort => ({
+      (family): ServedPort => ({
         protocol: 'tcp',
         port,
         hostIp: anyAddress[family],
