@@ -53,8 +53,8 @@ const duplicateCloexec = 1030
 /** SHUT_RD */
 const shutReading = 0
 const servingBacklog = 511
-/** IP_FREEBIND of ip(7), which also applies to IPv6 sockets. */
 const solIp = 0
+/** IP_FREEBIND of ip(7), which also applies to IPv6 sockets. */
 const freeBind = 15
 /** IP_MTU_DISCOVER and IP_PMTUDISC_DONT (ip(7)). */
 const mtuDiscovery = 10

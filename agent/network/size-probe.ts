@@ -1,9 +1,9 @@
 import { withTimeout, type Clock } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
-import type { NarrowPath } from '../tables/cluster-tables.js'
-import { Echo, type EchoTarget } from './echo.js'
-import { findLongestDatagram } from './longest-datagram.js'
+import type { NarrowPath } from './tables/cluster-tables.js'
+import { Echo, type EchoTarget } from './probe/echo.js'
+import { findLongestDatagram } from './probe/longest-datagram.js'
 
 /** A path to another node, with the size of the largest packets that networks send on it. */
 export interface SizedPath extends Omit<NarrowPath, 'passingMtu'> {
