@@ -38,7 +38,10 @@ withPrograms(describe, 'keepalived')('the guide to one address, on two nodes wit
       stdio: 'ignore',
     })
     const ended = once(child, 'exit')
-    stops.set(host, () => (child.kill('SIGTERM'), ended))
+    stops.set(host, () => {
+      child.kill('SIGTERM')
+      return ended
+    })
   }
 
   async function expectOwner(owner: LabHost): Promise<void> {
