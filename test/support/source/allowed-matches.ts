@@ -104,7 +104,6 @@ export const wordlessMatches: Record<string, Places> = {
     'src/api/services/host-port-warnings.ts': 1,
   },
   'a format, or what a user has typed': {
-    'agent/engine/network/firewall/other-firewalls.ts': 1,
     'agent/engine/scan/ecosystems.ts': 1,
     'manager/swarm-backup/backup-file.ts': 1,
     'src/api/services/log-handlers.ts': 1,
