@@ -14,6 +14,7 @@ import { ClosedPorts } from './http/closed-ports.js'
 import { HttpDevice } from './http/http-device.js'
 import { linkLocalAddressOfNode } from './ingress/node-address.js'
 import { IngressRouter } from './ingress/ingress-router.js'
+import { findIpv4Listeners } from './ingress/ipv4-listeners.js'
 import { PathProbe } from './path-probe.js'
 import { FormerPrimaries } from './primaries/former-primaries.js'
 import { SizeProbe } from './size-probe.js'
@@ -78,6 +79,7 @@ export class ClusterNetworking implements Disposable {
     this.repairs.watch(() => [this.tunnelsPart, this.httpPart, this.meshPart, this.refusedPortsPart])
     this.closedPorts = new ClosedPorts(deps)
     tables.closedPorts = () => this.closedPorts.confirmed
+    tables.ipv4Listeners = () => findIpv4Listeners(controller, tables)
     const paths = new PathProbe({ listPaths: () => listPaths(controller, tables, deps.clock), log })
     tables.probePaths = () => {
       void paths.probe()

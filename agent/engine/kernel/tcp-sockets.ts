@@ -5,6 +5,7 @@ import { errnoOf } from '#base/errors.js'
 import { familyOf } from '#base/ip-family.js'
 import { formatAddress } from './address-bytes.js'
 import { nativeU32 } from './netlink-message.js'
+import { AddressFamily } from './netlink-route.js'
 import { NetlinkProtocol, NetlinkSocket } from './netlink-socket.js'
 import { inNetns } from './netns.js'
 import { openSocket } from './socket.js'
@@ -53,7 +54,7 @@ const getTcpSockets = 18
  * The TCP ports on which programs in a network namespace listen (sock_diag(7)). Unlike /proc, this does not walk the
  * connections of the whole host. Empty if the kernel cannot list them. Throws if there is no namespace.
  */
-export function listListeningPorts(netns: string): Set<number> {
+export function listListeningPorts(netns: string, family?: 4 | 6): Set<number> {
   using socket = inNetns(netns, () => NetlinkSocket.open(NetlinkProtocol.socketDiagnostics))
   try {
     const messages = socket.dump({
@@ -66,8 +67,9 @@ export function listListeningPorts(netns: string): Set<number> {
         writer.u32(1 << TcpState.listen).u32(0)
       },
     })
-    // struct inet_diag_msg has the local port at byte 4, in network order.
-    return new Set(messages.map(({ payload }) => Buffer.from(payload).readUInt16BE(4)))
+    // struct inet_diag_msg starts with the family, and has the local port at byte 4, in network order.
+    const wanted = messages.filter(({ payload }) => !family || payload[0] === AddressFamily[`ipv${family}`])
+    return new Set(wanted.map(({ payload }) => Buffer.from(payload).readUInt16BE(4)))
   } catch (thrown) {
     if (['ENOENT', 'EOPNOTSUPP', 'ENOTSUP'].includes(errnoOf(thrown) ?? '')) return new Set()
     throw thrown

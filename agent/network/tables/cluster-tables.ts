@@ -57,7 +57,7 @@ export interface RefusedPort {
   holder?: PortHolder
 }
 
-/** The port of a route, on which a serving task of this node does not listen. */
+/** A port at which a serving task of this node does not take the connections that it gets. */
 export interface ClosedPort {
   serviceId: string
   serviceName: string
@@ -101,6 +101,8 @@ export class ClusterTables {
   /** These three are set like `troubles`. */
   openPorts: () => readonly OpenPort[] = () => []
   closedPorts: () => readonly ClosedPort[] = () => []
+  /** See `findIpv4Listeners`. */
+  ipv4Listeners: () => readonly ClosedPort[] = () => []
   refusedPorts: () => readonly RefusedPort[] = () => []
   /** Set like `troubles`. Returns what the last probes have found, and starts the next ones. */
   probePaths: () => readonly Path[] = () => []

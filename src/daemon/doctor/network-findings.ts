@@ -19,6 +19,7 @@ export function networkFindings(tables: ClusterTables, withoutHandshake: readonl
   return [
     ...portFindings(tables),
     ...closedPortFindings(tables),
+    ...ipv4ListenerFindings(tables),
     ...damageFindings(tables),
     ...blocked.flatMap((path) => pathFindings(tables, path)),
     ...tunnelFindings(tables, [...new Set([...withoutHandshake, ...silentTunnels])].sort()),
@@ -59,6 +60,20 @@ function closedPortFindings(tables: ClusterTables): Finding[] {
   return [...distinct.values()].slice(0, namedMax).map(({ serviceId, serviceName, port }) => ({
     ...findingWithCode('route-port-closed', `A task of ${serviceName} runs, but does not listen on port ${port}.`),
     Remedy: problemCodes['route-port-closed'].remedy.replace('SERVICE', serviceName),
+    Subject: { Kind: 'service', ID: serviceId, Name: serviceName },
+    Key: String(port),
+  }))
+}
+
+/** Only a warning, because clients may come through a VPN that has IPv4. */
+function ipv4ListenerFindings(tables: ClusterTables): Finding[] {
+  const distinct = new Map(tables.ipv4Listeners().map((one) => [`${one.serviceId} ${one.port}`, one]))
+  return [...distinct.values()].slice(0, namedMax).map(({ serviceId, serviceName, port }) => ({
+    ...findingWithCode(
+      'port-ipv4-only',
+      `The published port of ${serviceName} refuses IPv6 clients, and this host has IPv6 alone. The program listens on port ${port} only for IPv4.`,
+    ),
+    Level: 'warning',
     Subject: { Kind: 'service', ID: serviceId, Name: serviceName },
     Key: String(port),
   }))

@@ -448,6 +448,12 @@ export const problemCodes = {
     meaning: 'A node cannot open a published port, usually because another program has it.',
     remedy: 'Stop the program that has the port, or publish another one.',
   },
+  'port-ipv4-only': {
+    section: 'host',
+    check: 'ports',
+    meaning: 'On a host with IPv6 alone, the program behind a published port listens only on IPv4.',
+    remedy: 'Let the program listen on "::", or use an HTTP route.',
+  },
   'route-port-closed': {
     section: 'host',
     check: 'routes',

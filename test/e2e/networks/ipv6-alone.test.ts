@@ -61,4 +61,15 @@ describe('hosts with IPv6 alone', function () {
       await eventually(`${target.at(-1)} answers`, async () => (await fetch()).startsWith('version 1'))
     }
   })
+
+  it('warn of a published port whose program listens only on IPv4', async () => {
+    const first = lab.host(1)
+    const listens = ['-e', 'PORT=0.0.0.0:80', '-p', '8081:80']
+    await first.skep('service', 'create', '-d', '--no-resolve-image', '--name', 'old', ...listens, 'web:1')
+    const warnings = await eventually(
+      'doctor warns',
+      async () => (await first.trySkep('doctor')).stdout.match(/published port of \w+ refuses IPv6 clients/g) ?? false,
+    )
+    assert.deepEqual(warnings, ['published port of old refuses IPv6 clients'])
+  })
 })
