@@ -10,7 +10,7 @@ export function addressFindings(missing: readonly MissingAddress[]): Finding[] {
     const [effect, flag, key] = isForManagement
       ? ['It is cut off from the other nodes.', '--advertise-addr', addressUse.management]
       : ['Its overlay networks do not reach other nodes.', '--data-path-addr', addressUse.dataPath]
-    const where = one.device === '' ? '' : ` on ${one.device}`
+    const where = one.device === '' ? '' : ` on ${one.device}, or that interface is down`
     const message = `This host has lost its address ${one.address}${where}. ${effect}`
     const remedy = `Bring the address back, for example by starting the VPN. If it is gone for good, run "skep swarm join ${flag} NEW MANAGER" on this host.`
     return withCode('address-missing', problem('address', message, remedy), key)

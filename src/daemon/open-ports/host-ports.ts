@@ -96,6 +96,7 @@ function ownPortsOf({ config, parts, agent, swarm: { membership } }: HostPortsDe
   return {
     config,
     management: membership && splitAddress(membership.state.listenAddress, defaults.remoteApiPort).port,
+    managementOnLoopback: membership?.manager?.loopbackPort,
     usersApi: store && apiPortIn(store.view()),
     probe: agent.ports.probe,
     dataPath: agent.ports.dataPath,

@@ -10,6 +10,8 @@ export type PortUse = Pick<OpenPort, 'Kind' | 'Name' | 'ServiceID' | 'Credential
 export interface OwnPorts {
   config: Pick<DaemonConfig, 'host' | 'tls' | 'tlsverify' | 'metrics-addr'>
   management: number | undefined
+  /** Where a manager with `--listen-addr` serves its own node. */
+  managementOnLoopback?: number | undefined
   usersApi: number | undefined
   probe: number | undefined
   dataPath: number | undefined
@@ -31,7 +33,8 @@ export function findDaemonUse(ports: OwnPorts, protocol: string, port: number): 
   const { config } = ports
   if (port === 53) return own('DNS challenges')
   if (protocol === 'udp') return own(port === ports.probe ? 'health checks' : 'replies to its own requests')
-  if (port === ports.management) return own('swarm management', 'a node certificate or join token')
+  if (port === ports.management || port === ports.managementOnLoopback)
+    return own('swarm management', 'a node certificate or join token')
   if (port === ports.usersApi) return own('API for users', 'a sign-in')
   const metrics = config['metrics-addr']
   if (metrics !== undefined && port === parseMetricsAddress(metrics).port) return own('metrics')

@@ -101,7 +101,7 @@ describe('a swarm whose only manager listens on its VPN', function () {
     const missing = problems.find(({ Code }) => Code === 'address-missing')
     assert.equal(
       missing?.Message,
-      `This host has lost its address ${host.address} on tailscale0. It is cut off from the other nodes.`,
+      `This host has lost its address ${host.address} on tailscale0, or that interface is down. It is cut off from the other nodes.`,
     )
     for (const { Remedy = '', Message } of problems) assert.match(Remedy, /^Bring the (missing )?address/, Message)
   }
@@ -162,5 +162,12 @@ describe('a swarm whose only manager listens on its VPN', function () {
       mtus.split('\n').filter((mtu) => Number(mtu) > 1280),
       ['1500'],
     )
+  })
+
+  it('names the missing address on a manager without a quorum', async () => {
+    await manager.skep('node', 'promote', worker.name)
+    await eventually('there are two managers', async () => (await nodes(manager))[1]?.manager === 'Reachable', waitLong)
+    lab.vpn.down(manager)
+    await blamesAddress(manager, 'no-leader')
   })
 })

@@ -3,10 +3,12 @@ import type { NetworkInterfaceInfo } from 'node:os'
 import { nullLogger } from '#base/log.js'
 import { NodeRole } from '#model/node.js'
 import { hasMoved } from '#node/address-changes.js'
-import { AddressWatch } from '#node/address-watch.js'
+import { AddressWatch, CopyOfManagerError } from '#node/address-watch.js'
 import type { SwarmState } from '#node/state-file.js'
 import { systemClock } from '#sys/system-clock.js'
+import { GrpcServer } from '#wire/grpc/grpc-server.js'
 import { freePort } from '../../support/free-port.js'
+import { testCluster } from '../wire/test-cluster.js'
 
 describe('a manager that starts with another address, while nobody answers at the old one', () => {
   const tls = { certPem: '', keyPem: '', rootsPem: '', clusterId: 'swarm', nodeId: 'me' }
@@ -51,5 +53,32 @@ describe('a manager that starts with another address, while nobody answers at th
 
   it('calls nobody if the files are of release 0.1.0, and so may be a backup', async () => {
     assert.deepEqual(await start('other', ofOldRelease), [`127.0.0.2:${port}`, false])
+  })
+})
+
+describe('a manager that starts without its address', () => {
+  it('goes on, unless a host with its certificate answers there', async () => {
+    const source = await (await testCluster()).identity('me', 'manager')
+    const identity = { nodeId: 'me', role: NodeRole.manager, current: () => source.current() }
+    const common = { clock: systemClock, log: nullLogger }
+    const address = `127.0.0.1:${await freePort()}`
+    const state: SwarmState = {
+      listenAddress: address,
+      advertiseAddress: address,
+      dataPathAddress: '127.0.0.1',
+      followed: [{ current: '127.0.0.1', first: '127.0.0.1', device: 'vpn0', others: [] }],
+      engineId: 'same',
+      managers: [],
+    }
+    using addresses = new AddressWatch({
+      ...common,
+      interfaces: () => ({}),
+      engineId: 'same',
+      member: () => undefined,
+      onChange: () => Promise.resolve(),
+    })
+    assert.equal(await addresses.update(state, identity), state)
+    await using _original = await GrpcServer.listen({ ...common, address, identity: source, isRevoked: () => false })
+    await assert.rejects(addresses.update(state, identity), CopyOfManagerError)
   })
 })
