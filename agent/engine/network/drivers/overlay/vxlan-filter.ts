@@ -1,9 +1,9 @@
 import { vniOption } from '#model/network.js'
 import { isEncrypted } from '#model/networks/encrypted-option.js'
 import type { DataPath } from './data-path.js'
-import type { StoredNetwork } from '../endpoint.js'
-import type { HostKernel } from '../host-kernel.js'
-import type { NetworkOptions } from '../options.js'
+import type { StoredNetwork } from '../../endpoint.js'
+import type { HostKernel } from '../../host-kernel.js'
+import type { NetworkOptions } from '../../options.js'
 import type { TableGuard } from '../../firewall/table-guard.js'
 
 export interface VxlanFilterDeps {
