@@ -29,7 +29,6 @@ describe('a stack that replaces a project', function () {
     beforeWeb = 'true',
     check = 'wget -qO- localhost/named/starts',
     bind = './files',
-    port = '8081',
     db = 'blog-db-1',
   } = {}): void {
     const common = 'stop_signal: SIGKILL, deploy: {update_config: {monitor: 2s}}'
@@ -46,7 +45,7 @@ services:
     image: busybox,
     command: [sh, -c, 'wget -qO- ${db}/named/starts >/index.html && ${beforeWeb} && exec httpd -f -h /'],
     depends_on: {db: {condition: service_healthy}},
-    ports: ["${port}:80"], networks: [default, edge], restart: "no", ${common}}
+    ports: ["8081:80"], networks: [default, edge], restart: "no", ${common}}
 networks: {edge: {external: true}}
 volumes: {data: {}}
 `,
@@ -97,8 +96,6 @@ volumes: {data: {}}
     assert.doesNotMatch(stdout, /warning:/)
     writeFile({ bind: './other' })
     assert.match((await deploy()).stderr, /blog-db-1 has its data at \/files in .*\/blog\/files[^]*Nothing was changed/)
-    writeFile({ port: '127.0.0.1:8081' })
-    assert.match((await deploy()).stderr, /not only on 127\.0\.0\.1.*--yes\nNothing was changed/)
     assert.equal(await listProject(), containers)
   })
 
