@@ -88,7 +88,7 @@ volumes: {data: {}}
   })
   after(() => lab?.close())
 
-  it('says in its plan what differs, and refuses what would leave data behind or open a port', async () => {
+  it('says in its plan what differs, and refuses what would leave data behind', async () => {
     const { code, stdout } = await deploy('--plan')
     assert.equal(code, 2, stdout)
     assert.match(stdout, /replaces the project blog[^]*anonymous volume at \/image[^]*edge becomes an overlay.*proxy/)
