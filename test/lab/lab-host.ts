@@ -117,6 +117,10 @@ export class LabHost {
   get isBehindNat(): boolean {
     return this.deps.uplink === 'nat'
   }
+  /** Undefined unless it is behind NAT. */
+  get router(): { netns: string; ipv4: string } | undefined {
+    return this.isBehindNat ? this.deps.underlay.routerOf(this.n) : undefined
+  }
 
   get name(): string {
     return `h${this.n}`

@@ -11,7 +11,7 @@ export const ipv4Of = (n: number): string => `10.77.0.${n}`
 export const ipv6Of = (n: number): string => `fd77::${n.toString(16)}`
 const gateway = 254
 /** The address of a host behind NAT, in the network between it and its router. */
-export const lanAddressOf = (n: number): string => `192.168.77.${n}`
+const lanAddressOf = (n: number): string => `192.168.77.${n}`
 
 /** How a host is connected: with both IP families, with IPv6 alone, or with IPv4 behind a router of its own. */
 export type Uplink = 'dual-stack' | 'ipv6' | 'nat'
@@ -78,6 +78,11 @@ export class Underlay {
     links.apply(batch)
   }
 
+  /** The router of a host behind NAT: its namespace, and its address on the host's side. */
+  routerOf(n: number): { netns: string; ipv4: string } {
+    return { netns: join(this.folder, `router${n}.net`), ipv4: lanAddressOf(gateway) }
+  }
+
   /** Connects or disconnects a host. */
   setPort(n: number, up: boolean): void {
     using ports = inNetns(this.path, () => Links.open())
@@ -86,7 +91,7 @@ export class Underlay {
 
   /** The router takes the host's place on the underlay. */
   private plugBehindRouter(n: number, netns: string): void {
-    const router = join(this.folder, `router${n}.net`)
+    const router = this.routerOf(n).netns
     this.plug(n, router)
     using host = Netns.open(netns)
     using ports = inNetns(router, () => Links.open())
