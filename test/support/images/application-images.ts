@@ -21,13 +21,8 @@ export function skipWithoutApplicationImages(context: Mocha.Context): void {
 }
 
 /** Each makes its image only when it is called, because an image takes up to 100 MB of memory. */
-export const applicationImages: readonly (() => ImageRecipe)[] = [
-  pythonWithDjango,
-  () => publicPostgres('postgres:17'),
-  redis,
-  wordpress,
-  mariadb,
-]
+export const shopImages: readonly (() => ImageRecipe)[] = [pythonWithDjango, () => publicPostgres('postgres:17'), redis]
+export const applicationImages: readonly (() => ImageRecipe)[] = [...shopImages, wordpress, mariadb]
 
 function readUnpacked(name: string): Files {
   const directory = join(unpacked, name)

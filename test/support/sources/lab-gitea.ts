@@ -2,7 +2,7 @@ import type { ChildProcess } from 'node:child_process'
 import { chownSync, existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { must } from '#base/assert.js'
-import type { LabHost } from '../../lab/lab-host.js'
+import { withPort, type LabHost } from '../../lab/lab-host.js'
 import { repositoryRoot } from '../../lab/lab-paths.js'
 import { eventually } from '../eventually.js'
 import { fromCondaForge, skipWithout } from '../skip.js'
@@ -24,7 +24,7 @@ WORK_PATH = ${folder}
 PROTOCOL = https
 HTTP_ADDR = ${address}
 HTTP_PORT = ${port}
-ROOT_URL = https://${address}:${port}/
+ROOT_URL = https://${withPort(address, port)}/
 CERT_FILE = ${folder}/cert.pem
 KEY_FILE = ${folder}/key.pem
 DISABLE_SSH = true
@@ -54,16 +54,29 @@ export class LabGitea implements Disposable {
     const folder = join(host.folder, 'gitea')
     const [certificatePath, settingsPath] = [join(folder, 'cert.pem'), join(folder, 'app.ini')]
     mkdirSync(folder)
-    writeFileSync(settingsPath, settings(host.ipv4, folder))
+    writeFileSync(settingsPath, settings(host.publicAddress, folder))
     for (const path of [folder, settingsPath]) chownSync(path, 65534, 65534)
     await host.runOk('openssl', [
       ...['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-subj', '/CN=gitea'],
-      ...['-addext', `subjectAltName=IP:${host.ipv4}`, '-keyout', join(folder, 'key.pem'), '-out', certificatePath],
+      ...[
+        '-addext',
+        `subjectAltName=IP:${host.publicAddress}`,
+        '-keyout',
+        join(folder, 'key.pem'),
+        '-out',
+        certificatePath,
+      ],
     ])
     const gitea = [...asNobody, 'env', 'USER=nobody', `HOME=${folder}`, program, '--config', settingsPath]
     const server = host.spawn('setpriv', [...gitea, 'web'], { stdio: ['ignore', 'ignore', 'inherit'] })
     try {
-      const health = ['--silent', '--fail', '--cacert', certificatePath, `https://${host.ipv4}:${port}/api/healthz`]
+      const health = [
+        '--silent',
+        '--fail',
+        '--cacert',
+        certificatePath,
+        `https://${withPort(host.publicAddress, port)}/api/healthz`,
+      ]
       await eventually('Gitea answers', () => host.runOk('curl', health), { timeoutMs: 60_000, everyMs: 500 })
       const created = await host.runOk('setpriv', [
         ...[...gitea, 'admin', 'user', 'create', '--username', user, '--email', 'team@example.com'],
@@ -77,7 +90,7 @@ export class LabGitea implements Disposable {
   }
 
   urlOf(repository: string): string {
-    return `https://${this.host.ipv4}:${port}/${user}/${repository}.git`
+    return `https://${withPort(this.host.publicAddress, port)}/${user}/${repository}.git`
   }
 
   /** Runs git in a work tree, as a developer who may push. */

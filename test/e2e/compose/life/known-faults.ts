@@ -9,6 +9,7 @@ export type KnownFault =
   | 'a version that crashes stays, and the site is down'
   | 'a changed bound file does not reach the service'
   | 'a drain stops a site for a host that lacks its bound paths'
+  | 'a published port refuses IPv6 clients if its program listens only on IPv4'
 
 /** Fails if the fault has not occurred. */
 export function expectFault(fault: KnownFault, hasOccurred: boolean): void {

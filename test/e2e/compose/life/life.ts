@@ -2,6 +2,7 @@ import { must } from '#base/assert.js'
 import type { Application } from './application.js'
 import { Blog } from './blog.js'
 import { checkDoctor, checkRequests, checkRows, checkUploads, checkVersions } from './judge.js'
+import { PortJudge } from './port-judge.js'
 import type { Servers } from './servers.js'
 import { Shop } from './shop.js'
 import { Traffic } from './traffic.js'
@@ -14,26 +15,33 @@ export class Life {
   readonly pushed: Shop
   readonly blog: Blog
   readonly ways: Ways
+  readonly ports: PortJudge
   private readonly traffic = new Map<Application, Traffic>()
 
-  constructor(readonly servers: Servers) {
+  /** A short life has only the shop, which is deployed by the command. */
+  constructor(
+    readonly servers: Servers,
+    readonly isShort: boolean,
+  ) {
     this.shop = new Shop(servers, 'shop')
     this.pushed = new Shop(servers, 'pushed')
-    this.ways = new Ways(servers, this.shop, this.pushed)
+    this.ways = new Ways(servers, this.shop, isShort ? undefined : this.pushed)
+    this.ports = new PortJudge(servers)
     this.blog = new Blog(servers)
   }
 
   get applications(): Application[] {
-    return [...this.shops, this.blog]
+    return this.isShort ? this.shops : [...this.shops, this.blog]
   }
 
   get shops(): Shop[] {
-    return [this.shop, this.pushed]
+    return this.isShort ? [this.shop] : [this.shop, this.pushed]
   }
 
   /** A request costs WordPress ten times as much CPU time as the shop. */
   startTraffic(): void {
     this.traffic.set(this.shop, new Traffic(this.shop, { visitEveryMs: 250, writeEveryMs: 500 }))
+    if (this.isShort) return
     this.traffic.set(this.pushed, new Traffic(this.pushed, { visitEveryMs: 1_000, writeEveryMs: 1_500 }))
     this.traffic.set(this.blog, new Traffic(this.blog, { visitEveryMs: 1_500, writeEveryMs: 2_000 }))
   }
@@ -55,6 +63,7 @@ export class Life {
     )
     await this.ways.checkCode()
     await checkDoctor(this.servers, [])
+    await this.ports.check()
   }
 
   async stop(): Promise<void> {

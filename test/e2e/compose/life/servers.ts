@@ -1,14 +1,15 @@
 import { randomUUID } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { must } from '#base/assert.js'
 import { allWell, powerCut } from '../../../lab/faults.js'
 import type { LabHost, Outcome } from '../../../lab/lab-host.js'
-import { Lab } from '../../../lab/lab.js'
-import { joinSwarm } from '../../../lab/swarm.js'
+import { Lab, type LabNetwork } from '../../../lab/lab.js'
+import { vpnInterface } from '../../../lab/vpn.js'
 import { eventually, stretchByLoad } from '../../../support/eventually.js'
 import { rebootingDaemon } from '../../../support/hosts/rebooting-hosts.js'
 import { LabClient } from '../../../support/http/lab-client.js'
-import { applicationImages } from '../../../support/images/application-images.js'
+import type { ImageRecipe } from '../../../support/images/busybox-image.js'
 import { mirrorFlags, startMirror } from '../../../support/images/public-images.js'
 import { uploadImage } from '../../../support/registries/upload-image.js'
 
@@ -34,24 +35,27 @@ export class Servers {
     mkdirSync(this.projects)
   }
 
-  static async create(): Promise<Servers> {
-    return new Servers(await Lab.create({ hosts: 2, daemon: ['sh', '-c', hideProjects, 'sh', ...rebootingDaemon] }))
+  static async create(network: LabNetwork): Promise<Servers> {
+    return new Servers(
+      await Lab.create({ hosts: 2, network, daemon: ['sh', '-c', hideProjects, 'sh', ...rebootingDaemon] }),
+    )
   }
 
   /** Starts a swarm of one host, beside a mirror with the public images. */
-  async start(): Promise<void> {
+  async start(images: readonly (() => ImageRecipe)[]): Promise<void> {
     const { outside } = this.lab
-    using mirror = new LabClient(outside, `http://${await startMirror(this.lab)}`, { address: outside.ipv4 })
-    for (const makeRecipe of applicationImages) await uploadImage(mirror, makeRecipe())
+    using mirror = new LabClient(outside, `http://${await startMirror(this.lab)}`, { address: outside.publicAddress })
+    for (const makeRecipe of images) await uploadImage(mirror, makeRecipe())
     await this.boot(this.first)
-    await this.skep('swarm', 'init')
+    await this.skep('swarm', 'init', ...(this.lab.network === 'vpn' ? ['--advertise-addr', vpnInterface] : []))
   }
 
   async addSecondHost(): Promise<void> {
     const second = this.lab.host(2)
     if (this.hosts.includes(second)) return
     await this.boot(second)
-    await joinSwarm(second, this.first)
+    const printed = await this.first.skep('swarm', 'join-token', 'worker')
+    await second.skep(...must(/skep (swarm join .*)/.exec(printed)?.[1], 'a command is printed').split(' '))
     this.hosts.push(second)
     await allWell(this.first)
   }
@@ -65,7 +69,13 @@ export class Servers {
 
   /** A visitor's browser. The site's name points at the first host. */
   openBrowser(origin: string): LabClient {
-    return new LabClient(this.lab.outside, origin, { address: this.first.ipv4, ca: this.rootCertificate })
+    return new LabClient(this.lab.outside, origin, { address: this.first.publicAddress, ca: this.rootCertificate })
+  }
+
+  /** The owner's browser, which reaches each host at its address in the swarm. */
+  openBrowserAt(host: LabHost, origin: string): LabClient {
+    const from = this.lab.network === 'vpn' ? this.lab.vpn.laptop : this.lab.outside
+    return new LabClient(from, origin, { address: host.address, ca: this.rootCertificate })
   }
 
   /** The swarm has its certificate authority once it has a route. */

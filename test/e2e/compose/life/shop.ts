@@ -3,6 +3,7 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseDocument } from 'yaml'
 import { eventually } from '../../../support/eventually.js'
+import type { LabClient } from '../../../support/http/lab-client.js'
 import { Application, type Upload, type Version } from './application.js'
 import type { Servers } from './servers.js'
 
@@ -82,11 +83,11 @@ export class Shop extends Application {
   }
 
   addRow(text: string): Promise<void> {
-    return this.order([['name="item"', text]])
+    return this.order(this.browser, [['name="item"', text]])
   }
 
-  async addUpload(name: string, content: string): Promise<Upload> {
-    await this.order([
+  async addUpload(name: string, content: string, browser = this.browser): Promise<Upload> {
+    await this.order(browser, [
       ['name="item"', name],
       [`name="attachment"; filename="${name}"`, content],
     ])
@@ -118,6 +119,7 @@ export class Shop extends Application {
   private editComposeFile(original: string, { usesPreStart, hasReports }: Version): string {
     const file = parseDocument(original)
     const set = (path: string, value: unknown): void => file.setIn(['services', ...path.split('.')], value)
+    set('db.ports', ['127.0.0.1:5432:5432'])
     if (this.batchSize > 0) set('worker.environment', { BATCH_SIZE: this.batchSize })
     if (hasReports) set('reports', { image: 'shop-app', command: 'sleep 1d', stop_signal: 'KILL' })
     if (usesPreStart) {
@@ -133,15 +135,15 @@ export class Shop extends Application {
     return JSON.parse((await this.browser.expect(200, '/orders.json')).body) as Orders
   }
 
-  private async order(fields: [disposition: string, value: string][]): Promise<void> {
+  private async order(browser: LabClient, fields: [disposition: string, value: string][]): Promise<void> {
     const parts = fields.map(
       ([field, value]) => `--part\r\nContent-Disposition: form-data; ${field}\r\n\r\n${value}\r\n`,
     )
     const headers = {
       'content-type': 'multipart/form-data; boundary=part',
-      origin: this.browser.origin,
-      'x-csrftoken': this.browser.cookies.get('csrftoken') ?? '',
+      origin: browser.origin,
+      'x-csrftoken': browser.cookies.get('csrftoken') ?? '',
     }
-    await this.browser.expect(302, '/', { method: 'POST', headers, body: `${parts.join('')}--part--\r\n` })
+    await browser.expect(302, '/', { method: 'POST', headers, body: `${parts.join('')}--part--\r\n` })
   }
 }

@@ -5,15 +5,17 @@ import { isDeepStrictEqual } from 'node:util'
 import { must } from '#base/assert.js'
 import type { Task } from '#model/engine-api/swarm.js'
 import type { LabHost, Outcome } from '../../../lab/lab-host.js'
+import { scanTcp } from '../../../lab/port-scan.js'
 import { hostnames, tasks } from '../../../lab/swarm.js'
 import { eventually } from '../../../support/eventually.js'
 import { assertExit, checkDoctor, checkVersions } from './judge.js'
 import { expectFault } from './known-faults.js'
 import type { Life } from './life.js'
+import { networkSteps } from './network-steps.js'
 import { shopSteps } from './shop-steps.js'
 
 /** Each step works after any other, checks its own exit codes, and leaves all sites serving. */
-export const steps = {
+export const applicationSteps = {
   ...shopSteps,
   'blog-update': updateBlog,
   'blog-crash': deployCrashingBlog,
@@ -23,6 +25,8 @@ export const steps = {
   drain,
   'power-cut': cutPower,
 } satisfies Record<string, (life: Life) => Promise<void>>
+
+export const steps = { ...applicationSteps, ...networkSteps }
 
 export type StepName = keyof typeof steps
 
@@ -36,14 +40,20 @@ export async function deployFirst(life: Life): Promise<void> {
     mkdirSync(join(blog.directory, 'db'))
     return blog.deploy()
   }
-  for (const outcome of (await Promise.all([life.ways.start(), deployBlog()])).flat()) assertExit(outcome, 0)
+  const outcomes = await Promise.all([life.ways.start(), life.isShort ? [] : deployBlog()])
+  for (const outcome of outcomes.flat()) assertExit(outcome, 0)
   await servers.trustRoot()
   for (const application of life.applications) application.openBrowser()
   // Without a health check, nothing tells skep when MariaDB has made its first database.
   const isReady = (): Promise<unknown> =>
-    Promise.all([...life.shops.map((shop) => shop.visit()), blog.browser.expect(200, '/wp-admin/install.php')])
+    Promise.all(
+      life.applications.map((one) => (one === blog ? blog.browser.expect(200, '/wp-admin/install.php') : one.visit())),
+    )
   await eventually('all sites answer', isReady, { timeoutMs: 60_000, everyMs: 1_000 })
   for (const application of life.applications) await application.setUp()
+  const { netns, ipv6: source } = servers.lab.outside
+  const { open } = await scanTcp({ netns, source, target: servers.first.ipv6 }, [443, 8000])
+  expectFault('a published port refuses IPv6 clients if its program listens only on IPv4', open.join() === '443')
   life.startTraffic()
 }
 
@@ -94,7 +104,7 @@ async function drain(life: Life): Promise<void> {
     await life.trafficOf(shop).takeFailures()
     await checkVersions(shop)
   }
-  if (host !== servers.first) {
+  if (host !== servers.first || life.isShort) {
     assert.equal(code, 0)
     await servers.skep('node', 'update', '--availability', 'active', host.name)
     return

@@ -9,9 +9,10 @@ import { LabGitea } from '../../../support/sources/lab-gitea.js'
 import type { Servers } from './servers.js'
 import type { Shop } from './shop.js'
 
-/** The followed stack has a site of its own, and leaves the port to the other one. */
+/** The followed stack has a site of its own, and leaves the ports to the other one. */
 const pushedFile = `services:
   web: {ports: !reset [], x-http: !override pushed.localhost=8000}
+  db: {ports: !reset []}
 `
 
 /** Staging builds the image name of production from another branch. It needs no database for that. */
@@ -30,6 +31,7 @@ export interface Deployment extends Outcome {
 /**
  * Deploys each commit of the shop in two ways, which must agree: to the stack `shop` with `stack deploy --build`, and to the
  * stack `pushed` by a push to Gitea. At the same time, the stack `staging` builds the same image name from other code.
+ * Without `pushed`, there is only the command.
  */
 export class Ways implements Disposable {
   /** The owner has rolled the followed stack back, and resumes it with the next commit. */
@@ -41,7 +43,7 @@ export class Ways implements Disposable {
   constructor(
     private readonly servers: Servers,
     private readonly shop: Shop,
-    private readonly pushed: Shop,
+    private readonly pushed: Shop | undefined,
   ) {
     this.stagingDirectory = join(servers.projects, 'staging')
   }
@@ -50,10 +52,11 @@ export class Ways implements Disposable {
   async start(): Promise<Outcome[]> {
     const { servers, stagingDirectory } = this
     const { directory } = this.shop
+    this.shop.writeFiles(this.shop.serving)
+    if (!this.pushed) return [await this.shop.deploy()]
     this.startedGitea = await LabGitea.start(servers.lab.outside)
     const files = { '.gitignore': '.env\n', 'compose.pushed.yml': pushedFile, 'compose.staging.yml': stagingFile }
     for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text)
-    this.shop.writeFiles(this.shop.serving)
     await this.gitea.git(directory, 'init', '--quiet', '--initial-branch', 'main')
     await this.gitea.git(directory, 'remote', 'add', 'origin', this.gitea.urlOf('shop'))
     await this.commit(directory, 'Open the shop')
@@ -70,13 +73,14 @@ export class Ways implements Disposable {
   }
 
   /** Commits the shop's files as they are, and deploys the commit in both ways. */
-  async deploy(subject: string): Promise<{ byCommand: Deployment; byPush: Deployment }> {
-    const { servers, shop } = this
+  async deploy(subject: string): Promise<{ byCommand: Deployment; byPush?: Deployment }> {
+    const { servers, shop, pushed } = this
+    if (!pushed) return { byCommand: await this.watch(shop, () => shop.deploy()) }
     await this.commit(shop.directory, subject)
     await this.push()
     const [byCommand, byPush] = await Promise.all([
       this.watch(shop, () => shop.deploy()),
-      this.watch(this.pushed, () => this.syncPushed()),
+      this.watch(pushed, () => this.syncPushed()),
       servers.skep('stack', 'sync', '--quiet', 'staging'),
     ])
     return { byCommand, byPush }
@@ -89,6 +93,7 @@ export class Ways implements Disposable {
       ['shop', 'pushed', 'staging'].map((one) => this.readCode(one)),
     )
     assert.deepEqual(byCommand, Object.fromEntries(this.shop.listProcesses().map((key) => [key, number])))
+    if (!this.pushed) return
     assert.deepEqual(byPush, byCommand, 'the push and the command have led to different code')
     assert.deepEqual(staging, { web: this.stagingVersion, worker: this.stagingVersion })
   }

@@ -1,0 +1,92 @@
+/** The steps that are about who reaches the sites, and over which network. */
+import { strict as assert } from 'node:assert'
+import { randomBytes } from 'node:crypto'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { allWell } from '../../../lab/faults.js'
+import { withPort } from '../../../lab/lab-host.js'
+import { scanTcp } from '../../../lab/port-scan.js'
+import { vpnSubnet } from '../../../lab/vpn.js'
+import { eventually } from '../../../support/eventually.js'
+import type { Life } from './life.js'
+
+export const networkSteps = {
+  'private-ports': publishPrivately,
+  maintenance: showMaintenancePage,
+  'large-files': transferLargeFiles,
+  'vpn-outage': interruptVpn,
+} satisfies Record<string, (life: Life) => Promise<void>>
+
+/** One more stack, which stays for the later steps. Its ports admit the client outside, only the VPN, and one address. */
+async function publishPrivately({ servers }: Life): Promise<void> {
+  const { first, lab } = servers
+  const ports = [
+    { published: 6380, target: 6379, allow: [`${lab.outside.ipv4}/32`, `${lab.outside.ipv6}/128`] },
+    { published: 6381, target: 6379, allow: [vpnSubnet, 'fd7a:115c:a1e0::/48'] },
+    `${withPort(first.address, 6382)}:6379`,
+  ]
+  const cache = { image: 'redis:7', stop_signal: 'KILL', ports, deploy: { update_config: { monitor: '1ms' } } }
+  const file = join(servers.projects, 'tools.yml')
+  writeFileSync(file, JSON.stringify({ services: { cache } }))
+  await servers.skep('stack', 'deploy', '--detach=false', '-c', file, 'tools')
+  const path = { netns: lab.outside.netns, source: lab.outside.publicAddress, target: first.publicAddress }
+  const opens = async (): Promise<true> => {
+    assert.deepEqual((await scanTcp(path, [6380, 6381, 6382])).open, lab.network === 'vpn' ? [6380] : [6380, 6382])
+    return true
+  }
+  await eventually('the client outside reaches the ports that admit it', opens)
+}
+
+/** The visitor gets the page on every host, and the other sites go on. */
+async function showMaintenancePage(life: Life): Promise<void> {
+  const { servers, shop } = life
+  await servers.skep('stack', 'maintenance', 'on', shop.name, '--retry-after', '2m')
+  for (const host of servers.hosts) {
+    using browser = servers.openBrowserAt(host, shop.browser.origin)
+    assert.equal((await browser.expect(503, '/')).headers['retry-after'], '120')
+  }
+  await servers.skep('stack', 'maintenance', 'off', shop.name)
+  await shop.visit()
+  const failures = await life.trafficOf(shop).takeFailures()
+  assert.deepEqual(
+    failures.filter((failure) => !failure.includes(': 503 ')),
+    [],
+  )
+}
+
+/** One of the hosts lacks the shop's web server, so its packets of full size cross the network in both directions. */
+async function transferLargeFiles({ servers, shop }: Life): Promise<void> {
+  await servers.addSecondHost()
+  for (const host of servers.hosts) {
+    using browser = servers.openBrowserAt(host, shop.browser.origin)
+    await eventually(`${host.name} serves the shop`, () => browser.expect(200, '/'))
+    const name = `large-${randomBytes(4).toString('hex')}.txt`
+    const { path, content } = await shop.addUpload(name, randomBytes(1_000_000).toString('hex'), browser)
+    assert.ok((await browser.expect(200, path)).body === content, `the route on ${host.name} has changed the file`)
+    // See the known fault of published ports.
+    if (servers.lab.network === 'ipv6') continue
+    using direct = servers.openBrowserAt(host, 'http://localhost:8000')
+    assert.ok((await direct.expect(200, path)).body === content, `the port on ${host.name} has changed the file`)
+  }
+}
+
+/** The manager loses its VPN, and with it the other host, whose ports must not count as closed. */
+async function interruptVpn(life: Life): Promise<void> {
+  const { servers, ports } = life
+  const { first, lab } = servers
+  await servers.addSecondHost()
+  lab.vpn.down(first)
+  const { Hosts } = await ports.fetchReport()
+  assert.deepEqual(
+    Hosts.map(({ Hostname, Unknown }) => [Hostname, Unknown !== undefined]),
+    [
+      ['h1', false],
+      ['h2', true],
+    ],
+  )
+  const path = { netns: lab.outside.netns, source: lab.outside.ipv4, target: first.ipv4 }
+  assert.deepEqual((await scanTcp(path, [443, 5432, 6381, 6382])).open, [443])
+  lab.vpn.up(first)
+  await allWell(first, 90_000)
+  for (const application of life.applications) await life.trafficOf(application).takeFailures()
+}
