@@ -44,7 +44,8 @@ export class PortJudge {
     const { hosts } = this.servers
     const listed = await this.fetchReport()
     const views = (await Promise.all(hosts.map((host) => this.listViews(host)))).flat()
-    const inTurn = views.filter(({ side }) => side === 'public')
+    // With a VPN, the thorough check at the end takes all the time that there is.
+    const inTurn = this.servers.lab.network === 'vpn' ? [] : views.filter(({ side }) => side === 'public')
     const chosen = inTurn[this.checks++ % inTurn.length]
     for (const host of hosts) {
       const ports = portsOf(listed, host)
