@@ -6,19 +6,21 @@ import { probeSocket } from './proxy-probes.js'
 import type { ProxyState } from './proxy-state.js'
 
 // The proxy itself probes the witnesses when it is asked, on the path that requests take. So the answer needs neither a
-// manager nor the daemon, and costs nothing in a swarm without a load balancer.
+// manager nor the daemon, and costs nothing in a swarm without a load balancer. Anybody may ask, so requests share one probe.
 
 /** Hardly anything listens on the discard port (RFC 863), so the task's kernel answers, however its program fares. */
 const closedPort = 9
 /** Shorter than the `timeout connect` of the probes' listener, so that only a refusal ends a probe earlier. */
 const attemptMs = 600
 const resultValidMs = 1_000
+/** HAProxy may end a script with its request. The next request probes after this time. */
+const probeMaxMs = (witnessesMax + 2) * attemptMs
 
 export const healthScriptFile = 'health.lua'
 
 /** The last attempt takes the route's port, because a task with a firewall of its own answers only there. */
 export const healthScript = `local node = Map.new("${mapFiles.node}", Map._str)
-local last = { atMs = 0, untilMs = 0 }
+local last, probeBeganMs = { atMs = 0, untilMs = 0 }, 0
 
 local function isRefused(txn, address)
   local socket, startMs = core.tcp(), txn.f:date(0, "ms")
@@ -47,14 +49,22 @@ local function reachesAny(txn, list)
   return accepts(table.unpack(witnesses[1]))
 end
 
+local function isProbing(txn)
+  local ageMs = txn.f:date(0, "ms") - probeBeganMs
+  return ageMs >= 0 and ageMs < ${probeMaxMs}
+end
+
 core.register_action("health", { "http-req" }, function(txn)
   local list, nowMs = node:lookup("witnesses"), txn.f:date(0, "ms")
   if not list then return end
-  if list ~= last.list or nowMs < last.atMs or nowMs >= last.untilMs then
-    -- Only one request at a time waits for witnesses that were silent before.
-    if last.isCutOff then last.untilMs = nowMs + ${(witnessesMax + 1) * attemptMs} end
+  if isProbing(txn) then
+    -- Nobody else waits for witnesses that were silent before.
+    local before = last
+    while last == before and not last.isCutOff and isProbing(txn) do core.msleep(50) end
+  elseif list ~= last.list or nowMs < last.atMs or nowMs >= last.untilMs then
+    probeBeganMs = nowMs
     local isCutOff = not reachesAny(txn, list)
-    nowMs = txn.f:date(0, "ms")
+    nowMs, probeBeganMs = txn.f:date(0, "ms"), 0
     last = { list = list, isCutOff = isCutOff, atMs = nowMs, untilMs = nowMs + ${resultValidMs} }
   end
   if last.isCutOff then txn:set_var("txn.cut_off", true) end

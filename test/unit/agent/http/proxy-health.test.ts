@@ -10,9 +10,11 @@ import { asRoot, withPrograms } from '#test/support/skip.js'
 withPrograms(asRoot(describe), 'haproxy')("the health path's probes of other nodes", function () {
   this.timeout(120_000)
   let proxy: LoopbackProxy
+  let connections = 0
 
   async function listen({ address, port }: HealthWitness): Promise<() => void> {
     const server = createServer((socket) => socket.on('error', () => undefined).resume())
+    server.on('connection', () => connections++)
     await once(server.listen(port, address), 'listening')
     proxy.scope.defer(() => server.close())
     return () => server.close()
@@ -26,6 +28,12 @@ withPrograms(asRoot(describe), 'haproxy')("the health path's probes of other nod
   const becomes = (wanted: string) =>
     eventually(`the health path says ${wanted}`, async () => (await health()) === wanted)
 
+  /** Other runs of this test have other ports, and so other addresses. */
+  function witnessAt(n: number): HealthWitness {
+    const { httpPort } = proxy.state.settings
+    return { address: `127.${httpPort >> 8}.${httpPort & 255}.${n}`, port: proxy.taskPort }
+  }
+
   beforeEach(async () => {
     proxy = await LoopbackProxy.create()
   })
@@ -33,12 +41,6 @@ withPrograms(asRoot(describe), 'haproxy')("the health path's probes of other nod
 
   it('fail only while no witness answers, and recover without the daemon', async () => {
     const task = await proxy.startTask('one')
-    // Other runs of this test have other ports, and so other addresses.
-    const { httpPort } = proxy.state.settings
-    const witnessAt = (n: number): HealthWitness => ({
-      address: `127.${httpPort >> 8}.${httpPort & 255}.${n}`,
-      port: proxy.taskPort,
-    })
     const [first, second, behindFirewall] = [witnessAt(1), witnessAt(2), witnessAt(3)]
     await proxy.serve('a.test=PORT https=off', [task], { witnesses: [first] })
     // Its program is dead, and its kernel refuses.
@@ -65,5 +67,14 @@ withPrograms(asRoot(describe), 'haproxy')("the health path's probes of other nod
     await proxy.apply({ isUnplugged: false })
     assert.equal(await health(), '200 ok')
     assert.equal(proxy.loads, 1)
+  })
+
+  it('are shared by the requests that arrive meanwhile, which all get the result', async () => {
+    await silence(witnessAt(1))
+    await proxy.serve('a.test=PORT https=off', [await proxy.startTask('one')], { witnesses: [witnessAt(1)] })
+    connections = 0
+    const answers = await Promise.all(Array.from({ length: 40 }, health))
+    assert.deepEqual(new Set(answers), new Set(['503 cut off']))
+    assert.ok(connections < answers.length, `${connections} probes`)
   })
 })
