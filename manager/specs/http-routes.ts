@@ -2,22 +2,13 @@ import { rfc3339 } from '#base/clock.js'
 import { conflict, invalid, messageOf } from '#base/errors.js'
 import { listSome } from '#base/list-some.js'
 import { dnsPortRemedy, publishesDnsPort } from '#model/http/dns-challenge.js'
-import {
-  httpLabel,
-  httpRoutesOf,
-  namesOf,
-  routeAddress,
-  trustedOnlyFeature,
-  type HttpRoute,
-} from '#model/http/http-route.js'
-import { nodeName, NodeState } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
+import { httpLabel, httpRoutesOf, namesOf, routeAddress, type HttpRoute } from '#model/http/http-route.js'
 import type { SecretSpec } from '#model/secret.js'
 import type { ServiceSpec } from '#model/service.js'
 import { checkCoversName } from '#pki/own-certificate.js'
 import { backdateMs } from '#pki/root-ca.js'
 import { forEach, once, type Check, type FormCheck } from './check.js'
-import { trustedOnlyFault } from '../http/rules/http-settings.js'
+import { olderNodesFault, trustedOnlyFault } from '../http/rules/http-settings.js'
 import { certificateIn, findChainGap, usersIn } from '../http/rules/route-secrets.js'
 import type { ReadTx } from '../store/store.js'
 
@@ -44,13 +35,8 @@ export const routeSecretChecks: readonly Check[] = [
 
 /** Every node serves every route, so one older node would answer 404 to its share of the CDN's requests. */
 export const checkNodesKnowRoutes: Check = once((spec, { tx }) => {
-  if (!routesOf(spec).some((route) => route.isTrustedOnly)) return
-  const { name, since } = trustedOnlyFeature
-  const older = tx
-    .list('node')
-    .filter((node) => node.description && node.status.state !== NodeState.down && !runsAtLeast(node, since))
-  if (older.length > 0)
-    throw conflict(`${name} needs skep ${since} on all nodes: first upgrade ${listSome(older.map(nodeName))}`)
+  const fault = olderNodesFault(tx, routesOf(spec))
+  if (fault !== undefined) throw conflict(fault)
 })
 
 /** What the spec puts at risk of the routes and their certificates. */
