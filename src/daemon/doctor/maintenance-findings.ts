@@ -21,7 +21,7 @@ export function maintenanceFindings(tx: ReadTx): Finding[] {
       Subject: { Kind: 'stack', ID: id, Name: id },
     }
     if (older.length === 0) return [finding]
-    const Message = `Stack ${id} is in maintenance, but visitors reach its tasks through ${listSome(older.map(nodeName))}.`
+    const Message = `Stack ${id} is in maintenance, but all visitors get a plain 503 from ${listSome(older.map(nodeName))}.`
     return [{ ...finding, Level: 'warning', Message, Remedy: `Install skep ${maintenanceSince} there.` }]
   })
 }

@@ -40,7 +40,7 @@ export const maintenance = verb({
     if (state === 'off' && (given.has('allow') || given.has('retry-after')))
       throw invalid('--allow and --retry-after are only for "skep stack maintenance on"')
     const { allowedSubnets, retryAfterSeconds } = checkMaintenanceRules({
-      allowedSubnets: flags.allow.flatMap((list) => list.split(',')),
+      allowedSubnets: flags.allow.flatMap((list) => list.split(',').map((one) => one.trim())),
       retryAfterSeconds: flags['retry-after'] / 1e9,
     })
     const { Missing: missing } = await context.api.stacks.setMaintenance(stack, state, {
@@ -65,7 +65,7 @@ export const maintenance = verb({
 
 const explanations: Record<MissingNodeJson['Cause'], string> = {
   down: 'A node that is down follows when it is back. If its proxy still runs, it serves as before.',
-  outdated: `Visitors reach the tasks there, because maintenance pages need skep ${maintenanceSince}.`,
+  outdated: `Maintenance pages and --allow need skep ${maintenanceSince}. During a maintenance, all visitors get a plain 503 there.`,
   'no-proxy': 'The proxy does not run there: "skep http ls" says why.',
   unconfirmed: 'The proxy there has not confirmed it in time. See "skep doctor", and run this command again.',
 }

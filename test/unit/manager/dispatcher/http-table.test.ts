@@ -4,8 +4,10 @@ import { ClusterTables } from '#agent/network/tables/cluster-tables.js'
 import { must } from '#base/assert.js'
 import { httpConfig } from '#model/http/http-settings.js'
 import type { ServiceId } from '#model/ids.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
 import { settle } from '#test/support/clocks/manual-clock.js'
+import { setTestMaintenance } from '#test/support/cluster/maintenance.js'
 import { httpNetworkRow } from '#test/support/networks/network-rows.js'
 import { containerSpec, service, serviceSpec, task, taskSpec } from '#test/support/cluster/objects.js'
 import { dispatcherFixture, Reader } from './fixture.js'
@@ -22,7 +24,9 @@ describe("the table of the HTTP proxies' network", () => {
 
   const setRoutes = (label?: string) =>
     fixture.store.update((tx) => {
-      const spec = serviceSpec('web', { labels: label === undefined ? {} : { 'skep.http': label } })
+      const spec = serviceSpec('web', {
+        labels: label === undefined ? {} : { 'skep.http': label, [stackLabel]: 'shop' },
+      })
       tx.update('service', { ...must(tx.get('service', 'web'), 'the service is there'), spec })
     })
   /** The allocator's steps after the first route. */
@@ -39,9 +43,14 @@ describe("the table of the HTTP proxies' network", () => {
       status: { ...task('x').status, state: TaskState.running },
     })
   /** A node's own tables. `read` applies the messages that have arrived, and returns their number. */
-  const follow = async (id: string) => {
+  const follow = async (id: string, engineVersion?: string) => {
     const agent = fixture.agent(id)
     await agent.register()
+    if (engineVersion !== undefined)
+      await fixture.store.update((tx) => {
+        const node = must(tx.get('node', id), 'the node is there')
+        tx.update('node', { ...node, description: { ...must(node.description, 'it has registered'), engineVersion } })
+      })
     const { sessionId } = agent
     const { handlers } = fixture.dispatcher
     const reader = new Reader(handlers.networks({ sessionId, neededPeersOnly: true }, agent.call()))
@@ -96,6 +105,22 @@ describe("the table of the HTTP proxies' network", () => {
       await read()
       assert.deepEqual([isDrained('n1'), isDrained('n2')], [availability === 'drain' || undefined, undefined])
     }
+  })
+
+  it('gives a node without maintenance pages no serving task during a maintenance', async () => {
+    await setRoutes('app.test=80')
+    await createNetwork()
+    await assignTask('n2')
+    const nodes = [await follow('n1', '0.4.0'), await follow('n2')]
+    const serving = async () => {
+      for (const { read } of nodes) await read()
+      return nodes.map(({ tables }) => tables.http?.endpoints.get('t1')?.serving)
+    }
+    assert.deepEqual(await serving(), [true, true])
+    await setTestMaintenance(fixture.store, 'shop', true)
+    assert.deepEqual(await serving(), [false, true])
+    await setTestMaintenance(fixture.store, 'shop', false)
+    assert.deepEqual(await serving(), [true, true])
   })
 
   it('names the own port of a task while its service has a newer container with another port', async () => {

@@ -97,7 +97,7 @@ describe('the maintenance of a stack', () => {
     await set({ rules })
     const [finding] = maintenanceFindings(store.view())
     assert.equal(finding?.Level, 'warning')
-    assert.match(finding.Message, /visitors reach its tasks through .*old/)
+    assert.match(finding.Message, /all visitors get a plain 503 from .*old/)
   })
 
   it('can be ended after a deployment has removed the last route', async () => {
