@@ -69,7 +69,10 @@ export class PortKeeper implements PortHolders, Disposable {
     const key = keyOf(claim)
     const before = this.waits.get(key)
     const holder = this.findHolder(claim, ({ id }) => this.deps.isBeingReplaced(id))
-    if (!holder || (succeedsDocker && holder.kind === 'docker-service')) return void this.forget(key)
+    if (!holder || (succeedsDocker && holder.kind === 'docker-service')) {
+      this.forget(key)
+      return undefined
+    }
     const { clock } = this.deps
     const sinceMs = before?.sinceMs ?? clock.nowMs()
     const goneAtMs = holder.state === 'gone' ? (before?.goneAtMs ?? clock.monotonicMs()) : undefined

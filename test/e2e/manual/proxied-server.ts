@@ -142,7 +142,9 @@ export class ProxiedServer {
         configure(isOn ? lines : '')
         if (kind === 'nginx') await host.skep('kill', '-s', 'HUP', kind)
       },
-      [Symbol.asyncDispose]: async () => void (await host.skep('rm', '-f', kind)),
+      [Symbol.asyncDispose]: async () => {
+        await host.skep('rm', '-f', kind)
+      },
     }
   }
 }

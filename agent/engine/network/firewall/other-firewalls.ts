@@ -206,7 +206,10 @@ export class OtherFirewalls implements Disposable {
     const isUsual = !isUntouched && listUsualPrograms(kernel).includes(program)
     if (program.backend === 'nft' && !withNft && (!isUsual || this.listings.has(program))) return
     if (!isUsual && !hasFilterTable(kernel, program)) return void this.listings.delete(program)
-    if (isUntouched) return void (await this.list(program).catch(() => undefined))
+    if (isUntouched) {
+      await this.list(program).catch(() => undefined)
+      return
+    }
     const commands = completeForwardChain(await this.list(program), closed().includes(program.family))
     // After the daemon's end, the host's namespace is no longer open.
     for (const command of commands) if (!this.closed) await this.run(program.name, command)

@@ -151,10 +151,10 @@ withPrograms(describe, 'haproxy')('a site as its visitors see it', () => {
     await serve(`${name}=PORT`)
     answerAsFront = answer(200, { server: 'parking' }, 'ok\n')
     await expectFault('problem', /another server answers \(status 200 from parking\).*correct the name's record/)
-    let stored: string | undefined
-    answerAsFront = async ({ url }, response) => {
-      stored ??= (await proxy.request(`${name}${url}`, { tls: true })).body
-      response.writeHead(200, { 'cf-ray': '1' }).end(stored)
+    let stored: Promise<{ body: string }> | undefined
+    answerAsFront = ({ url }, response) => {
+      stored ??= proxy.request(`${name}${url}`, { tls: true })
+      void stored.then(({ body }) => response.writeHead(200, { 'cf-ray': '1' }).end(body))
     }
     assert.equal(await doctor(), '')
     await expectFault('problem', /a CDN or proxy answers, but not from this swarm/)
