@@ -105,6 +105,40 @@ describe('private ports in the kernel', function () {
     )
   })
 
+  it('answer on every interface while their address is on lo, in both modes', async () => {
+    mesh = new Mesh()
+    await mesh.start()
+    await mesh.task()
+    const { hostNetns, controller } = mesh.nodes[1]
+    const addresses = ['192.0.2.1', '2001:db8::1']
+    await publish([...addresses, '169.254.1.1'].map((address) => restricted(port('tcp', 8080, 80), address)))
+    const binding: Omit<PortBinding, 'hostIp'> = {
+      containerPort: 80,
+      protocol: 'tcp',
+      hostPort: '9000',
+      restriction: { allowedSubnets: [] },
+    }
+    run(hostNetns, 'ip addr add 192.0.2.1/32 dev lo; ip addr add 169.254.1.1/32 dev lo')
+    await controller?.publish(
+      'web',
+      addresses.map((hostIp) => ({ ...binding, hostIp })),
+    )
+    run(hostNetns, 'ip addr add 2001:db8::1/128 dev lo')
+    run(mesh.outside, 'ip route add 192.0.2.1 via 10.77.0.2; ip route add 169.254.1.1 via 10.77.0.2')
+    run(mesh.outside, 'ip route add 2001:db8::1 via fd77::2')
+    await eventually('clients that route the addresses get answers', async () => {
+      const asked = addresses.flatMap((one) => [8080, 9000].map((to) => ask(mesh.outside, one, to, '/', silenceMs)))
+      for (const answer of await Promise.all(asked)) assert.match(answer, /^web asked by/)
+      return true
+    })
+    assert.match(await ask(hostNetns, '169.254.1.1', 8080), /^web asked by/)
+    await assertClosed(
+      [mesh.outside, '169.254.1.1', 8080],
+      [mesh.outside, '10.77.0.2', 8080],
+      [mesh.outside, '10.77.0.2', 9000],
+    )
+  })
+
   it('admit only their subnets, end the connections of others, and stay so after a repair', async () => {
     mesh = new Mesh()
     await mesh.start()

@@ -6,7 +6,7 @@ import type { Rng } from '#base/rng.js'
 import { anyAddress } from '#engine/kernel/address-bytes.js'
 import { familyOf } from '#base/ip-family.js'
 import { openSocket } from '#engine/kernel/socket.js'
-import { hostAddressesOf } from '#engine/network/host-addresses.js'
+import { hostAddressesOf, routedAmong } from '#engine/network/host-addresses.js'
 import type { HostKernel } from '#engine/network/host-kernel.js'
 import type { HeldPort } from '#engine/network/ports/port-allocator.js'
 import { ingressMark } from '#engine/network/firewall/ingress-marks.js'
@@ -83,14 +83,27 @@ export class IngressPorts {
     return [...this.refused].flatMap(([key, refusal]) => (isHere(this.refusedAt.get(key)) ? [refusal] : []))
   }
 
+  /** The addresses of reserved ports that answer on every interface. */
+  get routed(): string[] {
+    const bound = [...this.taken.values()].flatMap(({ port }) => boundAddressOf(this.asItArrives(port).access) ?? [])
+    return routedAmong(this.deps.kernel, new Set(bound))
+  }
+
   /** What the rules must keep away from the reserved ports. */
   get guards(): PortGuard[] {
+    const { routed } = this
     return [...this.taken.values()]
       .flatMap(({ port: taken, families }) => {
         const { protocol, port, access } = this.asItArrives(taken)
         if (!access) return []
         const { allowedSubnets } = access
-        return [...families].map((family) => ({ protocol, port, address: addressIn(family, access), allowedSubnets }))
+        return [...families].map((family) => ({
+          protocol,
+          port,
+          address: addressIn(family, access),
+          allowedSubnets,
+          isRouted: routed.includes(access.address),
+        }))
       })
       .filter(needsGuard)
   }

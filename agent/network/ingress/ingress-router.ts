@@ -72,6 +72,8 @@ export class IngressRouter implements SandboxWatcher, Disposable {
   private loaded = false
   /** The private ports for which the rules were loaded, as text to compare. */
   private restrictions = ''
+  /** The addresses among them that were routed then. */
+  private routed = ''
   /** Runs changes one after another. */
   private readonly work = new Sequencer()
   private datagrams: { table: ClusterNetwork; version: number; byAddress: Map<string, DatagramPort[]> } | undefined
@@ -167,7 +169,8 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     return (
       this.device.findDrift(dataPath) ??
       firewall.forwarding.findDrift(this.device.families) ??
-      this.localRoutes.findDrift()
+      this.localRoutes.findDrift() ??
+      (this.loaded && this.held.routed.join() !== this.routed ? 'the address of a private port has moved' : undefined)
     )
   }
 
@@ -228,7 +231,8 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     if (published.size === 0 && !this.device.isPlugged) return
     if (!this.loaded || !this.device.isPluggedInto(table.network.id)) await this.plug(table)
     const wanted = this.held.hold(published)
-    const { guards } = this.held
+    const { guards, routed } = this.held
+    this.routed = routed.join()
     const restricted = [...published.values()].filter(({ access }) => access)
     const restrictions = JSON.stringify([
       guards,

@@ -4,8 +4,10 @@ import { httpDevice } from '#model/http/http-network.js'
 import { readSysctl } from '../../kernel/sysctl.js'
 import { hasUsersRules } from './filter-table.js'
 import { Forwarding } from './forwarding.js'
+import { routedAmong } from '../host-addresses.js'
 import type { HostKernel } from '../host-kernel.js'
 import { keepHalfClosedConnections } from './half-closed.js'
+import type { TableSettings } from './host-ruleset.js'
 import { HostTable } from './host-table.js'
 import { findPortGaps, type Entrance, type ServedPort, type PortGap } from './port-gaps.js'
 import { listRefusedForwards, type RefusedForward } from './refused-forwards.js'
@@ -65,14 +67,15 @@ export class HostFirewall implements Disposable {
         this.others.changed()
       },
     })
-    this.table = new HostTable(kernel.nft, tableName, log, () => ({
+    const settings = (): TableSettings => ({
       leaveLoopback6: this.servesLoopback6,
       closed: this.forwarding.closed,
       ...(options.acceptedMark && { acceptedMark: options.acceptedMark }),
       unruled: options.unruled ?? [],
       directRouting: options.directRouting ?? false,
       anyAddress: options.outside?.passesLoopback === false,
-    }))
+    })
+    this.table = new HostTable(kernel.nft, tableName, log, settings, (addresses) => routedAmong(kernel, addresses))
     this.guard = new TableGuard({ ...deps, table: tableName, onOthers: () => this.others.changed() })
     this.guard.add(tableName, () => this.table.restore())
     this.others = new OtherFirewalls({
@@ -101,7 +104,13 @@ export class HostFirewall implements Disposable {
       findDrift: () => this.forwarding.findDrift(forwarded()),
       applyAll: () => this.forwarding.allow(forwarded()),
     }
-    this.deps.repairs.watch(() => [part])
+    const guards: Part = {
+      key: 'private ports',
+      trouble: 'private ports of containers answer on the wrong interfaces',
+      findDrift: () => (this.table.hasMovedAddress ? 'an address has moved' : undefined),
+      applyAll: () => this.table.restore(),
+    }
+    this.deps.repairs.watch(() => [part, guards])
     await this.others.start()
   }
 

@@ -80,6 +80,8 @@ export interface TableSettings {
   directRouting?: boolean
   /** Whether IPv4 ports are redirected at every address, because clients reach them at addresses of another host. */
   anyAddress?: boolean
+  /** The addresses of private ports that answer on every interface. */
+  routed?: readonly string[]
 }
 
 /** The contents of a table. */
@@ -100,7 +102,7 @@ export function fullTable(
     `table inet ${table}`,
     `delete table inet ${table}`,
     skeleton(table, settings),
-    guardsOf(table, forwards),
+    guardsOf(table, forwards, settings),
     ...networks.map((network) => addNetwork(table, network)),
     addForwards(table, forwards),
     settings.directRouting ? changeDirectPorts('add', table, forwards) : '',
@@ -110,10 +112,10 @@ export function fullTable(
     .join('\n')
 }
 
-function guardsOf(table: string, forwards: readonly PortForward[]): string {
+function guardsOf(table: string, forwards: readonly PortForward[], { routed = [] }: TableSettings): string {
   const chains = guardChains(
     forwards.flatMap(({ protocol, hostIp: address, hostPort: port, restriction }) =>
-      restriction ? [{ protocol, address, port, ...restriction }] : [],
+      restriction ? [{ protocol, address, port, ...restriction, isRouted: routed.includes(address) }] : [],
     ),
   )
   return chains && `table inet ${table} {${chains}\n}`

@@ -22,12 +22,15 @@ export class HostTable {
   private readonly networks = new Map<string, TableNetwork>()
   private readonly forwards = new Map<string, PortForward>()
   private readonly openings = new Map<string, LinkOpening>()
+  /** The routed addresses that the rules were loaded for. */
+  private routed: readonly string[] = []
 
   constructor(
     private readonly nft: Pick<Nft, 'run'>,
     private readonly name: string,
     private readonly log: Logger,
     private readonly settings: () => TableSettings = () => ({}),
+    private readonly routedAmong: (addresses: ReadonlySet<string>) => string[] = () => [],
   ) {}
 
   /** The devices of its networks. */
@@ -109,6 +112,16 @@ export class HostTable {
     })
   }
 
+  /** Whether the address of a private port has come to a device like `lo`, or has left it. */
+  get hasMovedAddress(): boolean {
+    return this.listRouted().join() !== this.routed.join()
+  }
+
+  private listRouted(): string[] {
+    const restricted = [...this.forwards.values()].filter(({ restriction }) => restriction)
+    return this.routedAmong(new Set(restricted.map(({ hostIp }) => hostIp)))
+  }
+
   /** Restores what another program removed. */
   restore(): void {
     this.reload()
@@ -151,7 +164,9 @@ export class HostTable {
       forwards: [...this.forwards.values()],
       openings: [...this.openings.values()],
     }
-    this.nft.run(fullTable(this.name, content, this.settings()))
+    const routed = this.listRouted()
+    this.nft.run(fullTable(this.name, content, { ...this.settings(), routed }))
+    this.routed = routed
   }
 }
 

@@ -11,6 +11,8 @@ export interface PortGuard {
   port: number
   /** Of both families. Empty admits every client. */
   allowedSubnets: readonly string[]
+  /** Whether the address has no interface that clients could come by: see `routedAmong`. */
+  isRouted?: boolean
 }
 
 const isBound = ({ address }: PortGuard): boolean => address !== '0.0.0.0' && address !== '::'
@@ -24,12 +26,13 @@ export const needsGuard = (guard: PortGuard): boolean => isBound(guard) || guard
  * of the type `nat`, they see only the first packet of a connection.
  *
  * Linux accepts a packet for any of its addresses on any interface (the weak host model of RFC 1122), so a neighbour on the
- * LAN could route the address of a VPN here. A port with an address therefore answers only on the interface that has it.
+ * LAN could route the address of a VPN here. A port with an address therefore answers only on the interface that has it,
+ * unless the address is routed.
  */
 export function guardChains(ports: readonly PortGuard[]): string {
   const guards = ports.filter(needsGuard)
   if (guards.length === 0) return ''
-  const bound = guards.filter(isBound)
+  const bound = guards.filter((guard) => isBound(guard) && !guard.isRouted)
   const limited = guards.filter(({ allowedSubnets }) => allowedSubnets.length > 0)
   const lists = [...groupBy(limited, ({ allowedSubnets }) => allowedSubnets.join()).values()]
   const verdicts = new Map(lists.flatMap((list, at) => list.map((guard) => [guard, `jump allow${at}`] as const)))
