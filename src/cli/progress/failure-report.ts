@@ -2,7 +2,7 @@ import { anySignal } from '#base/abort.js'
 import { messageOf } from '#base/errors.js'
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
 import { hasKind, isAboutTasks, outputOf, taskIdOf, type Failure } from '#model/monitoring/failure.js'
-import { failureOfTaskJson } from '#model/monitoring/failure-of-json.js'
+import { failureOfTaskJson, failureOfUpdateJson } from '#model/monitoring/failure-of-json.js'
 import {
   describeFailure,
   describeOutlook,
@@ -42,7 +42,9 @@ export async function describeSetback(context: Context, service: SwarmService, s
   // Without the task, the failure still tells what happened.
   const task = await findTask(context, service, setback).catch(() => undefined)
   const taskName = task && (await nameOf(context, task).catch(() => undefined))
-  const failure = task ? withCauseOf(task, setback.failure) : setback.failure
+  // Only the service's status says what the rollback has taken away, such as the restriction of a port.
+  const warning = setback.kind === 'rolled-back' ? failureOfUpdateJson(service)?.warning : undefined
+  const failure = { ...(warning && { warning }), ...(task ? withCauseOf(task, setback.failure) : setback.failure) }
   const headline = isUpdateFailure(failure)
     ? describeUpdateFailure(failure, name, taskName)
     : describeStartFailure(service, failure, taskName)
