@@ -43,7 +43,7 @@ export const ports: Shape<PortMapping[]> = {
     }
     return [...byKey.values()]
   },
-  write: (all) => all.map((port) => (isText(port) ? port : longPort.write(port as Read<typeof longPort>))),
+  write: (all) => all.map((port) => (isText(port) ? port : writePort(port))),
 }
 
 /** Without interpolation, a text with variables stays one. */
@@ -53,8 +53,26 @@ function isText(port: unknown): port is string {
 
 function keyOf(port: PortMapping): string {
   if (isText(port)) return port
-  const { host_ip: ip = '0.0.0.0', published = '', target = 0, protocol = 'tcp' } = port
-  return `${ip}:${published}:${target}/${protocol}`
+  const { host_ip: ip = '', published = '', target = 0, protocol = 'tcp' } = port
+  return `${ip || '0.0.0.0'}:${published}:${target}/${protocol}`
+}
+
+function writePort(port: PortMapping): ReturnType<typeof longPort.write> {
+  const { host_ip: address, ...rest } = port
+  return longPort.write((address === '' ? rest : port) as Read<typeof longPort>)
+}
+
+/** A sentence for each port that is public, although its entry looks private. */
+export function explainPublicPorts(path: string, all: readonly PortMapping[] = []): string[] {
+  const sentences = all.flatMap((port) => {
+    if (isText(port) || port.allow) return []
+    const stray = Object.keys(port).find((key) => /^x-(?:skep[._-])?allow$/i.test(key))
+    if (stray) return `${path}: ${stray} has no effect, so the port admits every client. Did you mean allow?`
+    return port.host_ip === ''
+      ? `${path}: an address is empty, so the port is open at every address. Set its variable, or remove the first colon`
+      : []
+  })
+  return [...new Set(sentences)]
 }
 
 function readPort(item: YamlNode, at: KeyPath): PortMapping[] {
@@ -70,10 +88,12 @@ function readPort(item: YamlNode, at: KeyPath): PortMapping[] {
   const spec = text.read(item, at)
   if (spec === undefined) return []
   if (!at.reader.options.interpolate && spec.includes('$')) return [spec as PortMapping]
+  // What is left of `${ADDRESS}:5432:5432` if the variable is empty.
+  const lacksAddress = /^:[^:]*:[^:]+$/.test(spec)
   try {
     return parsePublish(spec).map(({ hostIp, hostPort, containerPort, protocol }) => ({
       mode: 'ingress',
-      ...(hostIp !== '' && { host_ip: hostIp }),
+      ...((hostIp !== '' || lacksAddress) && { host_ip: hostIp }),
       target: containerPort,
       ...(hostPort !== '' && { published: hostPort }),
       protocol,

@@ -3,6 +3,7 @@ import { guessSetting, labelInFile } from '#model/settings/advice.js'
 import type { Carrier, Setting } from '#model/settings/setting.js'
 import { labelTextFor, respellLabels, settings } from '#model/settings/settings.js'
 import { limited } from '#model/settings/warnings.js'
+import { explainPublicPorts } from './ports.js'
 import type { ComposeFile, Service } from './specification.js'
 
 /* The `x-` keys of skep's own settings. All other `x-` keys are the users', so a mistake in one can only get a warning. */
@@ -54,6 +55,7 @@ export function ignoredSettingKeys({ services = {}, volumes = {} }: ComposeFile)
     ...Object.entries(services).flatMap(([name, service]) => [
       ...strayKeys(`services.${name}`, service, true),
       ...strayKeysBelow(`services.${name}.deploy`, service.deploy),
+      ...explainPublicPorts(`services.${name}.ports`, service.ports),
       ...overriddenLabels(`services.${name}.deploy.labels`, 'service', service.deploy?.labels, service),
       ...overriddenLabels(`services.${name}.labels`, 'container', service.labels, service),
     ]),

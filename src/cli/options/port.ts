@@ -48,8 +48,11 @@ export function parseServicePort(text: string): PublishedPortJson[] {
   let address = ''
   const allow: string[] = []
   for (const { key, value, field } of csvFields(text)) {
-    if (value === undefined)
-      throw invalid(`invalid field: ${field}${allow.length > 0 ? ': write allow= before each subnet' : ''}`)
+    if (value === undefined) {
+      const remedy =
+        allow.length > 0 ? 'write allow= before each subnet' : 'beside options, write published=PORT,target=PORT'
+      throw invalid(`invalid field: ${field}: ${remedy}`)
+    }
     switch (key) {
       case 'protocol':
         if (!isProtocol(value)) throw invalid(`invalid protocol value '${value}'`)
