@@ -1,5 +1,6 @@
 import { listSome } from '#base/list-some.js'
-import { boundAddressOf } from '#model/networks/port-access.js'
+import { toPendingForm, withoutStandIns, withProxyLabels } from '#model/networks/pending-ports.js'
+import { boundAddressOf, splitByWidth } from '#model/networks/port-access.js'
 import {
   formatPrivatePorts,
   isPrivate,
@@ -19,8 +20,8 @@ import type { ReadTx } from '../store/store.js'
 
 /*
  * A stored spec has its private ports in one of two forms. Usually they are among its ports, each with its `access`, and
- * `privatePortsLabel` lists them. While a manager of an older release could become the leader, they are only in
- * `pendingPortsLabel`, so that it has nothing to open.
+ * `privatePortsLabel` lists them. While a manager of an older release could become the leader, they are in
+ * the form of `toPendingForm`.
  */
 
 const portsOf = (spec: ServiceSpec | undefined): PortConfig[] => spec?.endpoint?.ports ?? []
@@ -34,14 +35,21 @@ const hasPortLabel = ({ labels }: ServiceSpec): boolean => privatePortsLabel in 
 export function withPrivatePorts(spec: ServiceSpec, old?: ServiceSpec): ServiceSpec {
   const before = old ? portsOf(withPrivatePorts(old)).filter(isPrivate) : []
   if (!hasPortLabel(spec) && before.length === 0 && !portsOf(spec).some(isPrivate)) return spec
-  const { [privatePortsLabel]: listed = '', [pendingPortsLabel]: waiting = '', ...labels } = spec.labels
+  const {
+    [privatePortsLabel]: listed = '',
+    [pendingPortsLabel]: waiting = '',
+    ...labels
+  } = withProxyLabels(spec.labels)
   const [entries, pending] = [
     portsInLabel(spec.labels, privatePortsLabel),
     portsInLabel(spec.labels, pendingPortsLabel),
   ]
   // The checks refuse a wrong value.
   if ((entries.length === 0 && /[^\s,]/.test(listed)) || (pending.length === 0 && /[^\s,]/.test(waiting))) return spec
-  const { matched, unmatched, others } = matchPrivatePorts(portsOf(spec), hasPortLabel(spec) ? entries : before)
+  const { matched, unmatched, others } = matchPrivatePorts(
+    withoutStandIns(portsOf(spec), pending),
+    hasPortLabel(spec) ? entries : before,
+  )
   const open = others.filter((port) => !isPrivate(port))
   const text = formatPrivatePorts([...matched, ...others.filter(isPrivate), ...pending])
   const restricted = parsePrivatePorts(text, privatePortsLabel)
@@ -57,11 +65,11 @@ export function withPrivatePorts(spec: ServiceSpec, old?: ServiceSpec): ServiceS
   const opened = new Set(open.filter((port) => !wasOpen.has(keyOf(port))).map(targetOf))
   const stale = unmatched.filter((entry) => !known.has(keyOf(entry)) || opened.has(targetOf(entry)))
   const label = stale.length === 0 ? text : formatPrivatePorts([...restricted, ...stale])
-  const ports =
-    restricted.length === 0 ? open : [...open, ...restricted].sort((a, b) => a.publishedPort - b.publishedPort)
+  const ports = restricted.length === 0 ? open : [...open, ...restricted].sort(byPublished)
   return withPorts(spec, ports, { ...labels, ...(label !== '' && { [privatePortsLabel]: label }) })
 }
 
+const byPublished = (a: PortConfig, b: PortConfig): number => a.publishedPort - b.publishedPort
 const targetOf = ({ targetPort, protocol }: PortConfig): string => `${targetPort}/${protocol}`
 const keyOf = (port: PortConfig): string => `${port.publishedPort}:${targetOf(port)}`
 
@@ -72,11 +80,10 @@ function withPorts(spec: ServiceSpec, ports: PortConfig[], labels: ServiceSpec['
 
 /** The spec in the form that all managers may store. */
 export function toStorable(tx: ReadTx, spec: ServiceSpec): ServiceSpec {
-  const restricted = portsOf(spec).filter(isPrivate)
-  if (restricted.length === 0 || managersBefore(tx, privatePortsSince).length === 0) return spec
-  const { [privatePortsLabel]: _, ...labels } = spec.labels
-  const open = portsOf(spec).filter((port) => !isPrivate(port))
-  return withPorts(spec, open, { ...labels, [pendingPortsLabel]: formatPrivatePorts(restricted) })
+  if (!portsOf(spec).some(isPrivate) || managersBefore(tx, privatePortsSince).length === 0) return spec
+  const { [privatePortsLabel]: _, ...given } = spec.labels
+  const { open, labels } = toPendingForm(portsOf(spec), given)
+  return withPorts(spec, open.toSorted(byPublished), labels)
 }
 
 /** A job that skep derives from a service has none of its ports. */
@@ -116,7 +123,9 @@ export function portChangeWarnings(old: ServiceSpec, given: ServiceSpec, next: S
     return [
       `service ${next.name} keeps port ${namePorts(restricted)} private, because this client says nothing about addresses. To open it to all, set the label ${privatePortsLabel} to an empty value`,
     ]
-  const stayOpen = new Set(publicPortsOf(next).map(keyOf))
+  const { wide } = splitByWidth(restricted)
+  const wideAt = (address: string): PrivatePort[] => wide.filter(({ access }) => access.address === address)
+  const stayOpen = new Set([...publicPortsOf(next), ...counterparts(wideAt('0.0.0.0'), wideAt('::'))].map(keyOf))
   const closing = counterparts(
     restricted.filter((port) => !stayOpen.has(keyOf(port))),
     publicPortsOf(old),

@@ -1,6 +1,7 @@
 import { listSome } from '#base/list-some.js'
 import { isHelperJob } from '#model/jobs/helper-job.js'
 import { serviceSubject, type Fault } from '#model/monitoring/problem.js'
+import { splitByWidth } from '#model/networks/port-access.js'
 import {
   isPrivate,
   pendingPortsLabel,
@@ -36,7 +37,7 @@ export function privatePortFaults(tx: ReadTx): Fault[] {
 
 /** A container that an older node has started keeps lacking its private ports in host mode after the node's upgrade. */
 function findUnbound(tx: ReadTx, { id, spec }: Service): Closed[] {
-  const ports = (spec.endpoint?.ports ?? []).filter(isPrivate).filter(({ publishMode }) => publishMode === 'host')
+  const ports = splitByWidth(spec.endpoint?.ports ?? []).narrow.filter(({ publishMode }) => publishMode === 'host')
   if (ports.length === 0) return []
   const nodes = tx.tasksByService(id).flatMap(({ nodeId, endpoint, status, desiredState }) => {
     const node = tx.get('node', nodeId)

@@ -1,5 +1,5 @@
 import { listSome } from '#base/list-some.js'
-import { boundAddressOf, isLoopback, portName } from '#model/networks/port-access.js'
+import { boundAddressOf, isLoopback, portName, splitByWidth } from '#model/networks/port-access.js'
 import { isPrivate, pendingPortsLabel, portsInLabel, privatePortsSince } from '#model/networks/private-port-label.js'
 import { hostAddressesMax, nodeName, type Node } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
@@ -22,7 +22,7 @@ export function namePorts(ports: readonly PortConfig[]): string {
 
 /** `spec` is as it is stored. */
 export function findClosedPorts(tx: ReadTx, { name, labels, endpoint }: ServiceSpec): ClosedPorts[] {
-  const pending = portsInLabel(labels, pendingPortsLabel)
+  const pending = splitByWidth(portsInLabel(labels, pendingPortsLabel)).narrow
   if (pending.length > 0) {
     const older = managersBefore(tx, privatePortsSince).map(nodeName)
     const remedy =
@@ -31,10 +31,10 @@ export function findClosedPorts(tx: ReadTx, { name, labels, endpoint }: ServiceS
         : 'Deploy or update the service again, which opens the port or says why it cannot.'
     return [{ kind: 'pending', message: `The private port ${namePorts(pending)} of ${name} is closed.`, remedy }]
   }
-  const ports = endpoint?.ports.filter(isPrivate) ?? []
+  const ports = splitByWidth(endpoint?.ports.filter(isPrivate) ?? []).narrow
   if (ports.length === 0) return []
-  const nodes = tx.list('node').filter(({ description }) => description !== undefined)
-  const older = nodes.filter((node) => !runsAtLeast(node, privatePortsSince))
+  const nodes = listKnownNodes(tx)
+  const older = nodes.filter(isOlder)
   const found: ClosedPorts[] = []
   if (older.length > 0)
     found.push({
@@ -53,11 +53,22 @@ export function findClosedPorts(tx: ReadTx, { name, labels, endpoint }: ServiceS
   return found
 }
 
+const listKnownNodes = (tx: ReadTx): Node[] => tx.list('node').filter(({ description }) => description !== undefined)
+const isOlder = (node: Node): boolean => !runsAtLeast(node, privatePortsSince)
+
 function mayHave({ description }: Node, address: string): boolean {
   const addresses = description?.hostAddresses?.addresses
   return !addresses || addresses.length >= hostAddressesMax || addresses.includes(address)
 }
 
+/** Sentences for ports that are closed, or open in one more IP family than was asked. */
 export function closedPortWarnings(tx: ReadTx, spec: ServiceSpec): string[] {
-  return findClosedPorts(tx, spec).map(({ message, remedy }) => `${message} ${remedy.slice(0, -1)}`)
+  const closed = findClosedPorts(tx, spec).map(({ message, remedy }) => `${message} ${remedy.slice(0, -1)}`)
+  const { wide } = splitByWidth([...portsInLabel(spec.labels, pendingPortsLabel), ...(spec.endpoint?.ports ?? [])])
+  const older = wide.length > 0 ? listKnownNodes(tx).filter(isOlder).map(nodeName) : []
+  if (older.length === 0) return closed
+  return [
+    ...closed,
+    `Port ${namePorts(wide)} of ${spec.name} is open over IPv4 and IPv6 alike. To keep it to one of them, upgrade ${listSome(older)} to skep ${privatePortsSince}`,
+  ]
 }

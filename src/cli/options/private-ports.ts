@@ -1,8 +1,8 @@
 import type { EndpointPortConfig, PublishedPortJson, ServiceSpec } from '#model/engine-api/swarm.js'
-import { accessOfJson, publishedPortToJson } from '#model/networks/port-access.js'
+import { toPendingForm, withoutStandIns } from '#model/networks/pending-ports.js'
+import { accessOfJson, publishedPortToJson, splitByWidth } from '#model/networks/port-access.js'
 import {
   formatPrivatePorts,
-  isPrivate,
   matchPrivatePorts,
   parsePrivatePorts,
   pendingPortsLabel,
@@ -30,7 +30,7 @@ function toPort(port: PublishedPortJson): PortConfig {
 export function portsOfSpec({ Labels: labels, EndpointSpec: endpoint }: ServiceSpec): PublishedPortJson[] {
   const [entries, pending] = [portsInLabel(labels, privatePortsLabel), portsInLabel(labels, pendingPortsLabel)]
   if (entries.length + pending.length === 0) return endpoint?.Ports ?? []
-  const { matched, others } = matchPrivatePorts((endpoint?.Ports ?? []).map(toPort), entries)
+  const { matched, others } = matchPrivatePorts(withoutStandIns((endpoint?.Ports ?? []).map(toPort), pending), entries)
   return [...others, ...matched, ...pending].map(publishedPortToJson)
 }
 
@@ -48,13 +48,13 @@ export function splitPorts(
     ports.map(toPort),
     parsePrivatePorts(listed ?? '', privatePortsLabel),
   )
+  const pending = toPendingForm([...matched, ...others], labels)
   return {
-    open: others.filter((port) => !isPrivate(port)).map(publishedPortToJson),
+    open: pending.open.map(publishedPortToJson),
     labels: {
-      ...labels,
+      ...pending.labels,
       // The managers refuse these.
       ...(unmatched.length > 0 && { [privatePortsLabel]: formatPrivatePorts(unmatched) }),
-      [pendingPortsLabel]: formatPrivatePorts([...matched, ...others.filter(isPrivate)]),
     },
   }
 }
@@ -73,8 +73,16 @@ export async function warnOfPendingPorts({ api, stderr }: Context, specs: readon
   const managers = await api.nodes.list({ role: ['manager'] }).catch(() => [])
   const leading = managers.find(({ ManagerStatus: status }) => status?.Leader)?.Description?.Engine?.EngineVersion
   if (platform?.Name === 'skep' && isAtLeast(leading ?? release, privatePortsSince)) return
-  for (const { Name: name = 'the service', Labels: labels } of waiting)
-    stderr.write(
-      `WARNING: The private port ${labels?.[pendingPortsLabel] ?? ''} of ${name} is closed. It opens once all managers run skep ${privatePortsSince}\n`,
-    )
+  for (const { Name: name = 'the service', Labels: labels } of waiting) {
+    const { wide, narrow } = splitByWidth(portsInLabel(labels, pendingPortsLabel))
+    const upgraded = `all managers run skep ${privatePortsSince}`
+    if (narrow.length > 0)
+      stderr.write(
+        `WARNING: The private port ${formatPrivatePorts(narrow)} of ${name} is closed. It opens once ${upgraded}\n`,
+      )
+    if (wide.length > 0)
+      stderr.write(
+        `WARNING: Port ${formatPrivatePorts(wide)} of ${name} is open over IPv4 and IPv6 alike, until ${upgraded}\n`,
+      )
+  }
 }

@@ -39,10 +39,10 @@ export function serviceSpec(key: string, service: Service, scope: ServiceScope):
     ({ depends_on: others }) => others?.[key]?.condition === 'service_completed_successfully',
   )
   const deploy = deploySettings(key, service, runsToEnd)
-  const { open: ports, labels } = splitPorts(
-    (service.ports ?? []).flatMap(endpointPorts),
-    withSettingKeys('service', deploy.labels, service),
-  )
+  const { open: ports, labels } = splitPorts((service.ports ?? []).flatMap(endpointPorts), {
+    ...withSettingKeys('service', deploy.labels, service),
+    ...portLabels(service),
+  })
   const task: TaskSpec = {
     ...deploy.task,
     ContainerSpec: containerSpec(key, service, image, scope),
@@ -54,7 +54,6 @@ export function serviceSpec(key: string, service: Service, scope: ServiceScope):
     Name: scopedName(scope.stack, key),
     Labels: stackLabels(scope.stack, {
       ...labels,
-      ...portLabels(service),
       ...containerNameLabels(key, service, scope),
       ...routeLabel(service, scope.secrets),
       [imageLabel]: image,

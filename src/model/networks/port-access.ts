@@ -26,6 +26,10 @@ export function portAccessOf(address: string, allow: readonly string[] = []): Po
   }
   if (allow.length > 0 && !familiesOf(access).some((family) => subnetsIn(family, access).length > 0))
     throw invalid(`no client of ${subnets.join(', ')} can reach ${address}: allow a subnet of its IP family`)
+  const isOwn = (subnet: string): boolean =>
+    containsAddress(parseSubnet(subnet), access.address === '::1' ? '::1' : '127.0.0.1')
+  if (allow.length > 0 && isLoopback(access.address) && !subnets.some(isOwn))
+    throw invalid(`no client of ${subnets.join(', ')} can reach ${address}: leave out the address, or the subnets`)
   return access
 }
 
@@ -112,6 +116,31 @@ export function accessOfJson({ Skep }: Pick<PublishedPortJson, 'Skep'>): PortAcc
   return Skep && { address: Skep.Address ?? '', allowedSubnets: Skep.Allow ?? [] }
 }
 
+/**
+ * Splits the ports with an `access` by what release 0.4.0 gets of them. `wide` ones admit everybody in one IP family, as
+ * `0.0.0.0:80:80` does. They are public sites, so that release serves them in both families, as it always has.
+ */
+export function splitByWidth<Port extends PortConfig>(ports: readonly Port[]): { wide: Port[]; narrow: Port[] } {
+  const restricted = ports.filter(({ access }) => access)
+  const isNarrow = ({ access }: Port): boolean =>
+    boundAddressOf(access) !== undefined || !!access?.allowedSubnets.length
+  // In the other family, the same number may be private.
+  const numbers = new Set(restricted.filter((port) => isNarrow(port) && port.publishedPort !== 0).map(numberOf))
+  const isWide = (port: Port): boolean => !isNarrow(port) && !numbers.has(numberOf(port))
+  return { wide: restricted.filter(isWide), narrow: restricted.filter((port) => !isWide(port)) }
+}
+
+/** The public ports that stand in for the wide ones, one for both families. */
+export function standInsFor(ports: readonly PortConfig[]): PortConfig[] {
+  const { wide } = splitByWidth(ports)
+  const ofIpv4 = new Set(wide.filter(({ access }) => access?.address === '0.0.0.0').map(numberOf))
+  return wide
+    .filter((port) => port.access?.address === '0.0.0.0' || port.publishedPort === 0 || !ofIpv4.has(numberOf(port)))
+    .map(({ access: _, ...port }) => port)
+}
+
+const numberOf = ({ publishedPort, protocol }: PortConfig): string => `${publishedPort}/${protocol}`
+
 /** Ports on their way to a node. */
 export interface SentPorts {
   ports: PortConfig[]
@@ -121,7 +150,7 @@ export interface SentPorts {
 
 /**
  * An agent of 0.4.0 would drop `access` and open the port to all. So `ports` has a private port without its number, which
- * is enough to serve other nodes' connections, and none in host mode.
+ * is enough to serve other nodes' connections, and none in host mode. Wide ports also have their stand-ins there.
  */
 export function toSentPorts(ports: PortConfig[]): SentPorts {
   if (!ports.some(({ access }) => access)) return { ports }
@@ -129,7 +158,7 @@ export function toSentPorts(ports: PortConfig[]): SentPorts {
     if (!access) return [port]
     return port.publishMode === 'ingress' ? [{ ...port, publishedPort: 0 }] : []
   })
-  return { ports: closed, whole: { ports } }
+  return { ports: [...closed, ...standInsFor(ports)], whole: { ports } }
 }
 
 /** The published ports of a task's endpoint or a service's row, with their addresses and allowed subnets. */

@@ -41,7 +41,9 @@ describe('private ports, while a swarm is upgraded from 0.4.0', function () {
       deploy: { placement: { constraints: ['node.role==worker'] } },
       ports: [
         first,
+        '0.0.0.0:443:80',
         '127.0.0.1:5432:80',
+        { published: 5433, target: 80, host_ip: '127.0.0.1', proxy_protocol: 'v2' },
         { published: 9000, target: 80, allow: [lab.outside.ipv4] },
         { published: 9001, target: 80, mode: 'host', allow: [lab.outside.ipv4] },
       ],
@@ -71,24 +73,41 @@ describe('private ports, while a swarm is upgraded from 0.4.0', function () {
       assert.deepEqual(found, [loopback, ipv4, ipv6])
       return true
     })
+  /** The port at `0.0.0.0` is a public site, which only upgraded nodes keep to IPv4. */
+  const servesSite = async (host: LabHost, overIpv6: boolean): Promise<void> => {
+    const answers = (address: string): Promise<string> => ask(lab.outside.netns, address, 443, undefined, 500)
+    await eventually(`the site on ${host.name}`, async () => {
+      const found = await Promise.all([host.ipv4, host.ipv6].map(answers))
+      assert.deepEqual(
+        found.map((text) => text.includes('asked by')),
+        [true, overIpv6],
+      )
+      return true
+    })
+  }
   const isReported = (text: RegExp): Promise<unknown> =>
     eventually(`doctor says ${text.source}`, async () => text.test((await manager.trySkep('doctor')).stdout))
 
   it('stay closed under an older leader, with a warning', async () => {
     assert.match(await deploy('8080:80', '--detach=false'), /WARNING: The private port .* of db_web is closed/)
     for (const host of lab.hosts) await reaches(host, [8080], [8080], [8080])
+    for (const host of lab.hosts) await servesSite(host, true)
   })
 
   it('open after the upgrade of the manager, but not on the older worker', async () => {
     await manager.upgrade()
     await reaches(manager, [5432, 8080], [8080, 9000], [8080])
     await reaches(worker, [8080], [8080], [8080])
+    await servesSite(manager, false)
+    await servesSite(worker, true)
+    assert.match(await manager.skep('service', 'inspect', 'db_web'), /"skep.ingress.proxy-protocol.5433": "v2"/)
     await isReported(new RegExp(`of db_web is closed on ${worker.name}`))
   })
 
   it("open on the upgraded worker, and stay private through Docker's client", async () => {
     await worker.upgrade()
     await reaches(worker, [5432, 8080], [8080, 9000], [8080])
+    await servesSite(worker, false)
     await isReported(/service update --force db_web/)
     await manager.docker('service', 'update', '-d', '--force', '--publish-add', '7000:80', 'db_web')
     await reaches(worker, [5432, 7000, 8080], [7000, 8080, 9000, 9001], [7000, 8080])

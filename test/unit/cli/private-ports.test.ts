@@ -49,7 +49,7 @@ async function send(line: string, { stdin = '', leader = '0.5.0' } = {}) {
     | undefined
   const open = spec?.EndpointSpec?.Ports?.map(({ PublishedPort }) => PublishedPort) ?? []
   assert.equal(spec?.Labels?.[privatePortsLabel], undefined)
-  return { ...result, sent: spec && [open, spec.Labels?.[pendingPortsLabel]] }
+  return { ...result, labels: Object.keys(spec?.Labels ?? {}), sent: spec && [open, spec.Labels?.[pendingPortsLabel]] }
 }
 
 const create = (flags: string) => send(`service create -d --no-resolve-image --name db ${flags} x:1`)
@@ -70,7 +70,7 @@ describe('private ports on the command line', () => {
       '"9000:90", "0.0.0.0:81:81", {name: "a b,c", target: 5, published: 5, allow: [100.64.0.0/10, "FD00::1"]}',
     )
     const ofFile = '0.0.0.0:81:81, 5:5 name=a%20b%2Cc allow=100.64.0.0/10 allow=fd00::1/128'
-    assert.deepEqual([deployed.stderr, deployed.sent], ['', [[9000], ofFile]])
+    assert.deepEqual([deployed.stderr, deployed.sent], ['', [[81, 9000], ofFile]])
     for (const text of [label, ofFile]) assert.equal(formatPrivatePorts(parsePrivatePorts(text, '').toReversed()), text)
     assert.deepEqual((await create(`-p 80:80 --label ${privatePortsLabel}=127.0.0.1:80:80`)).sent, [
       [],
@@ -84,6 +84,31 @@ describe('private ports on the command line', () => {
     assert.match(stderr, /^WARNING: The private port 127.0.0.1:5432:5432 of st_a is closed. .* skep 0.5.0\n$/)
   })
 
+  it('stay open under an older leader if they admit everybody in an IP family', async () => {
+    const { stderr, sent } = await deploy('"0.0.0.0:80:80", "[::]:80:80", "[::]:81:81", "127.0.0.1:81:81"', '0.4.0')
+    assert.deepEqual(sent?.[0], [80])
+    assert.match(stderr, /port 127.0.0.1:81:81, \[::\]:81:81 of st_a is closed/)
+    assert.match(stderr, /Port 0.0.0.0:80:80, \[::\]:80:80 of st_a is open over IPv4 and IPv6/)
+  })
+
+  it('keep the PROXY protocol from an older leader, which would refuse it', async () => {
+    for (const { labels } of [
+      await deploy('{target: 80, published: 90, host_ip: 127.0.0.1, proxy_protocol: v2}'),
+      await create('-p target=80,published=90,host-ip=127.0.0.1,proxy-protocol=v2'),
+      await send('service update -d --publish-add target=80,published=90,host-ip=127.0.0.1,proxy-protocol=v2 db'),
+    ])
+      assert.deepEqual(
+        labels.filter((label) => label.includes('proxy')),
+        ['io.skep.pending-proxy-protocol.90'],
+      )
+  })
+
+  it('get a warning if they only look private', async () => {
+    assert.match((await deploy('":5432:5432"')).stderr, /^WARNING: services.a.ports: an address is empty/)
+    assert.match((await deploy('{target: 80, x-allow: [10.0.0.0/8]}')).stderr, /x-allow has no effect/)
+    assert.equal((await deploy('"::1:5432:5432"')).stderr, '')
+  })
+
   it('are refused with a misspelt subnet or key, or a list that admits nobody', async () => {
     const results = [
       [await create('-p target=80,allow=10.0.0/8'), /"10.0.0\/8" is not an IP address or a subnet/],
@@ -93,6 +118,8 @@ describe('private ports on the command line', () => {
       [await create('-p target=80,host-ip=localhost'), /invalid IP address: localhost/],
       [await create('-p target=80,host-ip=::1,allow=10.0.0.0/8'), /no client of 10.0.0.0\/8 can reach ::1/],
       [await deploy('{target: 80, allow: [10.0.0.0/33]}'), /standard input:1.*allow.*"10.0.0.0\/33" is not/],
+      [await create('-p target=80,host-ip=127.0.0.1,allow=10.0.0.0/8'), /can reach 127.0.0.1: leave out the address/],
+      [await create('-p 81:80,allow=10.0.0.0/8'), /write published=PORT,target=PORT/],
       [await deploy('{target: 80, allow: []}'), /name a subnet/],
       [await deploy('{target: 80, allow: }'), /name a subnet/],
       [await deploy('{target: 80, alow: [10.0.0.0/8]}'), /did you mean allow/],

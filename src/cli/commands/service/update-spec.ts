@@ -2,6 +2,7 @@ import { invalid } from '#base/errors.js'
 import { forceUpdate } from '#client/service-updates.js'
 import type { PublishedPortJson, ServiceSpec } from '#model/engine-api/swarm.js'
 import { proxyProtocolLabelPrefix } from '#model/networks/network-table.js'
+import { withProxyLabels } from '#model/networks/pending-ports.js'
 import { portAccessOf } from '#model/networks/port-access.js'
 import { pendingPortsLabel, privatePortsLabel } from '#model/networks/private-port-label.js'
 import { withEditedRoutes } from '../../options/http-routes.js'
@@ -109,18 +110,18 @@ export function updatedSpec(
   if (given.has('publish-add') || given.has('publish-rm')) {
     const ports = editPorts(portsOfSpec(current), flags)
     const outdated = [pendingPortsLabel, privatePortsLabel].filter((label) => !(label in addedLabels))
-    const { open, labels } = splitPorts(ports, editRecord(spec.Labels, {}, outdated))
-    spec.EndpointSpec = { ...spec.EndpointSpec, Ports: open }
-    if (spec.Labels ?? Object.keys(labels).length > 0) spec.Labels = labels
-    confirmPublicPorts(spec, current)
+    const present = withProxyLabels(spec.Labels ?? {})
     // The labels that belong to a port are removed with it.
-    const stale = Object.keys(spec.Labels ?? {}).filter(
+    const stale = Object.keys(present).filter(
       (label) =>
         label.startsWith(proxyProtocolLabelPrefix) &&
         !(label in addedLabels) &&
         !ports.some(({ PublishedPort }) => label === `${proxyProtocolLabelPrefix}${PublishedPort ?? 0}`),
     )
-    spec.Labels = editRecord(spec.Labels, {}, stale)
+    const { open, labels } = splitPorts(ports, editRecord(present, {}, [...outdated, ...stale]))
+    spec.EndpointSpec = { ...spec.EndpointSpec, Ports: open }
+    spec.Labels = labels
+    confirmPublicPorts(spec, current)
   }
   return spec
 }

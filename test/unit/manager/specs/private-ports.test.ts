@@ -8,7 +8,7 @@ import { servicesOf } from '#manager/dispatcher/network-tables.js'
 import { privatePortFaults } from '#manager/monitoring/problems/port-faults.js'
 import { isTaskDirty, newTask } from '#manager/orchestrator/task-factory.js'
 import type { Actor } from '#model/access/actor.js'
-import { allowSuffix, portName, publishedPortsOf } from '#model/networks/port-access.js'
+import { allowSuffix, portName, publishedPortsOf, toSentPorts } from '#model/networks/port-access.js'
 import { parsePrivatePorts, pendingPortsLabel, privatePortsLabel } from '#model/networks/private-port-label.js'
 import { serviceSpec, type PortConfig, type Service, type ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
@@ -159,6 +159,31 @@ describe('private ports in the managers', () => {
     assert.deepEqual([ports(), ports('b')], [['80/tcp', '127.0.0.1:5432/tcp'], []])
     assert.match(faults().join('\n'), /^The private port 127.0.0.1:22\/tcp of app_b is closed. Deploy[^\n]*$/)
     assert.equal(store.view().list('cluster')[0]?.managerReleaseMin, '0.5.0')
+  })
+
+  it('keep a site at 0.0.0.0 open beside older managers and on older agents, and keep the PROXY protocol', async () => {
+    const { store, clock, ids, deploy, ports, setNode, faults, service, asDocker } = await start()
+    await using loop = pendingPortsLoop({ store, clock, ids, rng: seededRng(1), log: nullLogger })
+    loop.start()
+    await setNode('m2', 'manager', '0.4.0')
+    await deploy(withPorts([json(80), json(81)]))
+    const proxy = 'skep.ingress.proxy-protocol.90'
+    const asked = withPorts([json(80), json(81)], {
+      [pendingPortsLabel]: '0.0.0.0:80:80, [::]:80:80, 0.0.0.0:81:81, 127.0.0.1:90:90',
+      'io.skep.pending-proxy-protocol.90': 'v2',
+    })
+    const warning = await deploy(asked)
+    assert.match(warning, /had port 81\/tcp open to all/)
+    assert.match(warning, /0.0.0.0:80\/tcp.* is open over IPv4 and IPv6 alike.* upgrade m2/)
+    await asDocker()
+    assert.deepEqual([ports(), service().spec.labels[proxy]], [['80/tcp', '81/tcp'], undefined])
+    assert.match(faults().join('\n'), /^The private port 127.0.0.1:90\/tcp of app_web is closed[^\n]*$/)
+    await setNode('m2', 'manager', '0.5.0')
+    await clock.advance(1_000)
+    assert.deepEqual(ports(), ['0.0.0.0:80/tcp', '[::]:80/tcp', '0.0.0.0:81/tcp', '127.0.0.1:90/tcp'])
+    assert.equal(service().spec.labels[proxy], 'v2')
+    const sent = toSentPorts(service().spec.endpoint?.ports ?? []).ports
+    assert.deepEqual(shown(sent.filter(({ publishedPort }) => publishedPort !== 0)), ['80/tcp', '81/tcp'])
   })
 
   it('warn of older nodes and of an address that no node has, until that changes', async () => {
