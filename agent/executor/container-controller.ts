@@ -6,6 +6,7 @@ import { defaults } from '#model/defaults.js'
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import type { EventMessage } from '#model/engine-api/system.js'
 import { exitCodeUnknown } from '#model/hosts/host-shutdown.js'
+import type { PortHolders } from '#model/hosts/port-holder.js'
 import { buildFor, listMountedImages } from '#model/images/pinned-image.js'
 import type { PortConfig } from '#model/service.js'
 import type { Task } from '#model/task.js'
@@ -15,6 +16,7 @@ import { checkConfinement, checkImageLogins, type LocalOwners } from './confinem
 import { containerName, containerRequest, containerSpec, TaskLabel } from './container-spec.js'
 import { type Controller, type Observed, ExitError, TaskError, TemporaryError } from './controller.js'
 import { runHooks, type TaskExecs } from './hooks.js'
+import { requireUnkeptPorts } from './host-ports.js'
 import { findImageVolumes } from './image-volumes.js'
 import { LocalData, type LocalDataDeps } from './local-data.js'
 import { attach, type ClusterNetworks } from './network-attachment.js'
@@ -55,6 +57,8 @@ export interface ContainerDeps extends LocalDataDeps {
   volumes?: ClusterVolumes
   /** Why this node has no space for a new task. Undefined if it has. */
   spaceProblem?: () => Promise<string | undefined>
+  /** Without it, tasks take any port of the host that is free. */
+  holders?: PortHolders
   /** Without it, the tasks of deployers are rejected. */
   owners?: LocalOwners
   files: FileKeeper
@@ -157,6 +161,7 @@ export class ContainerController implements Controller {
       // Another stack may have created a volume in the same moment as this task's container.
       checkConfinement(this.task, this.deps.node(), this.deps.owners)
       await this.data.checkBeforeStart(this.task)
+      requireUnkeptPorts(this.task, this.deps.holders)
     }
     // The host may have restarted since the container was created. Then its files and mounts are gone.
     if (isNew && !this.hasFiles) {

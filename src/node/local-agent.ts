@@ -543,6 +543,7 @@ export class LocalAgent implements AgentSide, Disposable {
         },
         volumes: parts.clusterVolumes,
         spaceProblem: () => this.space.check(),
+        holders: this.deps.holders,
         ...this.data.forExecutor,
         owners: {
           volumeLabels: (name) => (parts.volumes.has(name) ? parts.volumes.labelsOf(name) : undefined),

@@ -5,6 +5,7 @@ import { Semaphore } from '#base/semaphore.js'
 import type { TaskFile } from '#agent/executor/task-files.js'
 import { nullLogger } from '#base/log.js'
 import type { Secret } from '#model/secret.js'
+import type { PortHolder } from '#model/hosts/port-holder.js'
 import type { Task } from '#model/task.js'
 import { taskOf } from '#test/support/cluster/agent-task.js'
 import { FakeEngine } from '#test/support/cluster/fake-engine.js'
@@ -95,6 +96,26 @@ describe('the container controller', () => {
     await controllerOf().prepare(never)
     await assert.rejects(controllerOf(taskOf('new')).prepare(never), { message: 'the node is short of disk space' })
     assert.equal(engine.containers.size, 1)
+  })
+
+  it('starts no task on a port of the host that is kept for another', async () => {
+    const port = { name: '', protocol: 'tcp', targetPort: 80, publishedPort: 8080, publishMode: 'host' } as const
+    const controller = controllerOf(taskOf('t', { endpoint: { ports: [port], virtualIps: [] } }))
+    let state: PortHolder['state'] | undefined = 'away'
+    deps.holders = {
+      waitFor: (claim) =>
+        state && claim.port === 8080
+          ? { kind: 'container', name: 'caddy', state, hop: { from: [], to: '' } }
+          : undefined,
+    }
+    await controller.prepare(never)
+    await assert.rejects(controller.start(never, unchanged), { name: 'TaskError', message: /^port 8080\/tcp is kept/ })
+    state = 'gone'
+    await assert.rejects(controller.start(never, unchanged), { name: 'TemporaryError' })
+    assert.equal(engine.calls.filter((call) => call.startsWith('start')).length, 0)
+    state = undefined
+    await controller.start(never, unchanged)
+    assert.equal(engine.calls.filter((call) => call.startsWith('start')).length, 1)
   })
 
   it('finds its container under another name', async () => {
