@@ -64,6 +64,9 @@ export function describeHolding(holder: PortHolder): string {
 
 /** What makes the holder give up the port for good. A stop is not enough for anything that can be started again. */
 export function describeRelease({ kind, name }: PortHolder): string {
+  // It listens for the services that it starts on demand (systemd.socket(5)).
+  if (kind === 'program' && name === 'systemd')
+    return 'disable the unit that "systemctl list-sockets" shows for the port on that host'
   return {
     container: `run "skep rm -f ${name}" on that host`,
     'docker-container': `run "docker rm -f ${name}" on that host`,

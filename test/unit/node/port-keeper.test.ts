@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { nullLogger } from '#base/log.js'
 import type { Listener } from '#engine/kernel/listeners.js'
-import { claimsOfPort, type PortClaim } from '#model/hosts/port-holder.js'
+import { claimsOfPort, describeRelease, type PortClaim } from '#model/hosts/port-holder.js'
 import { listDockerContainers, type HostContainer } from '#node/ports/host-containers.js'
 import { findProgramOfSocket } from '#node/ports/host-programs.js'
 import { PortKeeper } from '#node/ports/port-keeper.js'
@@ -204,6 +204,11 @@ describe("the keeper of a host's ports", () => {
     endProgram()
     assert.equal(await claimFor(25), 'program my_proxy_ gone')
     assert.equal(await claimFor(5), 'free')
+  })
+
+  it('advises to disable a socket unit, and not to stop systemd', () => {
+    startProgram('systemd', '/init.scope')
+    assert.match(describeRelease(keeper.waitFor(http) ?? assert.fail('the port is free')), /systemctl list-sockets/)
   })
 
   it('does not wait for the swarm itself, nor in a migration for the swarm of Docker', async () => {
