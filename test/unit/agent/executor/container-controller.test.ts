@@ -100,9 +100,12 @@ describe('the container controller', () => {
 
   it('starts no task on a port of the host that is kept for another', async () => {
     const port = { name: '', protocol: 'tcp', targetPort: 80, publishedPort: 8080, publishMode: 'host' } as const
-    const controller = controllerOf(taskOf('t', { endpoint: { ports: [port], virtualIps: [] } }))
+    const controller = controllerOf(
+      taskOf('t', { endpoint: { spec: { mode: 'vip', ports: [port] }, ports: [port], virtualIps: [] } }),
+    )
     let state: PortHolder['state'] | undefined = 'away'
     deps.holders = {
+      withdraw: () => undefined,
       waitFor: (claim) =>
         state && claim.port === 8080
           ? { kind: 'container', name: 'caddy', state, hop: { from: [], to: '' } }
