@@ -8,7 +8,7 @@ import { readBootRecord, writeBootRecord } from '#engine/kernel/boot-record.js'
 import { childrenOf, identify, isAlive, isStopped, sendSignal, type ProcessIdentity } from '#engine/kernel/process.js'
 import { spawnWithFds, type SpawnedProcess } from '#engine/kernel/spawn.js'
 import { isExecutable } from '#engine/runtime/programs.js'
-import type { PortHolders } from '#model/hosts/port-holder.js'
+import { claimsOfPort, type PortHolders } from '#model/hosts/port-holder.js'
 import { readIfPresent } from '#sys/files.js'
 import { accessLogFile } from './access-log.js'
 import { masterSocket, readMasterState, reloadMaster, waitForStart, type Master } from './master-socket.js'
@@ -58,6 +58,8 @@ export class ProxyProcess {
   /** HAProxy's standard error. A pipe would break with the daemon. */
   private readonly outputPath: string
   private record: ProxyRecord | undefined
+  /** The ports of the last `prepare`. */
+  private claimed: readonly number[] = []
 
   constructor(private readonly deps: ProxyProcessDeps) {
     this.directory = deps.directory
@@ -98,6 +100,10 @@ export class ProxyProcess {
   async prepare(ports: WantedPorts): Promise<void> {
     if (this.isStopping) await this.remove()
     const { environment, onHost, holders } = this.deps
+    const before = this.claimed
+    this.claimed = [ports.httpPort, ports.httpsPort]
+    for (const port of before.filter((one) => !this.claimed.includes(one)))
+      for (const claim of claimsOfPort('tcp', port)) holders?.withdraw(claim)
     if (this.isRunning) return onHost(() => requireFreePorts(ports, this.ports, holders))
     await findHaproxy(environment)
     onHost(() => requireFreePorts(ports, undefined, holders))

@@ -24,6 +24,7 @@ import { nullLogger } from '#base/log.js'
 import { bindMount } from '#engine/kernel/mount.js'
 import { inNetns } from '#engine/kernel/netns.js'
 import { openSocket, PortSocket } from '#engine/kernel/socket.js'
+import type { PortHolders } from '#model/hosts/port-holder.js'
 import { systemClock } from '#sys/system-clock.js'
 import { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
@@ -52,10 +53,11 @@ describe('the process of the HTTP proxy', function () {
   let usualEnvironment = process.env
   const other = process.env['TEST_HAPROXY']
 
-  const open = (environment = usualEnvironment): ProxyProcess =>
+  const open = (environment = usualEnvironment, holders?: PortHolders): ProxyProcess =>
     new ProxyProcess({
       directory,
       environment,
+      ...(holders && { holders }),
       onProcess: () => Promise.resolve(),
       onHost: (act) => inNetns(host.netns, act),
       clock: systemClock,
@@ -194,6 +196,14 @@ describe('the process of the HTTP proxy', function () {
     closeSync(program)
     using _container = inNetns(host.netns, () => PortSocket.hold('tcp', '::', 443))
     await assert.rejects(open().prepare(ports), /port 443 is in use: .*--https-port/)
+  })
+
+  it('withdraws its claim to a port that it no longer wants', async () => {
+    const withdrawn = new Set<number>()
+    const proxy = open(usualEnvironment, { waitFor: () => undefined, withdraw: ({ port }) => void withdrawn.add(port) })
+    await proxy.prepare(ports)
+    await proxy.prepare({ ...ports, httpPort: 18_080 })
+    assert.deepEqual([...withdrawn], [80])
   })
 
   it('refuses a version before 2.6', async () => {

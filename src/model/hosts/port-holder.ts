@@ -31,6 +31,8 @@ export interface PortHolders {
    * long, also across a boot. With `succeedsDocker`, the port passes from Docker's swarm without delay, as in a migration.
    */
   waitFor(claim: PortClaim, options?: { succeedsDocker: boolean }): PortHolder | undefined
+  /** Ends a claim at once, so that a later one waits for no holder that has gone by then. */
+  withdraw(claim: PortClaim): void
 }
 
 /** How long a port is kept for the successor of its holder, as between `compose down` and `compose up`. */

@@ -82,6 +82,10 @@ export class PortKeeper implements PortHolders, Disposable {
     return publicHolder(holder)
   }
 
+  withdraw(claim: PortClaim): void {
+    this.forget(keyOf(claim))
+  }
+
   /** The claims that would wait, for a plan. The containers of `replacedProject` are about to make way. */
   listHeld(claims: readonly PortClaim[], replacedProject?: string): HeldClaim[] {
     const isReplaced = ({ kind, group }: Pick<KnownHolder, 'kind'> & { group?: string | undefined }): boolean =>

@@ -172,6 +172,14 @@ describe("the keeper of a host's ports", () => {
     assert.equal(await claimFor(0), 'free')
   })
 
+  it('waits for no successor after the claim was withdrawn', async () => {
+    containers = [container()]
+    await claimFor(0)
+    keeper.withdraw(http)
+    containers = []
+    assert.equal(await claimFor(0), 'free')
+  })
+
   it("knows a container on the host's network by its socket", async () => {
     const onHost = { ports: [], addresses: undefined }
     containers = [container(onHost)]

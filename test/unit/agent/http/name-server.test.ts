@@ -138,7 +138,7 @@ describe('the name server for challenges', () => {
     server = new ChallengeServer({
       port,
       listAddresses: () => [first, second],
-      holders: { waitFor },
+      holders: { waitFor, withdraw: () => undefined },
       clock,
       log: nullLogger,
     })
