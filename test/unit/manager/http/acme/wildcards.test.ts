@@ -34,6 +34,7 @@ withPrograms(describe, 'pebble')('the order of a wildcard from pebble', () => {
     const { chainPem } = await swarm.waitForCertificate(wildcard)
     assert.equal(new X509Certificate(chainPem).subjectAltName, `DNS:${wildcard}`)
 
+    await eventually('the renewal is planned', () => swarm.record(wildcard).renewal)
     swarm.names.records = []
     await swarm.skip(70 * 86_400_000)
     const { delegation, issued } = await swarm.waitForError(wildcard, /add the DNS record/)
