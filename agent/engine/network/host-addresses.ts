@@ -14,8 +14,8 @@ export function hostAddressesOf(kernel: Pick<HostKernel, 'links' | 'publishesEls
 }
 
 /**
- * Those of `addresses` that are on `lo` or a dummy device, as with BGP or a balancer with direct return. Their clients come
- * by other interfaces. Loopback and link-local addresses there are meant for the host itself.
+ * Picks the addresses that are on `lo` or a dummy device, as with BGP or a balancer with direct return. Their clients arrive
+ * on other interfaces. Loopback and link-local addresses are left out, because they are meant for the host itself.
  */
 export function routedAmong(kernel: Pick<HostKernel, 'state'>, addresses: ReadonlySet<string>): string[] {
   const candidates = [...addresses].filter((one) => !/^(?:127\.|169\.254\.|fe80:|::1$|::$|0\.0\.0\.0$)/.test(one))

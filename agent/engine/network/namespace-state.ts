@@ -43,7 +43,7 @@ export class NamespaceSnapshot {
     return (this.addressList ??= this.links.addresses())
   }
 
-  /** Of all tables. */
+  /** The routes of all routing tables. */
   get routes(): readonly Route[] {
     return (this.routeList ??= this.links.routes())
   }

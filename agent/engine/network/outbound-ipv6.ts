@@ -142,7 +142,7 @@ export class OutboundIpv6 {
     return masquerade && !inhibitIpv4 && mtu >= ipv6MtuMin
   }
 
-  /** What the bridges of these endpoints need. It stays after their containers, and goes with the bridge. */
+  /** The IPv6 settings that the bridges of these endpoints need. They stay until the bridge is removed. */
   private listBridges(endpoints: readonly Endpoint[]): ExpectedDevice[] {
     const { networks } = this.deps
     const ids = new Set(endpoints.flatMap((one) => (one.outboundIpv6Address === undefined ? [] : one.networkId)))

@@ -3,7 +3,7 @@ import type { WriteTx } from '../../store/store.js'
 
 type Fields = { [K in Exclude<keyof StackGrants, 'id' | 'meta'>]?: StackGrants[K] | undefined }
 
-/** Changes the row with what a stack has beside its revisions, which exists only while it has any of that. */
+/** Updates a stack's grants, protection, hold, lifetime, maintenance or page. A stack without any of them has no row. */
 export function updateStackRow(tx: WriteTx, id: string, fields: Fields): void {
   const old = tx.get('stackGrants', id)
   const { grants = [], isProtected, hold, lifetime, maintenance, page } = { ...old, ...fields }

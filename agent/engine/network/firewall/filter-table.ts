@@ -21,7 +21,7 @@ export interface FilterRule {
 }
 
 export interface FilterTable {
-  /** Of the built-in chains. */
+  /** The policy of each built-in chain, by the chain's name. */
   policies: ReadonlyMap<string, string>
   chains: ReadonlyMap<string, readonly FilterRule[]>
 }

@@ -10,7 +10,7 @@ export interface StrangersPacket {
   input: string
   /** The host's address and port that the client asks for. */
   original: { address: string; port: number }
-  /** The same after the translation to a container. Empty parts match no rule. */
+  /** The address and port after the translation to a container. An unknown one is empty, and matches no rule. */
   destination: { address: string; port: number }
   /** The device that it leaves by. Absent for a packet to the host itself. */
   output?: string

@@ -16,7 +16,7 @@ export const keepSourceMark = '0x02000000'
 /** The rule that sends the packets of a flow into the ingress network, by the flow's mark. */
 export const markRule = `ct direction original ct mark and ${ingressMarkText} == ${ingressMarkText} meta mark set meta mark or ${ingressMarkText}`
 
-/** The same for the host's own flows. */
+/** The chain that sends the host's own flows into the ingress network. */
 export const markOutputChain = `  chain mark-output {
     type route hook output priority mangle; policy accept;
     ${markRule}

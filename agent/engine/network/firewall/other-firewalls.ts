@@ -41,7 +41,7 @@ export interface OtherFirewallsDeps {
   closed: () => readonly Family[]
 }
 
-/** What a program of iptables has printed. */
+/** The filter table as iptables or ip6tables has printed it, and as it was parsed. */
 interface Listing {
   text: string
   table: FilterTable

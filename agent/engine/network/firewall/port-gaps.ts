@@ -11,7 +11,7 @@ export interface ServedPort {
   port: number
   /** `0.0.0.0` or `::` for all addresses of the host. */
   hostIp: string
-  /** Who takes its connections. Only those of the kernel pass the chain FORWARD. */
+  /** What forwards the port's connections. They pass the chain FORWARD only if the kernel does. */
   carrier: 'kernel' | 'relay' | 'proxy'
   /** Where they go. The address and the device are empty if they are not known. */
   target: { address: string; port: number; device: string }

@@ -9,7 +9,7 @@ export interface PortGuard {
   /** `0.0.0.0` or `::` for all addresses of the host. */
   address: string
   port: number
-  /** Of both families. Empty admits every client. */
+  /** IPv4 and IPv6 subnets. An empty list admits every client. */
   allowedSubnets: readonly string[]
   /** Whether the address has no interface that clients could come by: see `routedAmong`. */
   isRouted?: boolean
