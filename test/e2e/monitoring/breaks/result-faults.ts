@@ -16,19 +16,20 @@ export function mountBreakableConfig(site: Site): SiteOptions {
   return options
 }
 
-/** A visitor keeps coming meanwhile. */
+/**
+ * A visitor keeps coming, also after the remedy. A proxy reports two seconds of requests together, so answers that come
+ * right after the last failure do not show that the failures are over.
+ */
 export function failRequests(site: Site): void {
-  const { host, name, folder, remedies } = site
+  const { host, name, folder, remedies, visitors } = site
   const marker = join(folder, 'etc/broken')
   writeFileSync(marker, '')
   const timer = setInterval(
     () => void site.request(host, new URL(`https://${name}.test/`)).catch(() => undefined),
     2_000,
   )
-  remedies.defer(() => {
-    clearInterval(timer)
-    rmSync(marker)
-  })
+  visitors.defer(() => clearInterval(timer))
+  remedies.defer(() => rmSync(marker))
 }
 
 /** Puts the site's pages on a small disk of their own. */

@@ -31,6 +31,8 @@ export class Site {
   readonly folder: string
   /** What an operator does to remove the cause, in reverse order. */
   readonly remedies = new Scope()
+  /** Clients that come until the site is removed. */
+  readonly visitors = new Scope()
   /** The hosts that the client connects to. */
   entries: LabHost[]
   /** The root that the client trusts. Without it, certificates are not checked. */
@@ -67,6 +69,7 @@ export class Site {
 
   /** Waits for the containers to go, because a late change of the node's tables could repair the next break by chance. */
   async remove(): Promise<void> {
+    await this.visitors[Symbol.asyncDispose]()
     if (this.services.length === 0) return
     await this.manager.skep('service', 'rm', ...this.services)
     const isGone = async (): Promise<boolean> =>
