@@ -124,6 +124,7 @@ if [ $with_long = 1 ]; then
   need mariadb-client-core mariadb
   need nats-server /usr/sbin/nats-server
   need caddy /usr/bin/caddy
+  need libfaketime '/usr/lib/*/faketime/libfaketimeMT.so.1'
 fi
 if [ $with_host = 1 ]; then
   need qemu-system-x86 qemu-system-x86_64

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { eventually } from '../support/eventually.js'
 import { signal } from './lab-paths.js'
 import type { LabHost } from './lab-host.js'
+import { removeClockFilesOf } from './wall-clock.js'
 
 /** One run of a host's daemon. */
 export class LabDaemon {
@@ -36,13 +37,15 @@ export class LabDaemon {
     ]
     // The daemon has its own session, so that an interrupt at the terminal reaches only the test, which then cleans up.
     const named = ['--uts', 'sh', '-c', 'echo "$0" >/proc/sys/kernel/hostname; exec "$@"', host.name]
-    this.child = host.spawn('unshare', [...named, program, ...first, ...flags, ...args], {
+    const dated = ['env', ...Object.entries(host.wallClock.environment).map((pair) => pair.join('='))]
+    this.child = host.spawn('unshare', [...named, ...dated, program, ...first, ...flags, ...args], {
       stdio: ['ignore', log, log],
       cwd: host.folder,
       detached: true,
     })
     closeSync(log)
     this.child.unref()
+    this.child.once('exit', () => removeClockFilesOf(this.pid))
     this.ended = new Promise((resolve) => {
       this.child.once('exit', () => resolve())
       this.child.once('error', () => resolve())

@@ -15,6 +15,7 @@ import { canRunInProcess, runSkepInProcess, skepProgram } from './skep-in-proces
 import type { Underlay, Uplink } from './underlay.js'
 import { connectFrom, ipv4Of, ipv6Of } from './underlay.js'
 import { vpnAddressOf } from './vpn.js'
+import { WallClock } from './wall-clock.js'
 
 export type { Outcome }
 
@@ -86,6 +87,7 @@ export class LabHost {
   /** The namespace's file, for `nsenter --net=<path>`. */
   readonly netns: string
   readonly folder: string
+  readonly wallClock: WallClock
   private process: LabDaemon | undefined
   private lastArgs: readonly string[] = []
   /** The daemon's program and its first arguments. */
@@ -98,6 +100,7 @@ export class LabHost {
     this.ipv6 = ipv6Of(n)
     this.folder = join(labFolder, `h${n}`)
     this.netns = join(labFolder, `h${n}.net`)
+    this.wallClock = new WallClock(join(this.folder, 'wall-clock'))
     mkdirSync(this.folder, { recursive: true })
     underlay.plug(n, this.netns, deps.uplink)
   }
