@@ -8,6 +8,16 @@ export interface Quorum {
   port: number
 }
 
+/** How much a program keeps for a member that is away. A member that has missed more needs a full copy. */
+export interface CatchUpLimit {
+  /** The setting and its value. It says so if the test has lowered the value. */
+  name: string
+  /** Writes until the others no longer keep what `away` has missed. That member runs, but reaches none of them. */
+  exceed(application: Application, away: string): Promise<void>
+  /** The stack's log lines which show that the limit was passed, and that the member has got its copy. */
+  evidence: readonly RegExp[]
+}
+
 /** Clustered software, as a stack and its client. */
 export interface Program {
   name: string
@@ -28,8 +38,10 @@ export interface Program {
   read(application: Application): Promise<number[]>
   /** Throws unless all members take part. */
   assertWhole(application: Application): Promise<void>
-  /** The host name of the member that an update has to stop last. */
+  /** The host name of the member that answers at the service's name. An update has to stop it last. */
   findPrimary?(application: Application): Promise<string>
+  /** It applies to the members of the first quorum. */
+  catchUpLimit?: CatchUpLimit
   /** It acknowledges writes that are on no disk yet. */
   losesWritesInPowerCut?: true
 }
