@@ -77,7 +77,7 @@ export async function* readChanges(
       const data = rest.subarray(4, 4 + length)
       rest = rest.subarray(4 + length)
       if (!started) {
-        if (!data.equals(format)) throw damageError('not of the format "skep store 1"')
+        if (!data.equals(format)) throw damageError(`not of the format "${format.toString()}"`)
         started = true
       } else if (length === 0) ended = true
       else yield decode(data, codec)

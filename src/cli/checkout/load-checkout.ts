@@ -49,7 +49,7 @@ export function listReadFiles({ root, directory }: CheckoutOrder, { files }: Sta
 function standInForEnvFile({ stack, variables }: CheckoutOrder, dotEnv: string, warnings: Set<string>): MissingEnvFile {
   const { [loginVariable]: _, ...stored } = variables
   const hasStored = Object.keys(stored).length > 0
-  const store = `skep stack follow ${stack} --env-file`
+  const store = (file: string): string => `skep stack follow ${stack} --env-file ${file}`
   return (path, isRequired) => {
     // This throws for a file in a submodule that was left out.
     statSync(path, { throwIfNoEntry: false })
@@ -61,10 +61,10 @@ function standInForEnvFile({ stack, variables }: CheckoutOrder, dotEnv: string, 
     }
     if (path !== dotEnv)
       throw invalid(
-        `env file ${path} not found. Commit it, or write "env_file: .env" and store its variables with "${store} FILE"`,
+        `env file ${path} not found. Commit it, or write "env_file: .env" and store its variables with "${store('FILE')}"`,
       )
     if (!hasStored)
-      throw invalid(`the env file .env is not in the repository. Store its variables with "${store} .env"`)
+      throw invalid(`the env file .env is not in the repository. Store its variables with "${store('.env')}"`)
     return stored
   }
 }

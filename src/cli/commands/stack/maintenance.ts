@@ -38,7 +38,7 @@ export const maintenance = verb({
       throw invalid(`${JSON.stringify(state)} is neither on nor off: run "skep stack maintenance on STACK"`)
     checkStackName(stack)
     if (state === 'off' && (given.has('allow') || given.has('retry-after')))
-      throw invalid('--allow and --retry-after are only for "skep stack maintenance on"')
+      throw invalid('--allow and --retry-after are only for "skep stack maintenance on STACK"')
     const { allowedSubnets, retryAfterSeconds } = checkMaintenanceRules({
       allowedSubnets: flags.allow.flatMap((list) => list.split(',').map((one) => one.trim())),
       retryAfterSeconds: flags['retry-after'] / 1e9,
