@@ -60,7 +60,7 @@ const topLevel = sections.flatMap(({ commands }) => commands)
 function isCommand(text: string, [first = '']: string[]): boolean {
   if (!/^[a-z-]/.test(first)) return false
   if (first.startsWith('-') || ['"', '`'].some((quote) => text.includes(`${quote}skep ${first}`))) return true
-  if (new RegExp(`\\b(a|another|its|no|the) skep ${first}`).test(text)) return false
+  if (new RegExp(`\\b(?!(and|as|or|run|then|use|with) )[a-z]+ skep ${first}`).test(text)) return false
   return first !== 'version' && commandNamed(topLevel, first) !== undefined
 }
 
