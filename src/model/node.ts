@@ -113,6 +113,8 @@ export interface NodeDescription {
   bootId?: string
   /** Its latest restores, each of which outdates a standby copy. */
   restored?: { volumes: RestoredVolume[] }
+  /** Names the key of the certificate that it uses: see `keyDigestOf`. Absent before release 0.5.0. */
+  keyDigest?: string
 }
 
 export interface DiskFault {
@@ -230,6 +232,8 @@ export interface NodeCertificate {
   certificatePem?: string
   /** The common name in the certificate: the node's id. */
   commonName: string
+  /** Until then, an admin lets the node return although its grace is over. Its next renewal ends that. */
+  readmittedUntilMs?: number
 }
 
 /** See `NodeCertificate.state`. */

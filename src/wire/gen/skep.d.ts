@@ -12078,6 +12078,9 @@ export namespace skep {
             /** NodeDescription diskFault. */
             diskFault?: (skep.v1.DiskFault.$Properties|null);
 
+            /** NodeDescription keyDigest. */
+            keyDigest?: (string|null);
+
             /**
              * Creates a new NodeDescription instance using the specified properties.
              * @param [properties] Properties to set
@@ -12187,6 +12190,9 @@ export namespace skep {
 
                 /** NodeDescription diskFault */
                 diskFault?: (skep.v1.DiskFault.$Properties|null);
+
+                /** NodeDescription keyDigest */
+                keyDigest?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -13245,6 +13251,9 @@ export namespace skep {
             /** NodeCertificate commonName. */
             commonName: string;
 
+            /** NodeCertificate readmittedUntilMs. */
+            readmittedUntilMs?: (number|null);
+
             /**
              * Creates a new NodeCertificate instance using the specified properties.
              * @param [properties] Properties to set
@@ -13294,6 +13303,9 @@ export namespace skep {
 
                 /** NodeCertificate commonName */
                 commonName?: (string|null);
+
+                /** NodeCertificate readmittedUntilMs */
+                readmittedUntilMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -20798,6 +20810,160 @@ export namespace skep {
 
             /** Shape of an UnlockKeyResponse. */
             type $Shape = skep.v1.UnlockKeyResponse.$Properties;
+        }
+
+        /**
+         * Properties of a ReturnRequest.
+         * @deprecated Use skep.v1.ReturnRequest.$Properties instead.
+         */
+        interface IReturnRequest extends skep.v1.ReturnRequest.$Properties {
+        }
+
+        /** Represents a ReturnRequest. */
+        class ReturnRequest {
+
+            /**
+             * Constructs a new ReturnRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ReturnRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReturnRequest certificatePem. */
+            certificatePem: string;
+
+            /** ReturnRequest csrPem. */
+            csrPem: string;
+
+            /**
+             * Creates a new ReturnRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ReturnRequest instance
+             */
+            static create(properties: skep.v1.ReturnRequest.$Shape): skep.v1.ReturnRequest & skep.v1.ReturnRequest.$Shape;
+            static create(properties?: skep.v1.ReturnRequest.$Properties): skep.v1.ReturnRequest;
+
+            /**
+             * Encodes the specified ReturnRequest message. Does not implicitly {@link skep.v1.ReturnRequest.verify|verify} messages.
+             * @param message ReturnRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ReturnRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReturnRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ReturnRequest & skep.v1.ReturnRequest.$Shape} ReturnRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ReturnRequest & skep.v1.ReturnRequest.$Shape;
+        }
+
+        namespace ReturnRequest {
+
+            /** Properties of a ReturnRequest. */
+            interface $Properties {
+
+                /** ReturnRequest certificatePem */
+                certificatePem?: (string|null);
+
+                /** ReturnRequest csrPem */
+                csrPem?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReturnRequest. */
+            type $Shape = skep.v1.ReturnRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ReturnResponse.
+         * @deprecated Use skep.v1.ReturnResponse.$Properties instead.
+         */
+        interface IReturnResponse extends skep.v1.ReturnResponse.$Properties {
+        }
+
+        /** Represents a ReturnResponse. */
+        class ReturnResponse {
+
+            /**
+             * Constructs a new ReturnResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ReturnResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReturnResponse state. */
+            state: string;
+
+            /** ReturnResponse isFromLeader. */
+            isFromLeader: boolean;
+
+            /** ReturnResponse certificatePem. */
+            certificatePem: string;
+
+            /** ReturnResponse message. */
+            message: string;
+
+            /**
+             * Creates a new ReturnResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ReturnResponse instance
+             */
+            static create(properties: skep.v1.ReturnResponse.$Shape): skep.v1.ReturnResponse & skep.v1.ReturnResponse.$Shape;
+            static create(properties?: skep.v1.ReturnResponse.$Properties): skep.v1.ReturnResponse;
+
+            /**
+             * Encodes the specified ReturnResponse message. Does not implicitly {@link skep.v1.ReturnResponse.verify|verify} messages.
+             * @param message ReturnResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ReturnResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReturnResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ReturnResponse & skep.v1.ReturnResponse.$Shape} ReturnResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ReturnResponse & skep.v1.ReturnResponse.$Shape;
+        }
+
+        namespace ReturnResponse {
+
+            /** Properties of a ReturnResponse. */
+            interface $Properties {
+
+                /** ReturnResponse state */
+                state?: (string|null);
+
+                /** ReturnResponse isFromLeader */
+                isFromLeader?: (boolean|null);
+
+                /** ReturnResponse certificatePem */
+                certificatePem?: (string|null);
+
+                /** ReturnResponse message */
+                message?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReturnResponse. */
+            type $Shape = skep.v1.ReturnResponse.$Properties;
         }
 
         /**

@@ -18532,6 +18532,7 @@ export const skep = $root.skep = (() => {
             NodeDescription.prototype.proxyProblem = null;
             NodeDescription.prototype.proxyFault = null;
             NodeDescription.prototype.diskFault = null;
+            NodeDescription.prototype.keyDigest = null;
 
             let $oneOfFields;
 
@@ -18592,6 +18593,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(NodeDescription.prototype, "_proxyProblem", {
                 get: $util.oneOfGetter($oneOfFields = ["proxyProblem"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(NodeDescription.prototype, "_keyDigest", {
+                get: $util.oneOfGetter($oneOfFields = ["keyDigest"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -18660,6 +18667,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.HostAddresses.encode(message.hostAddresses, writer.uint32(602).fork(), _depth + 1).ldelim();
                 if (message.hostRoutes != null)
                     $root.skep.v1.HostNetworks.encode(message.hostRoutes, writer.uint32(610).fork(), _depth + 1).ldelim();
+                if (message.keyDigest != null)
+                    writer.uint32(722).string(message.keyDigest);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -18895,6 +18904,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.diskFault = $root.skep.v1.DiskFault.decode(reader, reader.size(), $undefined, _depth + 1, message.diskFault);
+                            continue;
+                        }
+                    case 90: {
+                            if (wireType !== 2)
+                                break;
+                            message.keyDigest = reader.stringVerify();
+                            message._keyDigest = "keyDigest";
                             continue;
                         }
                     }
@@ -20391,6 +20407,7 @@ export const skep = $root.skep = (() => {
             NodeCertificate.prototype.csrPem = null;
             NodeCertificate.prototype.certificatePem = null;
             NodeCertificate.prototype.commonName = "";
+            NodeCertificate.prototype.readmittedUntilMs = null;
 
             let $oneOfFields;
 
@@ -20403,6 +20420,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(NodeCertificate.prototype, "_certificatePem", {
                 get: $util.oneOfGetter($oneOfFields = ["certificatePem"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(NodeCertificate.prototype, "_readmittedUntilMs", {
+                get: $util.oneOfGetter($oneOfFields = ["readmittedUntilMs"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -20429,6 +20452,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(42).string(message.certificatePem);
                 if (message.commonName != null && message.commonName !== "")
                     writer.uint32(50).string(message.commonName);
+                if (message.readmittedUntilMs != null)
+                    writer.uint32(56).int64(message.readmittedUntilMs);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -20510,6 +20535,13 @@ export const skep = $root.skep = (() => {
                                 message.commonName = value;
                             else
                                 delete message.commonName;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            message.readmittedUntilMs = reader.int64();
+                            message._readmittedUntilMs = "readmittedUntilMs";
                             continue;
                         }
                     }
@@ -32321,6 +32353,226 @@ export const skep = $root.skep = (() => {
             };
 
             return UnlockKeyResponse;
+        })();
+
+        v1.ReturnRequest = (function() {
+
+            const ReturnRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ReturnRequest.prototype.certificatePem = "";
+            ReturnRequest.prototype.csrPem = "";
+
+            ReturnRequest.create = function(properties) {
+                return new ReturnRequest(properties);
+            };
+
+            ReturnRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.certificatePem != null && message.certificatePem !== "")
+                    writer.uint32(10).string(message.certificatePem);
+                if (message.csrPem != null && message.csrPem !== "")
+                    writer.uint32(18).string(message.csrPem);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ReturnRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.ReturnRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.certificatePem = value;
+                            else
+                                delete message.certificatePem;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.csrPem = value;
+                            else
+                                delete message.csrPem;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ReturnRequest;
+        })();
+
+        v1.ReturnResponse = (function() {
+
+            const ReturnResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ReturnResponse.prototype.state = "";
+            ReturnResponse.prototype.isFromLeader = false;
+            ReturnResponse.prototype.certificatePem = "";
+            ReturnResponse.prototype.message = "";
+
+            ReturnResponse.create = function(properties) {
+                return new ReturnResponse(properties);
+            };
+
+            ReturnResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.state != null && message.state !== "")
+                    writer.uint32(10).string(message.state);
+                if (message.isFromLeader != null && message.isFromLeader !== false)
+                    writer.uint32(16).bool(message.isFromLeader);
+                if (message.certificatePem != null && message.certificatePem !== "")
+                    writer.uint32(26).string(message.certificatePem);
+                if (message.message != null && message.message !== "")
+                    writer.uint32(34).string(message.message);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ReturnResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.ReturnResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.state = value;
+                            else
+                                delete message.state;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isFromLeader = value;
+                            else
+                                delete message.isFromLeader;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.certificatePem = value;
+                            else
+                                delete message.certificatePem;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.message = value;
+                            else
+                                delete message.message;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ReturnResponse;
         })();
 
         v1.RefRequest = (function() {
