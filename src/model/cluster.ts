@@ -144,6 +144,8 @@ export interface Cluster {
   fipsEnabled: boolean
   /** The newest release whose features the swarm has used. Older nodes cannot be managers. Absent for the first. */
   managerReleaseMin?: string
+  /** What has raised `managerReleaseMin`, as users know it. Leaders before 0.5.0 drop it. */
+  managerReleaseFeature?: string
   /**
    * Set once the swarm was restored from a backup: whether it holds its schedules, and since when it does or does not.
    * It is outside the spec, because clients replace that as a whole.

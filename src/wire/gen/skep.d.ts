@@ -4508,6 +4508,9 @@ export namespace skep {
             /** Cluster isBesideDocker. */
             isBesideDocker?: (boolean|null);
 
+            /** Cluster managerReleaseFeature. */
+            managerReleaseFeature?: (string|null);
+
             /**
              * Creates a new Cluster instance using the specified properties.
              * @param [properties] Properties to set
@@ -4584,6 +4587,9 @@ export namespace skep {
 
                 /** Cluster isBesideDocker */
                 isBesideDocker?: (boolean|null);
+
+                /** Cluster managerReleaseFeature */
+                managerReleaseFeature?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -6766,6 +6766,7 @@ export const skep = $root.skep = (() => {
             Cluster.prototype.rebalanceRequest = null;
             Cluster.prototype.apiCa = null;
             Cluster.prototype.isBesideDocker = null;
+            Cluster.prototype.managerReleaseFeature = null;
 
             let $oneOfFields;
 
@@ -6778,6 +6779,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Cluster.prototype, "_isBesideDocker", {
                 get: $util.oneOfGetter($oneOfFields = ["isBesideDocker"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Cluster.prototype, "_managerReleaseFeature", {
+                get: $util.oneOfGetter($oneOfFields = ["managerReleaseFeature"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -6827,6 +6834,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.ApiCa.encode(message.apiCa, writer.uint32(114).fork(), _depth + 1).ldelim();
                 if (message.isBesideDocker != null)
                     writer.uint32(120).bool(message.isBesideDocker);
+                if (message.managerReleaseFeature != null)
+                    writer.uint32(130).string(message.managerReleaseFeature);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -6996,6 +7005,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.isBesideDocker = reader.bool();
                             message._isBesideDocker = "isBesideDocker";
+                            continue;
+                        }
+                    case 16: {
+                            if (wireType !== 2)
+                                break;
+                            message.managerReleaseFeature = reader.stringVerify();
+                            message._managerReleaseFeature = "managerReleaseFeature";
                             continue;
                         }
                     }
