@@ -42,16 +42,24 @@ const isFlag = (word: string): boolean => /^--?[a-z]/i.test(word)
 const flagsOf = (words: readonly string[]): string =>
   [...new Set(words.filter(isFlag).map((word) => word.replace(/=.*/s, '')))].sort().join(' ')
 
+const targetFlags = ['--node', '-H']
+const withoutTarget = (words: string[]): string[] => (targetFlags.includes(words[0] ?? '') ? words.slice(2) : words)
+
+/** The command and the flags that `advice` names. */
+export function shapeOf(advice: string): string[] {
+  const words = advice.replace(/^\S+: /, '').split(' ')
+  return targetFlags.includes(words[0] ?? '') ? words.slice(1) : words
+}
+
 /** The words of the command in `text` that `advice` names, without `skep`. Throws if the text has none. */
 function takeCommand(text: string, advice: string, { fill = {}, add = [], naming }: Completion): string[] {
-  const shape = advice.replace(/^\S+: /, '').split(' ')
+  const shape = shapeOf(advice)
   const name = shape.filter((word) => !isFlag(word))
-  const printed = findCommands(text).find(
-    (words) =>
-      name.every((word, index) => words[index] === word) &&
-      flagsOf(words) === flagsOf(shape) &&
-      (naming === undefined || words.includes(naming)),
-  )
+  const printed = findCommands(text).find((words) => {
+    const own = withoutTarget(words.includes('|') ? words.slice(words.lastIndexOf('|') + 2) : words)
+    const isMeant = name.every((word, index) => own[index] === word) && flagsOf(own) === flagsOf(shape)
+    return isMeant && (naming === undefined || words.includes(naming))
+  })
   assert.ok(printed, `"skep ${shape.join(' ')}" is not advised by: ${text}`)
   let words = printed
   for (const [placeholder, value] of Object.entries(fill)) {
@@ -68,6 +76,7 @@ function takeCommand(text: string, advice: string, { fill = {}, add = [], naming
  *
  * `advice` must be a literal. It has the source file that words the command, the command, and all its flags without
  * values: `'node-faults.ts: node update --availability'`. A directory tells files of one name apart.
+ * `--node` and `-H` before the command may be left out, and a pipe is named by its last command.
  */
 export async function followAdvice(
   terminal: Terminal,

@@ -58,7 +58,7 @@ const topLevel = sections.flatMap(({ commands }) => commands)
 
 /** Without quotes, "skep" is also a word of sentences, such as "skep has no plugins" and "another skep swarm answers". */
 function isCommand(text: string, [first = '']: string[]): boolean {
-  if (!/^[a-z-]/.test(first)) return false
+  if (!/^[a-z-]/.test(first)) return first === inserted && /[a-z] "skep …/.test(text)
   if (first.startsWith('-') || ['"', '`'].some((quote) => text.includes(`${quote}skep ${first}`))) return true
   if (new RegExp(`\\b(?!(and|as|or|run|then|use|with) )[a-z]+ skep ${first}`).test(text)) return false
   return first !== 'version' && commandNamed(topLevel, first) !== undefined

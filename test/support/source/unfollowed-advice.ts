@@ -1,5 +1,6 @@
+import { shapeOf } from '../advice.js'
 import { parseCommand, type ParsedCommand } from './command-grammar.js'
-import { inserted, type PrintedCommand } from './printed-commands.js'
+import type { PrintedCommand } from './printed-commands.js'
 
 /** A command that ends one problem may do nothing for another, so each text of a problem needs its own test. */
 const wordsProblems = /^(manager\/monitoring\/problems|src\/daemon\/doctor)\//
@@ -11,8 +12,8 @@ export const showAdvice = ({ name, flags }: ParsedCommand): string =>
 
 /** Parses the advice that a test names, such as `node-faults.ts: node update --availability`. */
 function parseFollowed(advice: string): ParsedCommand & { file: string } {
-  const [file = '', command = inserted] = advice.split(': ')
-  const words = command.split(' ').filter((word) => word !== '--node' && word !== '-H')
+  const [file = ''] = advice.split(': ')
+  const words = shapeOf(advice)
   const isFlag = (word: string): boolean => word.startsWith('-')
   const flags = words.filter(isFlag).flatMap((flag) => {
     const name = words.filter((word) => !isFlag(word))
