@@ -37,7 +37,7 @@ import {
   type TaskPorts,
 } from './task-engine.js'
 import type { TrafficDeps } from './traffic-checks.js'
-import { unhealthyFailure } from './unhealthy.js'
+import { failsHealthCheck, unhealthyFailure } from './unhealthy.js'
 import { boundAddressOf, publishedPortsOf } from '#model/networks/port-access.js'
 
 /** Shared by all containers of tasks. */
@@ -196,7 +196,8 @@ export class ContainerController implements Controller {
     // The status of a task that an older release started lacks these fields.
     const reported = this.task.status.container
     const lacksCheck = !reported?.hasImageCheck && hasImageCheck(this.task, container)
-    if (reported && (reported.imageVolume === undefined || lacksCheck)) changed()
+    const hasOtherHealth = failsHealthCheck(container) !== (reported?.failsHealthCheck === true)
+    if (reported && (reported.imageVolume === undefined || lacksCheck || hasOtherHealth)) changed()
     else if (reported && !reported.data) void this.data.examine(this.task, container).then((data) => data && changed())
     const ended = new AbortController()
     using either = anySignal(signal, ended.signal)
@@ -276,6 +277,7 @@ export class ContainerController implements Controller {
         imageVolume: findImageVolumes(container)[0]?.path ?? '',
         ...(data && { data }),
         ...(hasImageCheck(this.task, container) && { hasImageCheck: true }),
+        ...(failsHealthCheck(container) && { failsHealthCheck: true }),
       },
       ports: publishedPorts(this.task, container),
       ...(this.portProblem !== undefined && errorFields({ kind: 'obstacle', detail: this.portProblem })),

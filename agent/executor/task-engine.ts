@@ -32,10 +32,10 @@ export interface TaskEngine {
   /** Undoes `retire`, and starts the container. */
   revive(ref: string): Promise<void>
   /**
-   * Resolves when the container has ended and nothing starts it again, or it was removed. `restarted` is called when it
-   * runs again after a user's restart.
+   * Resolves when the container has ended and nothing starts it again, or it was removed. `changed` is called when it
+   * runs again after a user's restart, and when its health check begins or ceases to keep failing.
    */
-  waitForEnd(ref: string, restarted: () => void, signal: AbortSignal): Promise<ExitNotice>
+  waitForEnd(ref: string, changed: () => void, signal: AbortSignal): Promise<ExitNotice>
   disconnectNetwork(ref: string, network: string): Promise<void>
   remove(ref: string, options: { force: boolean; volumes: boolean; link: boolean }): Promise<void>
   logs(

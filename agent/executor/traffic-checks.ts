@@ -1,15 +1,18 @@
 import { anySignal } from '#base/abort.js'
 import { delay, type Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
-import type { TrafficCheck } from '#model/services/traffic-check.js'
+import type { ProbeRequest, TrafficCheck, TrafficProbe } from '#model/services/traffic-check.js'
 import type { Task, TrafficStatus } from '#model/task.js'
 import type { Controller, Observed } from './controller.js'
 import { ForwardingController } from './forwarding-controller.js'
-import { TrafficVerdict } from './traffic-verdict.js'
+import { MemberVerdict } from './member-verdict.js'
+
+/** Catching up is less urgent than a failover, and a check of it is often a query. */
+const replicaIntervalMinMs = 2_000
 
 export interface TrafficDeps {
   /** Runs the check once. Undefined if the result says nothing about the container. */
-  probe(ref: string, check: TrafficCheck, address: string, signal: AbortSignal): Promise<TrafficStatus | undefined>
+  probe(ref: string, check: ProbeRequest, address: string, signal: AbortSignal): Promise<TrafficStatus | undefined>
   /** Lets this node act on the verdict, also while it has no manager. */
   setFailing(taskId: string, isFailing: boolean): void
   clock: Clock
@@ -21,7 +24,8 @@ export interface TrafficDeps {
  * status. A restarted daemon begins with the last verdict.
  */
 export class TrafficChecks extends ForwardingController {
-  private readonly verdict: TrafficVerdict
+  private readonly verdict: MemberVerdict
+  private readonly address: string
   private hasLoggedError = false
 
   constructor(
@@ -31,7 +35,8 @@ export class TrafficChecks extends ForwardingController {
     private readonly deps: TrafficDeps,
   ) {
     super(inner)
-    this.verdict = new TrafficVerdict(check.retries, task.status.traffic)
+    this.verdict = new MemberVerdict(check, task.status.traffic)
+    this.address = checkedAddressOf(task)
   }
 
   override async wait(signal: AbortSignal, changed: () => void): Promise<void> {
@@ -42,8 +47,9 @@ export class TrafficChecks extends ForwardingController {
     const ended = new AbortController()
     using either = anySignal(signal, ended.signal)
     if (this.verdict.status) report()
-    // It rejects only with the signal's reason.
+    // These reject only with the signal's reason.
     this.keepChecking(report, either).catch(() => undefined)
+    if (this.check.replica) this.keepCheckingReplica(this.check.replica, report, either).catch(() => undefined)
     try {
       await this.inner.wait(signal, changed)
     } finally {
@@ -65,19 +71,32 @@ export class TrafficChecks extends ForwardingController {
 
   private async keepChecking(report: () => void, signal: AbortSignal): Promise<void> {
     const { clock } = this.deps
-    const address = checkedAddressOf(this.task)
     for (;;) {
-      const result = await this.probe(address, signal)
+      const result = await this.probe(this.check.probe, signal)
       signal.throwIfAborted()
       if (result && this.verdict.note(result, clock.monotonicMs())) report()
       await delay(clock, this.check.intervalMs, signal)
     }
   }
 
+  /** It has a loop of its own, so that a slow answer delays no failover. */
+  private async keepCheckingReplica(probe: TrafficProbe, report: () => void, signal: AbortSignal): Promise<void> {
+    const { clock } = this.deps
+    const { intervalMs } = this.check
+    for (;;) {
+      const isAsked = this.verdict.isReplica
+      const result = isAsked ? await this.probe(probe, signal) : undefined
+      signal.throwIfAborted()
+      if (result && this.verdict.noteReplica(result, clock.monotonicMs())) report()
+      await delay(clock, isAsked ? Math.max(intervalMs, replicaIntervalMinMs) : intervalMs, signal)
+    }
+  }
+
   /** An error is the host's, such as a lack of descriptors, or the container has just ended. The verdict stays. */
-  private async probe(address: string, signal: AbortSignal): Promise<TrafficStatus | undefined> {
+  private async probe(probe: TrafficProbe, signal: AbortSignal): Promise<TrafficStatus | undefined> {
+    const request = { probe, timeoutMs: this.check.timeoutMs }
     try {
-      const result = await this.deps.probe(this.containerId ?? '', this.check, address, signal)
+      const result = await this.deps.probe(this.containerId ?? '', request, this.address, signal)
       this.hasLoggedError = false
       return result
     } catch (err) {

@@ -1,4 +1,5 @@
-import type { Health } from '#model/engine-api/container.js'
+import { keepsFailing } from '#engine/containers/life/health.js'
+import type { ContainerInspectResponse, Health } from '#model/engine-api/container.js'
 import type { Failure } from '#model/monitoring/failure.js'
 
 /** Managers store the error with the task, and a slot keeps several tasks. */
@@ -17,4 +18,8 @@ export function unhealthyFailure(health: Health): Failure {
   const characters = [...output]
   const shown = characters.length > outputLengthMax ? `…${characters.slice(1 - outputLengthMax).join('')}` : output
   return { kind: 'unhealthy', output: shown }
+}
+
+export function failsHealthCheck({ State: state }: ContainerInspectResponse): boolean {
+  return keepsFailing(state?.Health?.Status, state?.Health?.FailingStreak)
 }

@@ -3,7 +3,7 @@ import type { ServiceTaskCounts, WrittenService } from '#model/control.js'
 import type { ServiceId } from '#model/ids.js'
 import { isJobMode, type Service, type ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
-import { getsTraffic, isBack, lacksPrimary } from '#model/services/traffic.js'
+import { getsTraffic, isBack, lacksPrimary, whyAway } from '#model/services/traffic.js'
 import { listPrimaryPeers } from '../orchestrator/rules/primary-peers.js'
 import type { Task } from '#model/task.js'
 import type { ControlDeps } from './deps.js'
@@ -189,5 +189,11 @@ export function countTasks(view: ReadTx, service: Service): ServiceTaskCounts {
   // Swarm mode shows the number that may run at once, also when all are done.
   if (mode.kind === 'replicatedJob')
     counts.desired = Math.min(mode.maxConcurrent || mode.totalCompletions, mode.totalCompletions)
-  return { ...counts, completed: completed.size, ...(withoutTraffic > 0 && { withoutTraffic }) }
+  const away = withoutTraffic > 0 ? running.filter(whyAway).length : 0
+  return {
+    ...counts,
+    completed: completed.size,
+    ...(withoutTraffic > 0 && { withoutTraffic }),
+    ...(away > 0 && { away }),
+  }
 }

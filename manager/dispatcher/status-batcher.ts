@@ -2,11 +2,12 @@ import type { Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import { reportsEqual } from '#model/schema/equality.js'
 import type { Task, TaskStatus } from '#model/task.js'
-import { isPrimary } from '#model/services/traffic.js'
+import { clusterOf } from '#model/services/service-cluster.js'
+import { isPrimary, trafficCheckOf, whyAway } from '#model/services/traffic.js'
 import { BatchWriter } from './batch-writer.js'
 import { listCandidates } from '../orchestrator/rules/primary-peers.js'
 import { withRejection } from '../orchestrator/rules/reject-task.js'
-import type { Store, WriteTx } from '../store/store.js'
+import type { ReadTx, Store, WriteTx } from '../store/store.js'
 
 /** A node's report about one of its tasks. */
 export interface TaskReport {
@@ -50,7 +51,7 @@ export class StatusBatcher {
         })
       }
       // A node may repeat a report in a new session.
-      return task?.nodeId === nodeId && isNews(status, task.status)
+      return task?.nodeId === nodeId && isNews(withoutStrayHealth(view, task, status), task.status)
     })
     await Promise.all(news.map(({ taskId, status }) => this.writer.add(taskId, status)))
   }
@@ -70,11 +71,25 @@ export function statusToRecord(
   appliedBy: string,
   nowMs: number,
 ): TaskStatus {
-  const status = Object.assign({}, withRejection(task, reported), { appliedBy, appliedAtMs: Math.floor(nowMs) })
+  const status = Object.assign({}, withRejection(task, withoutStrayHealth(tx, task, reported)), {
+    appliedBy,
+    appliedAtMs: Math.floor(nowMs),
+  })
   // A node's failures have no causes. Without a limit to their depth, the entry of the log might not be readable.
   if (status.failure?.cause) delete status.failure
   if (status.traffic) setPrimaryClaim(tx, task, status)
+  delete status.awaySinceMs
+  if (whyAway({ ...task, status }) !== undefined) status.awaySinceMs = task.status.awaySinceMs ?? status.appliedAtMs
   return status
+}
+
+/** Outside a cluster, a health check means nothing until it has used its retries. Nodes do not know what is a cluster. */
+function withoutStrayHealth(tx: ReadTx, task: Task, status: TaskStatus): TaskStatus {
+  if (!status.container?.failsHealthCheck) return status
+  const spec = tx.get('service', task.serviceId)?.spec
+  if ((spec && clusterOf(spec)) || trafficCheckOf(task)?.selectsPrimary) return status
+  const { failsHealthCheck: _, ...container } = status.container
+  return { ...status, container }
 }
 
 /** Claims are ordered by their arrival, because the clocks of nodes differ. A node's own number does not count. */

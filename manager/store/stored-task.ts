@@ -20,7 +20,7 @@ type CopiedTask = Lists<
 >
 type CopiedStatus = Lists<
   TaskStatus,
-  'container' | 'appliedAtMs' | 'restarts' | 'traffic' | 'primaryClaim' | 'failure' | 'mark'
+  'container' | 'appliedAtMs' | 'restarts' | 'traffic' | 'primaryClaim' | 'awaySinceMs' | 'failure' | 'mark'
 >
 
 /** Most lists of tasks are empty, and each would be an object for the garbage collector to visit. */
@@ -59,7 +59,7 @@ function storedStatus(status: TaskStatus): CopiedStatus {
   const { state, timestampMs, message, err, appliedBy, appliedAtMs, container } = status
   const ports = listOf(status.ports)
   // A status without an error text has no failure either, so code that clears `err` need not clear `failure`.
-  if (status.restarts !== undefined || status.traffic || status.mark) {
+  if (status.restarts !== undefined || status.traffic || status.mark || status.awaySinceMs !== undefined) {
     const { failure, ...others } = status
     return { ...others, ports, ...(failure && err !== '' && { failure }) }
   }

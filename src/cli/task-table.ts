@@ -84,11 +84,14 @@ async function printTasks(
     const name = task.Name || slot
     const status = task.Status ?? {}
     // The first words of why a task waits are always the same, and the last say what to do.
-    const isWhole = options.noTrunc || isWaiting(task)
+    const isWhole = options.noTrunc || isWaiting(task) || task.Skep?.Away !== undefined
     const { State: traffic, Reason: reason } = task.Skep?.Traffic ?? {}
-    const trouble = status.Err || (traffic === 'off' ? reason : undefined)
+    const away = task.Skep?.Away
+    const trouble = status.Err || away || (traffic === 'off' ? reason : undefined)
     const error = trouble ? `"${isWhole ? trouble : ellipsis(trouble, 30)}"` : ''
-    const note = traffic === undefined || traffic === 'on' ? '' : ` (${traffic === 'off' ? 'no traffic' : traffic})`
+    const role = traffic === 'off' ? (away ? undefined : 'no traffic') : traffic
+    const notes = [role === 'on' ? undefined : role, away && 'away'].filter(Boolean)
+    const note = notes.length > 0 ? ` (${notes.join(', ')})` : ''
     rows.push({
       id: options.noTrunc || options.quiet ? (task.ID ?? '') : shortId(task.ID ?? ''),
       name: slot === previous && inTable ? ` \\_ ${name}` : name,

@@ -1,5 +1,6 @@
 import { splitWords } from '#base/words.js'
 import { messageOf } from '#base/errors.js'
+import { writeTest } from '#model/services/traffic-check.js'
 import {
   bytes,
   flag,
@@ -46,7 +47,6 @@ export const healthTest: Shape<string[]> = {
   },
 }
 
-/** The label's text ends with `test`, which takes the rest of it. */
 const trafficCheckOptions = mapping({
   http: text,
   tcp: text,
@@ -55,6 +55,7 @@ const trafficCheckOptions = mapping({
   retries: text,
   primary: flag,
   test: healthTest,
+  replica: mapping({ http: text, tcp: text, test: healthTest }),
 })
 
 /** `x-traffic-check`: the text of its label, or a mapping of the options in it. */
@@ -62,10 +63,18 @@ export const trafficCheck: Shape<string> = {
   ...text,
   read(node, at) {
     if (!(node.value instanceof Map)) return text.read(node, at)
-    const { test, ...options } = trafficCheckOptions.merge(undefined, trafficCheckOptions.read(node, at) ?? {})
-    const pairs = Object.entries(options).filter(([key]) => !key.startsWith('x-'))
-    if (test)
-      pairs.push(['test', test[0] === 'CMD-SHELL' && test.length === 2 ? (test[1] ?? '') : JSON.stringify(test)])
+    const { test, replica, ...options } = trafficCheckOptions.merge(undefined, trafficCheckOptions.read(node, at) ?? {})
+    const { http, tcp, test: replicaTest } = replica ?? {}
+    if (replica && (http ?? tcp ?? replicaTest) === undefined)
+      return at.reportMistake(node, 'replica needs one of http, tcp and test')
+    // The commands come last, because they may contain commas.
+    const pairs = Object.entries({
+      ...options,
+      'replica-http': http,
+      'replica-tcp': tcp,
+      'replica-test': replicaTest && writeTest('replica-test', replicaTest),
+      test: test && writeTest('test', test),
+    }).filter(([key, value]) => !key.startsWith('x-') && value !== undefined)
     return pairs.map(([key, value]) => `${key}=${String(value)}`).join(',')
   },
 }

@@ -251,8 +251,10 @@ export interface ServiceTaskCounts {
   running: number
   desired: number
   completed: number
-  /** The running tasks that fail their traffic check, except the replicas beside a primary. Absent if there are none. */
+  /** The running tasks that fail their traffic check or are away, except the replicas beside a primary. Absent if there are none. */
   withoutTraffic?: number
+  /** Those of `withoutTraffic` that are members which do not do their part. Absent if there are none. */
+  away?: number
 }
 
 /** A change of one object. Tasks are included only if `listTasks` asks for them. */

@@ -77,10 +77,12 @@ export interface TaskStatus {
   /** Absent without a traffic check, and until its first result. A task that was shut down keeps its last one. */
   traffic?: TrafficStatus
   /**
-   * Set by the leader while the task's check says that it is the primary: a number above those of the service's other
-   * tasks at that moment. The highest counts.
+   * Set by the leader while the task's check says that it is the primary. The highest among the service's tasks counts. It
+   * is 0 as long as another task keeps that role.
    */
   primaryClaim?: number
+  /** Set by the leader while the task runs, and a check says that it does not do its part. */
+  awaySinceMs?: number
   /** The manager or node that wrote this, or `ofEarlierBoot`. */
   appliedBy: string
   appliedAtMs?: number
@@ -91,6 +93,11 @@ export interface TrafficStatus {
   passes: boolean
   /** Why it fails, such as `HTTP status 503`. Empty if it passes. */
   reason: string
+  /**
+   * Set if the task is neither the primary nor a working replica: it gives no answer to the check for the primary, or
+   * fails the check for replicas. `reason` is then about that check.
+   */
+  away?: 'silent' | 'behind'
 }
 
 /** The message of a pending task without a node. */
@@ -111,6 +118,8 @@ export interface ContainerStatus {
   data?: ContainerData
   /** Set if the container has a health check that only its image defines. */
   hasImageCheck?: boolean
+  /** Set while its health check keeps failing, but has retries left. The leader records it only for members of clusters. */
+  failsHealthCheck?: boolean
 }
 
 /** The facts about a task's data that only its node knows. */

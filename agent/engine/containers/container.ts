@@ -55,6 +55,8 @@ export class Container {
   readonly pendingStarts = new Set<Promise<void>>()
   /** Set while it runs with health checks. */
   healthChecks: HealthChecks | undefined
+  /** Called when its health check begins to keep failing, and when it passes again. */
+  readonly streakListeners = new Set<() => void>()
   /** The reason, if the error of its state is a `StartRefusal`. */
   startRefusal: string | undefined
   /** Set while it waits for a restart by its policy. */

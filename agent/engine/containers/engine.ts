@@ -17,7 +17,7 @@ import type {
 } from '#model/engine-api/container.js'
 import type { CreateRequest } from '#model/engine-api/create.js'
 import type { ContainerStatsResponse } from '#model/engine-api/stats.js'
-import type { TrafficCheck } from '#model/services/traffic-check.js'
+import type { ProbeRequest } from '#model/services/traffic-check.js'
 import type { TrafficStatus } from '#model/task.js'
 import { Background } from './background.js'
 import { CdiRegistry } from './cdi/registry.js'
@@ -431,10 +431,10 @@ export class Engine implements AsyncDisposable {
   /** See `waitForEnd`. */
   async waitForEnd(
     ref: string,
-    restarted: () => void,
+    changed: () => void,
     signal: AbortSignal,
   ): Promise<{ exitCode: number; error?: string }> {
-    return waitForEnd(this.context.clock, this.find(ref), restarted, signal)
+    return waitForEnd(this.context.clock, this.find(ref), changed, signal)
   }
 
   /** Makes a temporary container an ordinary one. */
@@ -525,7 +525,7 @@ export class Engine implements AsyncDisposable {
 
   async probeTraffic(
     ref: string,
-    check: TrafficCheck,
+    check: ProbeRequest,
     address: string,
     signal: AbortSignal,
   ): Promise<TrafficStatus | undefined> {

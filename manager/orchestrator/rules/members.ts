@@ -3,7 +3,7 @@ import { Availability, NodeState, nodeName, type Node } from '#model/node.js'
 import { isRebooting } from '#model/hosts/reboot.js'
 import type { Service } from '#model/service.js'
 import { countSleepingSlots } from '#model/services/sleep.js'
-import { isBack } from '#model/services/traffic.js'
+import { isBack, whyAway } from '#model/services/traffic.js'
 import { isPlaced, ofEarlierBoot, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { matchesPlacement } from './placement.js'
@@ -15,8 +15,8 @@ import type { ReadTx } from '../../store/store.js'
  * - `unheard`: it may be back, but nobody can count on that. Its node does not report, as after a change of the leader, or
  *   is about to reboot, or has just done so. Or its traffic check has no result yet. It counts as away, yet stopping it is
  *   not free.
- * - `failing`: it runs, and fails its traffic check. It counts as away too, and stopping it is not free either, because
- *   all members fail together for a moment while they elect a leader.
+ * - `failing`: it runs, and fails its traffic check, or `whyAway` has a reason. It counts as away too, and stopping it is
+ *   not free either, because all members fail together for a moment while they elect a leader.
  * - `leaving`: its task still runs, and has to stop.
  * - `away`: any other.
  */
@@ -107,7 +107,7 @@ export function stateOfTask(tx: ReadTx, task: Task): MemberState {
   const node = tx.get('node', task.nodeId)
   if (!node || node.status.state === NodeState.down) return 'away'
   if (task.desiredState > TaskState.running || stopsForMove(tx, task)) return 'leaving'
-  if (!isBack(task)) return task.status.traffic ? 'failing' : 'unheard'
+  if (!isBack(task)) return task.status.traffic || whyAway(task) ? 'failing' : 'unheard'
   const awaitsReboot = node.spec.availability === Availability.pause && isRebooting(node)
   const isHeard = node.status.state === NodeState.ready && task.status.appliedBy !== ofEarlierBoot
   return isHeard && !awaitsReboot ? 'back' : 'unheard'

@@ -4,7 +4,7 @@ import { shortName, stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { isOneMember } from '#model/services/service-cluster.js'
-import { isBack, lacksPrimary } from '#model/services/traffic.js'
+import { lacksPrimary, passesOrIsReplica } from '#model/services/traffic.js'
 import { mayEnd } from '#model/services/restart-policy.js'
 import type { ReadTx } from '../../store/store.js'
 import { byCreation, groupBySlot, isJob, isWanted, newestOf } from '../slots.js'
@@ -110,11 +110,11 @@ function isOutdated(service: Service, task: Task, view: DependencyView): boolean
   return isTaskDirty(service, task, view.node(task.nodeId))
 }
 
-/** A task with a health check runs, in the managers' sense, once it is healthy. */
+/** A task with a health check runs, in the managers' sense, once it is healthy. A replica that is away holds up no client. */
 function isReady(task: Task, condition: StartCondition): boolean {
   const { state, container } = task.status
   if (state === TaskState.complete) return condition !== StartCondition.healthy
   if (condition === StartCondition.completed || !isWanted(task)) return false
-  if (state === TaskState.running) return condition === StartCondition.started || isBack(task)
+  if (state === TaskState.running) return condition === StartCondition.started || passesOrIsReplica(task)
   return condition === StartCondition.started && state === TaskState.starting && (container?.pid ?? 0) > 0
 }

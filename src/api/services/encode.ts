@@ -22,6 +22,7 @@ export function encodeService(service: Service, counts?: ServiceTaskCounts): Swa
     ...encodeExtensions(service),
     ...encodeCanary(service),
     ...(counts?.withoutTraffic && { TasksWithoutTraffic: counts.withoutTraffic }),
+    ...(counts?.away && { TasksAway: counts.away }),
   }
   return {
     ...encodeMeta(service.id, service.meta),

@@ -1,22 +1,20 @@
-import type { SwarmTask } from '#model/engine-api/extensions.js'
-import { getsTraffic, isBack, newestPrimary, trafficCheckOf, whyNoTraffic } from '#model/services/traffic.js'
+import type { SwarmTask, TaskExtensions } from '#model/engine-api/extensions.js'
+import { getsTraffic, isBack, newestPrimary, trafficCheckOf, whyAway, whyNoTraffic } from '#model/services/traffic.js'
 import type { Task } from '#model/task.js'
 
-/** A primary is shown as a replica if one of `others` has taken its place. */
+/** A task that passes the check for the primary is shown as a replica if one of `others` has that role. */
 export function encodeTraffic(task: Task, others: readonly Task[]): Pick<SwarmTask, 'Skep'> {
+  const [traffic, away] = [trafficOf(task, others), whyAway(task)]
+  return traffic || away ? { Skep: { ...(traffic && { Traffic: traffic }), ...(away && { Away: away }) } } : {}
+}
+
+function trafficOf(task: Task, others: readonly Task[]): TaskExtensions['Traffic'] {
   const check = trafficCheckOf(task)
-  if (!check) return {}
+  if (!check) return undefined
   const reason = whyNoTraffic(task)
-  if (reason !== undefined) return { Skep: { Traffic: { State: isBack(task) ? 'replica' : 'off', Reason: reason } } }
-  if (!getsTraffic(task)) return {}
-  if (!check.selectsPrimary) return { Skep: { Traffic: { State: 'on' } } }
-  const isReplaced =
-    newestPrimary([task, ...others.filter(({ serviceId }) => serviceId === task.serviceId)])?.id !== task.id
-  return {
-    Skep: {
-      Traffic: isReplaced
-        ? { State: 'replica', Reason: 'another task became the primary later' }
-        : { State: 'primary' },
-    },
-  }
+  if (reason !== undefined) return { State: isBack(task) ? 'replica' : 'off', Reason: reason }
+  if (!getsTraffic(task)) return undefined
+  if (!check.selectsPrimary) return { State: 'on' }
+  const primary = newestPrimary([task, ...others.filter(({ serviceId }) => serviceId === task.serviceId)])
+  return primary?.id === task.id ? { State: 'primary' } : { State: 'replica', Reason: 'another task is the primary' }
 }

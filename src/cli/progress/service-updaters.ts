@@ -25,7 +25,7 @@ function overall(lines: ProgressLines, running: number, total: number, rollback:
 /** Draws the state of a slot. `failed` is its last task that ended by itself: its error stays until another runs. */
 function drawTask(lines: ProgressLines, id: string, task: SwarmTask, failed: SwarmTask | undefined): void {
   const { State: traffic, Reason: reason = '' } = task.Skep?.Traffic ?? {}
-  const ofCheck = traffic === 'off' ? `no traffic: ${reason}` : ''
+  const ofCheck = task.Skep?.Away ?? (traffic === 'off' ? `no traffic: ${reason}` : '')
   const error = task.Status?.Err || ofCheck || (failed && !isRunning(task) ? failureText(failed) : '')
   if (error) {
     lines.show({ id, text: errorLine(error) })

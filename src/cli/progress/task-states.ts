@@ -35,7 +35,8 @@ export function isTerminal(state: string | undefined): boolean {
 }
 
 export function isRunning(task: SwarmTask): boolean {
-  return !isTerminal(task.DesiredState) && task.Status?.State === 'running' && task.Skep?.Traffic?.State !== 'off'
+  const doesItsPart = task.Skep?.Traffic?.State !== 'off' && task.Skep?.Away === undefined
+  return !isTerminal(task.DesiredState) && task.Status?.State === 'running' && doesItsPart
 }
 
 /** Whether the managers have not given the task up. */

@@ -42,8 +42,10 @@ export interface ServiceExtensions {
   }
   /** Only for a service that runs on a schedule. `Runs` has the latest runs, oldest first. */
   Schedule?: { Schedule: string; NextRun?: string; Runs: ServiceRun[] }
-  /** Comes with `ServiceStatus`: the running tasks that fail their traffic check, except the replicas beside a primary. */
+  /** Comes with `ServiceStatus`: the running tasks that fail their traffic check or are away, except the replicas that work beside a primary. */
   TasksWithoutTraffic?: number
+  /** Those of `TasksWithoutTraffic` that have `Away`. */
+  TasksAway?: number
   /** When the service was created, updated or rolled back. Only the watch has this field and the next two. */
   ChangedAt?: string
   /** Whether `PreviousSpec` is newer than `Spec`, so that a rollback undoes the last one. */
@@ -107,6 +109,8 @@ export interface TaskExtensions {
   Failure?: FailureJson
   /** Only while a task with a traffic check runs and is not to stop. `Reason` says why it gets no traffic. */
   Traffic?: { State: 'on' | 'off' | 'primary' | 'replica'; Reason?: string }
+  /** Why a member of a cluster does not do its part, although it runs. */
+  Away?: string
 }
 
 /** The message of an error, percent-encoded, in an answer to HEAD, which has no body. */

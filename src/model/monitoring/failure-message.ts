@@ -62,6 +62,8 @@ export function failureMessage(failure: Failure): string {
       return joinSentences(detail, failure.remedy)
     case 'no-traffic':
       return `a task fails its traffic check (${detail})`
+    case 'away':
+      return `a task runs, but ${detail}`
     case 'no-primary':
       return 'no task passes the traffic check for the primary'
     case 'no-node':
@@ -149,6 +151,7 @@ function updateReason(failure: Failure): string {
   const { kind, detail = '', cause } = failure
   const taskId = taskIdOf(failure)
   if (kind === 'no-traffic') return withColon(`because task ${taskId} does not pass its traffic check`, oneLine(detail))
+  if (kind === 'away') return `because task ${taskId} runs, but ${oneLine(detail)}`
   if (kind === 'unscheduled')
     return withColon(`because there is no node for task ${taskId}`, cause && oneLine(failureMessage(cause)))
   const text = failureMessage(failure)

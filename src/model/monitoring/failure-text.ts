@@ -49,6 +49,8 @@ export function describeFailure(failure: Failure, who: string, task?: string): s
       return describeFailure(cause ?? { kind: 'error' }, `${who} did not start because its pre_start`)
     case 'no-traffic':
       return `${subject} fails its traffic check${detail && `: ${detail}`}.`
+    case 'away':
+      return `${subject} runs, but ${detail}.`
     case 'no-primary':
       return `No task of ${who} passes the traffic check for the primary.`
     case 'no-node':

@@ -50,6 +50,8 @@ export const failureKinds = [
   // Why a version of a service does not work. `cause` is the failure of a task, if one shows it.
   /** `detail` is the result of the traffic check, which never has its output. */
   'no-traffic',
+  /** A member runs, but does not do its part. `detail` says why. */
+  'away',
   'no-primary',
   /** A global service has no node. */
   'no-node',

@@ -82,6 +82,7 @@ export function taskHealth(task: TaskSummary, node: Node | undefined): Health {
   if (node?.Status?.State === 'down') return { tone: 'bad', label: 'node down' }
   if (!isCurrent(task)) return { tone: 'idle', label: 'stopping' }
   const traffic = task.Skep?.Traffic?.State
+  if (task.Skep?.Away) return { tone: 'warning', label: 'away' }
   if (traffic === 'off') return { tone: 'warning', label: 'no traffic' }
   if (state === 'running')
     return { tone: 'good', label: traffic === 'primary' || traffic === 'replica' ? traffic : state }
@@ -182,7 +183,7 @@ export function serviceHealth(
     const isHealthy = problems.length === 0 && serving.every(({ HasHealthCheck }) => HasHealthCheck)
     return health('good', isHealthy ? 'healthy' : 'running')
   }
-  if (hasTask('off')) return health('warning', 'degraded')
+  if (hasTask('off') || current.some(({ Skep }) => Skep?.Away)) return health('warning', 'degraded')
   // A task that waits for the restart delay is not yet meant to run.
   if (tasks.some(hasFailed) && current.some(({ DesiredState }) => DesiredState === 'ready'))
     return health('warning', 'restarting')

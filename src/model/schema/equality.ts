@@ -85,17 +85,19 @@ export function withoutCredentials(spec: TaskSpec): TaskSpec {
  * ignored.
  */
 export function tasksEqualStable(a: Task, b: Task): boolean {
-  return equalExcept(a, b, 'meta', 'status')
+  return equalExcept(a, b, unstableFields)
 }
 
 /** Whether a node reported the same, whichever manager has recorded it and when. */
 export function reportsEqual(a: TaskStatus, b: TaskStatus): boolean {
-  return a.state === b.state && equalExcept(a, b, 'appliedBy', 'appliedAtMs', 'primaryClaim')
+  return a.state === b.state && equalExcept(a, b, leaderFields)
 }
 
-function equalExcept<T extends object>(a: T, b: T, first: keyof T, second: keyof T, third?: keyof T): boolean {
-  for (const key in a) if (key !== first && key !== second && key !== third && !deepEqual(a[key], b[key])) return false
-  for (const key in b)
-    if (key !== first && key !== second && key !== third && b[key] !== undefined && a[key] === undefined) return false
+const unstableFields: (keyof Task)[] = ['meta', 'status']
+const leaderFields: (keyof TaskStatus)[] = ['appliedBy', 'appliedAtMs', 'primaryClaim', 'awaySinceMs']
+
+function equalExcept<T extends object>(a: T, b: T, ignored: readonly (keyof T)[]): boolean {
+  for (const key in a) if (!ignored.includes(key) && !deepEqual(a[key], b[key])) return false
+  for (const key in b) if (b[key] !== undefined && a[key] === undefined && !ignored.includes(key)) return false
   return true
 }

@@ -1,3 +1,4 @@
+import type { Failure } from '../monitoring/failure.js'
 import { containerSettings } from '../settings/container-settings.js'
 import { valueOf } from '../settings/setting.js'
 import { TaskState } from '../task-state.js'
@@ -29,15 +30,34 @@ export function isPrimary(task: Checked): boolean {
   return state === TaskState.running && traffic?.passes === true && trafficCheckOf(task)?.selectsPrimary === true
 }
 
-/**
- * Whether the task does its part, so that another one may stop: it gets traffic, or it is a replica beside the primary.
- * A replica counts from its first result, because until then it may be the primary.
- */
-export function isBack(task: Checked): boolean {
+/** Whether the task passes its check, or has a result that says that it is not the primary. Until then it may be. */
+export function passesOrIsReplica(task: Checked): boolean {
   if (!isUp(task)) return false
   return (
     passesTrafficCheck(task) || (task.status.traffic !== undefined && trafficCheckOf(task)?.selectsPrimary === true)
   )
+}
+
+/** Whether the task does its part, so that another one may stop: it gets traffic, or it is a replica that works. */
+export function isBack(task: Checked): boolean {
+  return passesOrIsReplica(task) && whyAway(task) === undefined
+}
+
+/** Why a member that runs does not do its part. Undefined for all other tasks. */
+export function whyAway(task: Checked): string | undefined {
+  if (!isUp(task)) return undefined
+  const { traffic, container } = task.status
+  if (traffic?.away === 'silent') return `its traffic check gets no answer (${traffic.reason})`
+  if (traffic?.away === 'behind') return `it fails the check for replicas (${traffic.reason})`
+  return container?.failsHealthCheck ? 'its health check keeps failing' : undefined
+}
+
+/** Why a task that runs is not back. Undefined for all other tasks. */
+export function failureOfChecks(task: Checked & Pick<Task, 'id' | 'nodeId'>): Failure | undefined {
+  if (!isUp(task) || isBack(task)) return undefined
+  const away = whyAway(task)
+  const detail = away ?? whyNoTraffic(task) ?? ''
+  return { kind: away === undefined ? 'no-traffic' : 'away', taskId: task.id, nodeId: task.nodeId, detail }
 }
 
 /** The one of a service's tasks that counts as its primary: the last to have claimed it, and rather one that stays. */

@@ -5,9 +5,15 @@ import type { ServiceSpec } from '../service.js'
 import { autoscaleOf } from '../services/autoscale.js'
 import { isOneMember } from '../services/service-cluster.js'
 import { parseStopOnDisconnectMs, stopOnDisconnectLabel } from '../services/stop-on-disconnect.js'
-import { parseTrafficCheck, trafficCheckLabel, type TrafficCheck } from '../services/traffic-check.js'
+import {
+  parseTrafficCheck,
+  replicaCheckFeature,
+  swallowsReplicaOption,
+  trafficCheckLabel,
+  type TrafficCheck,
+} from '../services/traffic-check.js'
 import { serviceSettings } from './service-settings.js'
-import { declareSetting, valueOf } from './setting.js'
+import { declareSetting, valueOf, type Feature } from './setting.js'
 import { lowerCase, respellDuration } from './spelling.js'
 
 /** The settings in the labels of a service's containers. A change replaces the tasks. */
@@ -39,15 +45,18 @@ export const containerSettings = {
     parse: parseTrafficCheck,
     flag: {
       name: 'traffic-check',
-      help: 'Send traffic only to tasks that pass a check (http=8080/ready, tcp=5432 or test=COMMAND; primary=true), or "none"',
+      help: 'Send traffic only to tasks that pass a check (http=8080/ready, tcp=5432 or test=COMMAND; primary=true, replica-http=8008/replica), or "none"',
     },
     composeKey: 'x-traffic-check',
     isRemovedBy: (text) => text === 'none',
     isForAgents: true,
+    laterFeatures: (labels): Feature[] =>
+      valueOf(containerSettings.trafficCheck, labels)?.replica ? [replicaCheckFeature] : [],
     warn: explainWeakTrafficCheck,
     lost(old, next) {
       if (old && !next) return ['its traffic check, so every running task gets traffic']
-      return old?.selectsPrimary && !next?.selectsPrimary ? ['the choice of one primary by its traffic check'] : []
+      if (old?.selectsPrimary && !next?.selectsPrimary) return ['the choice of one primary by its traffic check']
+      return old?.replica && !next?.replica ? ['the check that its replicas have caught up'] : []
     },
   }),
 
@@ -64,10 +73,13 @@ export const containerSettings = {
   }),
 }
 
-function explainWeakTrafficCheck({ selectsPrimary }: TrafficCheck, spec: ServiceSpec): string | undefined {
+function explainWeakTrafficCheck(check: TrafficCheck, spec: ServiceSpec): string | undefined {
+  const { selectsPrimary } = check
   const { mode, endpoint } = spec
   if (mode.kind !== 'replicated' && mode.kind !== 'global')
     return isOneOff(spec) ? undefined : 'has no effect on a job: leave it out'
+  if (swallowsReplicaOption(check))
+    return 'takes the option for replicas as a part of its command: put test=COMMAND last'
   if (endpoint?.ports.some(({ publishMode }) => publishMode === 'host'))
     return 'does not guard ports in host mode, which always lead to the task on their node: use the mode ingress'
   if (selectsPrimary && (autoscaleOf(spec)?.max ?? 1) > 1)

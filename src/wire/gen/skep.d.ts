@@ -14123,6 +14123,9 @@ export namespace skep {
             /** ContainerStatus hasImageCheck. */
             hasImageCheck?: (boolean|null);
 
+            /** ContainerStatus failsHealthCheck. */
+            failsHealthCheck?: (boolean|null);
+
             /**
              * Creates a new ContainerStatus instance using the specified properties.
              * @param [properties] Properties to set
@@ -14172,6 +14175,9 @@ export namespace skep {
 
                 /** ContainerStatus hasImageCheck */
                 hasImageCheck?: (boolean|null);
+
+                /** ContainerStatus failsHealthCheck */
+                failsHealthCheck?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -14310,6 +14316,9 @@ export namespace skep {
             /** TaskStatus mark. */
             mark?: (string|null);
 
+            /** TaskStatus awaySinceMs. */
+            awaySinceMs?: (number|null);
+
             /**
              * Creates a new TaskStatus instance using the specified properties.
              * @param [properties] Properties to set
@@ -14381,6 +14390,9 @@ export namespace skep {
                 /** TaskStatus mark */
                 mark?: (string|null);
 
+                /** TaskStatus awaySinceMs */
+                awaySinceMs?: (number|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -14413,6 +14425,9 @@ export namespace skep {
 
             /** TrafficStatus reason. */
             reason: string;
+
+            /** TrafficStatus away. */
+            away?: (string|null);
 
             /**
              * Creates a new TrafficStatus instance using the specified properties.
@@ -14451,6 +14466,9 @@ export namespace skep {
 
                 /** TrafficStatus reason */
                 reason?: (string|null);
+
+                /** TrafficStatus away */
+                away?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -22727,6 +22745,9 @@ export namespace skep {
             /** ServiceTaskCounts withoutTraffic. */
             withoutTraffic?: (number|null);
 
+            /** ServiceTaskCounts away. */
+            away?: (number|null);
+
             /**
              * Creates a new ServiceTaskCounts instance using the specified properties.
              * @param [properties] Properties to set
@@ -22770,6 +22791,9 @@ export namespace skep {
 
                 /** ServiceTaskCounts withoutTraffic */
                 withoutTraffic?: (number|null);
+
+                /** ServiceTaskCounts away */
+                away?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -21817,6 +21817,7 @@ export const skep = $root.skep = (() => {
             ContainerStatus.prototype.imageVolume = null;
             ContainerStatus.prototype.data = null;
             ContainerStatus.prototype.hasImageCheck = null;
+            ContainerStatus.prototype.failsHealthCheck = null;
 
             let $oneOfFields;
 
@@ -21829,6 +21830,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(ContainerStatus.prototype, "_hasImageCheck", {
                 get: $util.oneOfGetter($oneOfFields = ["hasImageCheck"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(ContainerStatus.prototype, "_failsHealthCheck", {
+                get: $util.oneOfGetter($oneOfFields = ["failsHealthCheck"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -21855,6 +21862,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.ContainerData.encode(message.data, writer.uint32(42).fork(), _depth + 1).ldelim();
                 if (message.hasImageCheck != null)
                     writer.uint32(48).bool(message.hasImageCheck);
+                if (message.failsHealthCheck != null)
+                    writer.uint32(56).bool(message.failsHealthCheck);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -21933,6 +21942,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.hasImageCheck = reader.bool();
                             message._hasImageCheck = "hasImageCheck";
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            message.failsHealthCheck = reader.bool();
+                            message._failsHealthCheck = "failsHealthCheck";
                             continue;
                         }
                     }
@@ -22083,6 +22099,7 @@ export const skep = $root.skep = (() => {
             TaskStatus.prototype.primaryClaim = null;
             TaskStatus.prototype.failure = null;
             TaskStatus.prototype.mark = null;
+            TaskStatus.prototype.awaySinceMs = null;
 
             let $oneOfFields;
 
@@ -22107,6 +22124,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(TaskStatus.prototype, "_mark", {
                 get: $util.oneOfGetter($oneOfFields = ["mark"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(TaskStatus.prototype, "_awaySinceMs", {
+                get: $util.oneOfGetter($oneOfFields = ["awaySinceMs"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -22148,6 +22171,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Failure.encode(message.failure, writer.uint32(98).fork(), _depth + 1).ldelim();
                 if (message.mark != null)
                     writer.uint32(106).string(message.mark);
+                if (message.awaySinceMs != null)
+                    writer.uint32(113).double(message.awaySinceMs);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22280,6 +22305,13 @@ export const skep = $root.skep = (() => {
                             message._mark = "mark";
                             continue;
                         }
+                    case 14: {
+                            if (wireType !== 1)
+                                break;
+                            message.awaySinceMs = reader.double();
+                            message._awaySinceMs = "awaySinceMs";
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -22311,6 +22343,15 @@ export const skep = $root.skep = (() => {
 
             TrafficStatus.prototype.passes = false;
             TrafficStatus.prototype.reason = "";
+            TrafficStatus.prototype.away = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(TrafficStatus.prototype, "_away", {
+                get: $util.oneOfGetter($oneOfFields = ["away"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             TrafficStatus.create = function(properties) {
                 return new TrafficStatus(properties);
@@ -22327,6 +22368,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(8).bool(message.passes);
                 if (message.reason != null && message.reason !== "")
                     writer.uint32(18).string(message.reason);
+                if (message.away != null)
+                    writer.uint32(26).string(message.away);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22376,6 +22419,13 @@ export const skep = $root.skep = (() => {
                                 message.reason = value;
                             else
                                 delete message.reason;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.away = reader.stringVerify();
+                            message._away = "away";
                             continue;
                         }
                     }
@@ -35120,12 +35170,19 @@ export const skep = $root.skep = (() => {
             ServiceTaskCounts.prototype.desired = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
             ServiceTaskCounts.prototype.completed = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
             ServiceTaskCounts.prototype.withoutTraffic = null;
+            ServiceTaskCounts.prototype.away = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(ServiceTaskCounts.prototype, "_withoutTraffic", {
                 get: $util.oneOfGetter($oneOfFields = ["withoutTraffic"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(ServiceTaskCounts.prototype, "_away", {
+                get: $util.oneOfGetter($oneOfFields = ["away"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -35148,6 +35205,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(24).uint64(message.completed);
                 if (message.withoutTraffic != null)
                     writer.uint32(32).uint64(message.withoutTraffic);
+                if (message.away != null)
+                    writer.uint32(40).uint64(message.away);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -35213,6 +35272,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.withoutTraffic = reader.uint64();
                             message._withoutTraffic = "withoutTraffic";
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            message.away = reader.uint64();
+                            message._away = "away";
                             continue;
                         }
                     }

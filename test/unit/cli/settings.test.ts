@@ -94,6 +94,11 @@ describe('settings on the command line', () => {
     assert.equal(await checkOf('{primary: yes, http: 8008/primary}'), 'primary=true,http=8008/primary')
     assert.equal(await checkOf('{test: "a, b", retries: 3}'), 'retries=3,test=a, b')
     assert.equal(await checkOf('{test: [CMD, a]}'), 'test=["CMD","a"]')
+    assert.equal(
+      await checkOf('{test: "a, b", replica: {test: "c, d"}, primary: true}'),
+      'primary=true,replica-test=c, d,test=a, b',
+    )
+    assert.match((await run(deploy, fileWith('x-traffic-check: {tcp: 1, replica: {}}'))).stderr, /replica needs one of/)
     assert.match((await run(deploy, fileWith('x-traffic-check: {tcp: 1, retry: 2}'))).stderr, /retry is not allowed/)
     assert.match(await succeed('service update -d --traffic-check none shop_web'), /loses its traffic check/)
   })

@@ -1,7 +1,8 @@
 import { strict as assert } from 'node:assert'
 import { isPublicLabel } from '#api/access/filters/values.js'
 import { serviceSpec } from '#model/service.js'
-import { parseTrafficCheck } from '#model/services/traffic-check.js'
+import { parseTrafficCheck, writeTest } from '#model/services/traffic-check.js'
+import { featuresIn } from '#model/settings/settings.js'
 import { settingWarnings } from '#model/settings/warnings.js'
 
 describe('the label of a traffic check', () => {
@@ -25,6 +26,27 @@ describe('the label of a traffic check', () => {
       assert.deepEqual(parseTrafficCheck(text).probe, { kind: 'command', test })
   })
 
+  it('has a check for replicas, also beside another command with commas', () => {
+    assert.deepEqual(parseTrafficCheck('replica-http=8008/replica,tcp=1,primary').replica, {
+      kind: 'http',
+      port: 8008,
+      path: '/replica',
+    })
+    for (const line of ['cut -d, -f1', 'a,test=b, test=c', '[ a, = b ]']) {
+      const test = ['CMD-SHELL', line]
+      const texts = [writeTest('replica-test', test), writeTest('test', test)]
+      const { probe, replica } = parseTrafficCheck(`primary,replica-test=${texts[0]},test=${texts[1]}`)
+      assert.deepEqual([probe, replica], Array(2).fill({ kind: 'command', test }))
+    }
+  })
+
+  it('needs newer managers and agents only for the check for replicas', () => {
+    const newestOf = (text: string) => featuresIn([{ on: 'container', labels: { 'skep.traffic-check': text } }])[0]
+    assert.equal(newestOf('tcp=1,primary')?.since, '0.4.0')
+    const { since, isForAgents } = newestOf('tcp=1,primary,replica-tcp=2') ?? {}
+    assert.deepEqual([since, isForAgents], ['0.5.0', true])
+  })
+
   it('is refused with the right form', () => {
     for (const [text, reason] of [
       ['', /exactly one of/],
@@ -35,6 +57,11 @@ describe('the label of a traffic check', () => {
       ['tcp=1,interval=1ms', /interval needs a duration from 100ms/],
       ['tcp=1,retries=0', /retries needs a number/],
       ['tcp=1,primary=maybe', /primary needs true or false/],
+      ['tcp=1,replica-tcp=2', /needs primary=true/],
+      ['tcp=1,replica-test=true,primary=true', /needs primary=true, before any command/],
+      ['primary,replica-test=true,tcp=1', /before replica-test/],
+      ['tcp=1,primary,replica-tcp=2,replica-test=true', /exactly one of replica-http/],
+      ['tcp=1,primary,replica-http=/a', /replica-http needs a port and a path/],
       ['tcp=1,tcp=2', /given twice/],
       ['tcp=1,intervall=1s', /unknown option "intervall=1s"/],
       ['test=["NONE"]', /test needs a command line/],
@@ -49,6 +76,7 @@ describe('the label of a traffic check', () => {
       return settingWarnings(serviceSpec.fromJson({ Name: 'db', TaskTemplate, ...rest }, '')).join()
     }
     assert.equal(warningOf({}), '')
+    assert.match(warningOf({}, 'primary,test=a,replica-test=b'), /put test=COMMAND last/)
     assert.match(warningOf({ EndpointSpec: { Mode: 'dnsrr' } }), /cannot close connections/)
     assert.match(warningOf({ EndpointSpec: { Ports: [{ TargetPort: 1, PublishMode: 'host' }] } }), /ports in host mode/)
     assert.match(warningOf({ Mode: { ReplicatedJob: {} } }), /no effect on a job/)

@@ -57,6 +57,11 @@ export function nextHealth(
   return { status: failingStreak >= plan.retries ? 'unhealthy' : health.status, failingStreak, log }
 }
 
+/** Whether a container is still healthy only because its check has more retries than usual. */
+export function keepsFailing(status: string | undefined, failingStreak = 0): boolean {
+  return status === 'healthy' && failingStreak >= defaults.retries
+}
+
 /** Starts the health checks of a container that was just started or adopted, which keeps its last health. */
 export function startHealthChecks(context: EngineContext, container: Container, adopted = false): void {
   const { state, config } = container.record
@@ -168,7 +173,7 @@ class Checks implements HealthChecks {
       return
     }
     context.observer.onHealthCheck(exitCode === 0)
-    const before = state.health.status
+    const { status: before, failingStreak } = state.health
     state.health = nextHealth(state.health, result, { retries: plan.retries, inStartPeriod: during })
     if (state.health.status !== before) {
       context.events.publish(
@@ -177,6 +182,9 @@ class Checks implements HealthChecks {
         container.id,
         container.eventAttributes(),
       )
+      await context.store.save(container)
+    } else if (keepsFailing(before, failingStreak) !== keepsFailing(before, state.health.failingStreak)) {
+      for (const listener of container.streakListeners) listener()
       await context.store.save(container)
     }
   }

@@ -22,6 +22,7 @@ interface PortTarget {
 
 const passed: TrafficStatus = { passes: true, reason: '' }
 const failed = (reason: string): TrafficStatus => ({ passes: false, reason })
+const unanswered = (reason: string): TrafficStatus => ({ passes: false, reason, away: 'silent' })
 
 /**
  * Connects to a port, and for HTTP asks for a path. As in Kubernetes, a status from 200 to 399 passes. No text of the answer
@@ -42,11 +43,12 @@ export function probePort(
       socket.destroy()
       resolve(answer ?? otherwise)
     }
-    const refused = failed(`port ${port} refuses connections`)
+    // A closed port is the only way to say no to a check by TCP.
+    const refused = (probe.kind === 'tcp' ? failed : unanswered)(`port ${port} refuses connections`)
     const onError = (thrown: unknown): void =>
-      finish(errnoOf(thrown) === 'ECONNREFUSED' ? refused : failed(`port ${port} gives no valid answer`))
+      finish(errnoOf(thrown) === 'ECONNREFUSED' ? refused : unanswered(`port ${port} gives no valid answer`))
     const timer = clock.setTimer(timeoutMs, () =>
-      finish(failed(`port ${port} does not answer within ${goDuration(timeoutMs * 1e6)}`)),
+      finish(unanswered(`port ${port} does not answer within ${goDuration(timeoutMs * 1e6)}`)),
     )
     socket.on('error', onError).connect(port, address, () => {
       // A socket that happens to get the port as its own connects to itself.

@@ -51,20 +51,25 @@ export function waitContainer(
 }
 
 /**
- * Waits until a container has ended and nothing starts it again, neither a user nor its restart policy. `restarted` is
- * called when it runs again after a user's restart.
+ * Waits until a container has ended and nothing starts it again, neither a user nor its restart policy. `changed` is
+ * called when it runs again after a user's restart, and when its health check begins or ceases to keep failing.
  */
 export async function waitForEnd(
   clock: Clock,
   container: Container,
-  restarted: () => void,
+  changed: () => void,
   signal: AbortSignal,
 ): Promise<ExitNotice> {
-  for (;;) {
-    const notice = await waitContainer(clock, container, 'not-running', () => undefined, signal)
-    if (container.isOver) return notice
-    if (!container.userRestart) continue
-    await unlessAborted(container.userRestart, signal)
-    if (container.isUp) restarted()
+  container.streakListeners.add(changed)
+  try {
+    for (;;) {
+      const notice = await waitContainer(clock, container, 'not-running', () => undefined, signal)
+      if (container.isOver) return notice
+      if (!container.userRestart) continue
+      await unlessAborted(container.userRestart, signal)
+      if (container.isUp) changed()
+    }
+  } finally {
+    container.streakListeners.delete(changed)
   }
 }

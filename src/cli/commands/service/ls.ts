@@ -93,8 +93,9 @@ function replicasText(service: SwarmService): string {
   const autoscale = autoscaleOfSpec(service.Spec)
   if (autoscale?.min === 0 && desired === 0) return `${running}/0 (asleep)`
   const range = autoscale ? ` (auto ${autoscale.min}-${autoscale.max})` : ''
-  const withheld = service.Skep?.TasksWithoutTraffic
-  return `${running}/${desired}${withheld ? ` (${withheld} without traffic)` : ''}${range}${mode.Replicated ? limit : ''}`
+  const { TasksWithoutTraffic: withheld = 0, TasksAway: away = 0 } = service.Skep ?? {}
+  const notes = [away > 0 && `${away} away`, withheld > away && `${withheld - away} without traffic`].filter(Boolean)
+  return `${running}/${desired}${notes.length > 0 ? ` (${notes.join(', ')})` : ''}${range}${mode.Replicated ? limit : ''}`
 }
 
 /** `*:8080->80/tcp, https://app.example.com->3000` */

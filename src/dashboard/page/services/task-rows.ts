@@ -94,6 +94,7 @@ function groupSlots(tasks: readonly TaskSummary[], service: SwarmService): TaskS
 }
 
 function reasonOf(task: TaskSummary): string {
+  if (task.Skep?.Away) return task.Skep.Away
   if (task.Skep?.Traffic?.State === 'off') return `fails its traffic check: ${task.Skep.Traffic.Reason ?? ''}`
   return task.Status?.Err || (hasFailed(task) ? (task.Status?.Message ?? '') : '')
 }

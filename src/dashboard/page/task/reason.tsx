@@ -15,6 +15,7 @@ export function Reason({ tone, text }: { tone: Tone; text: string | undefined })
 export function explainTask({ Status, Skep }: TaskSummary, { label }: Health): string | undefined {
   if (label === 'node down') return 'Its node is down, so its state is unknown.'
   if (Status?.Err) return Status.Err
+  if (Skep?.Away) return `It runs, but ${Skep.Away}.`
   if (Skep?.Traffic?.State === 'off') return `It fails its traffic check: ${Skep.Traffic.Reason ?? ''}.`
   return label === 'stopping' ? 'It is being stopped.' : undefined
 }

@@ -1,0 +1,71 @@
+import { deepEqual } from '#model/schema/equality.js'
+import type { TrafficCheck } from '#model/services/traffic-check.js'
+import type { TrafficStatus } from '#model/task.js'
+import { TrafficVerdict } from './traffic-verdict.js'
+
+const passed: TrafficStatus = { passes: true, reason: '' }
+
+/**
+ * The status of a task with a traffic check. A check for the primary has three verdicts, each with the check's retries:
+ * whether the task passes, whether it answers at all, and whether it has caught up as a replica.
+ */
+export class MemberVerdict {
+  private readonly passing: TrafficVerdict
+  private readonly answering: TrafficVerdict
+  private caughtUp: TrafficVerdict
+
+  /** `last` is the status of an earlier daemon, if there is one. */
+  constructor(
+    private readonly check: TrafficCheck,
+    last: TrafficStatus | undefined,
+  ) {
+    const { retries } = check
+    const verdict = last && { passes: last.passes, reason: last.reason }
+    const isReplica = last?.passes === false && last.away === undefined
+    this.passing = new TrafficVerdict(retries, verdict)
+    this.answering = new TrafficVerdict(retries, last?.away === 'silent' ? verdict : last && passed)
+    this.caughtUp = new TrafficVerdict(retries, last?.away === 'behind' ? verdict : isReplica ? passed : undefined)
+  }
+
+  get status(): TrafficStatus | undefined {
+    const { status } = this.passing
+    if (!status || status.passes || !this.check.selectsPrimary) return status
+    if (this.answering.status?.passes === false) return { ...this.answering.status, away: 'silent' }
+    if (!this.check.replica || this.caughtUp.status?.passes) return status
+    return { passes: false, reason: this.caughtUp.status?.reason ?? 'there is no result yet', away: 'behind' }
+  }
+
+  /** Whether the task answers that it is not the primary. */
+  get isReplica(): boolean {
+    return this.passing.status?.passes === false && this.answering.status?.passes === true
+  }
+
+  /** Takes a result of the traffic check. Returns whether the status has changed. */
+  note(result: TrafficStatus, nowMs: number): boolean {
+    return this.changesBy(() => {
+      this.passing.note({ passes: result.passes, reason: result.reason }, nowMs)
+      this.answering.note(result.away ? result : passed, nowMs)
+    })
+  }
+
+  /** Takes a result of the check for replicas. Returns whether the status has changed. */
+  noteReplica(result: TrafficStatus, nowMs: number): boolean {
+    return this.changesBy(() => this.caughtUp.note(result, nowMs))
+  }
+
+  /** Takes the task out at once. Returns whether the status has changed. */
+  fail(reason: string, nowMs: number): boolean {
+    return this.changesBy(() => {
+      this.passing.fail(reason, nowMs)
+      this.answering.fail(reason, nowMs)
+    })
+  }
+
+  private changesBy(change: () => void): boolean {
+    const before = this.status
+    change()
+    // A former primary, or a replica that was silent, has to show that it has caught up.
+    if (!this.isReplica && this.caughtUp.status) this.caughtUp = new TrafficVerdict(this.check.retries, undefined)
+    return !deepEqual(before, this.status)
+  }
+}
