@@ -134,6 +134,8 @@ export class Manager implements AsyncDisposable {
       connections: forwarding,
       probeNode: options.probeNode,
       probeHost: options.probeHost,
+      // A simulated disk has only the Raft log.
+      usageDirectory: options.storage?.disk ? undefined : join(options.dir, 'usage'),
     })
     scope.use(services.usage)
     scope.use(services.writes)

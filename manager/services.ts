@@ -51,6 +51,7 @@ export interface ServiceDeps {
   probeNode?: ProbeNode | undefined
   probeHost?: ProbeHost | undefined
   alertSender?: AlertSender | undefined
+  usageDirectory?: string | undefined
   clock: Clock
   rng: Rng
   ids: IdSource

@@ -32,3 +32,9 @@ export function goTime(ms: number): string {
   const name = offset === 0 ? 'UTC' : (/\(([A-Z]{2,5})\)$/.exec(time.toString())?.[1] ?? zone.replace(/00$/, ''))
   return `${time.getFullYear()}-${padTwoDigits(time.getMonth() + 1)}-${padTwoDigits(time.getDate())} ${padTwoDigits(time.getHours())}:${padTwoDigits(time.getMinutes())}:${padTwoDigits(time.getSeconds())} ${zone} ${name}`
 }
+
+/** A local time within the last days: `Jan 2 15:04`. */
+export function localMinute(ms: number): string {
+  const [, month, day, , time = ''] = new Date(ms).toString().split(' ')
+  return `${month} ${Number(day)} ${time.slice(0, 5)}`
+}

@@ -5,6 +5,7 @@ import type { Swarm, SwarmInitRequest, SwarmJoinRequest, SwarmSpec, Node, NodeSp
 import type { SwarmTask } from '#model/engine-api/extensions.js'
 import type { SwarmChanges } from '#model/engine-api/swarm-changes.js'
 import type { UsageJson, UsageQuery } from '#model/monitoring/usage.js'
+import type { WeekJson, WeekQuery } from '#model/monitoring/usage-week.js'
 import type { Client } from './client.js'
 import { filterText, type FilterValues } from './filters.js'
 import { checkDaemonKnowsSwarm } from './old-daemon.js'
@@ -27,6 +28,18 @@ export class SwarmClient {
     } catch (thrown) {
       if (errorCodeOf(thrown) !== 'no-route') throw thrown
       throw new StatusError('unsupported', 'this daemon has no figures of the swarm: ask a manager with skep 0.2.0')
+    }
+  }
+
+  /** Not in Docker's API: what services or nodes have used in the last week. Throws `unsupported` before 0.5.0. */
+  async usageWeek({ scope, names, sinceMs, untilMs, history }: WeekQuery, signal?: AbortSignal): Promise<WeekJson> {
+    const toSeconds = (ms: number | undefined): string | undefined => (ms === undefined ? ms : (ms / 1_000).toFixed(3))
+    const query = { name: names, since: toSeconds(sinceMs), until: toSeconds(untilMs), history }
+    try {
+      return await this.client.json<WeekJson>('GET', `/skep/v1/stats/${scope}/week`, { query, signal })
+    } catch (thrown) {
+      if (errorCodeOf(thrown) !== 'no-route') throw thrown
+      throw new StatusError('unsupported', 'this daemon keeps only the last hour: ask a manager with skep 0.5.0')
     }
   }
 

@@ -1,12 +1,14 @@
 import { alignedDelayMs, delay, type Clock, type Timer } from '#base/clock.js'
-import { invalid, notFound } from '#base/errors.js'
+import { invalid, notFound, unavailable } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { reportedRequestsMax } from '#model/monitoring/request-figures.js'
 import { reportedTasksMax, type UsageJson, type UsageQuery } from '#model/monitoring/usage.js'
+import type { WeekJson, WeekQuery } from '#model/monitoring/usage-week.js'
 import type { Client, Handlers } from '#wire/service-table.js'
 import {
   usageService,
   type NodeUsage,
+  type UsageHour,
   type UsageMethods,
   type UsageReport,
   type UsageReportResponse,
@@ -18,6 +20,9 @@ import { historyMs } from './history.js'
 import { HostFigures } from './host-figures.js'
 import { RequestFigures } from './request-figures.js'
 import { UsageHistory } from './usage-history.js'
+import { describeWeek } from './week/describe-week.js'
+import { UsageWeek, type ReadHours } from './week/usage-week.js'
+import { WeekRecorder } from './week/week-recorder.js'
 import type { Store } from '../../store/store.js'
 
 export interface ClusterUsageDeps {
@@ -27,12 +32,15 @@ export interface ClusterUsageDeps {
   /** The id of this manager's node. */
   nodeId: string
   connections: { to(address: string): Transport }
+  /** Where the last week is kept. A manager without it keeps only the last hour. */
+  usageDirectory?: string | undefined
 }
 
 /** How long a report waits, so that later ones can share its message to the other managers. */
 const shareDelayMs = 1_000
 const shareTimeoutMs = 2_000
 const copyTimeoutMs = 60_000
+const weekCopyTimeoutMs = 600_000
 /** The least time between two readings for the history. */
 const recordPeriodMinMs = 5_000
 /** A reading looks at every task. So that it takes about 1 % of a core, they get rarer with more tasks, up to a limit. */
@@ -40,16 +48,18 @@ const recordMsPerTask = 2
 const recordPeriodMaxMs = 300_000
 
 /**
- * The usage of all tasks, in the memory of every manager. Each manager passes the reports that it gets on to the others
+ * The usage of all tasks, on every manager. Each manager passes the reports that it gets on to the others
  * and keeps its own history, so a change of the leader loses nothing. While all nodes are idle, none is recorded.
  */
-export class ClusterUsage implements Disposable {
+export class ClusterUsage implements AsyncDisposable {
   /** The fresh figures, also for the leader's loops. */
   readonly current: CurrentUsage
   /** The requests at the HTTP proxies, also for the leader's loops. */
   readonly requests: RequestFigures
   private readonly hosts: HostFigures
   private readonly history: UsageHistory
+  private readonly week: UsageWeek | undefined
+  private readonly recorder: WeekRecorder | undefined
   private readonly stop = new AbortController()
   private readonly unshared: NodeUsage[] = []
   private unsharedEntries = 0
@@ -60,9 +70,13 @@ export class ClusterUsage implements Disposable {
 
   constructor(private readonly deps: ClusterUsageDeps) {
     this.current = new CurrentUsage(deps)
-    this.requests = new RequestFigures({ ...deps, oldestFreshMs: () => this.current.oldestFreshMs() })
-    this.hosts = new HostFigures({ ...deps, current: this.current })
-    this.history = new UsageHistory({ ...deps, current: this.current, requests: this.requests })
+    const { usageDirectory: directory } = deps
+    const listOtherManagers = (): Map<string, ReadHours> => this.listWeekSources()
+    this.week = directory === undefined ? undefined : new UsageWeek({ ...deps, directory, listOtherManagers })
+    const recorder = (this.recorder = this.week && new WeekRecorder({ ...deps, week: this.week }))
+    this.requests = new RequestFigures({ ...deps, recorder, oldestFreshMs: () => this.current.oldestFreshMs() })
+    this.hosts = new HostFigures({ ...deps, recorder, current: this.current })
+    this.history = new UsageHistory({ ...deps, recorder, current: this.current, requests: this.requests })
   }
 
   readonly handlers: Handlers<UsageMethods> = {
@@ -73,6 +87,7 @@ export class ClusterUsage implements Disposable {
       return {}
     },
     readHistory: () => this.history.exportChunks(),
+    readWeek: ({ firstHour }) => this.exportWeek(firstHour),
   }
 
   /** Takes the report of a node whose session is with this manager. */
@@ -95,10 +110,30 @@ export class ClusterUsage implements Disposable {
     return describeUsage({ ...this.deps, current, requests, hosts, history }, query)
   }
 
-  [Symbol.dispose](): void {
+  /** See `describeWeek`. */
+  async describeWeek(query: WeekQuery): Promise<WeekJson> {
+    if (!this.week) throw unavailable('this manager keeps no usage on its disk')
+    return describeWeek({ ...this.deps, week: this.week }, query)
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
     this.stop.abort()
     this.shareTimer?.cancel()
     this.expiryTimer?.cancel()
+    this.recorder?.[Symbol.dispose]()
+    await this.week?.[Symbol.asyncDispose]()
+  }
+
+  private async *exportWeek(firstHour: number): AsyncGenerator<UsageHour> {
+    for await (const hour of this.week?.read(firstHour) ?? []) yield hour.encode()
+  }
+
+  private listWeekSources(): Map<string, ReadHours> {
+    const read =
+      (manager: Client<UsageMethods>): ReadHours =>
+      (firstHour, signal) =>
+        manager.readWeek({ firstHour }, { signal, timeoutMs: weekCopyTimeoutMs })
+    return new Map([...this.otherManagers()].map(([id, manager]) => [id, read(manager)]))
   }
 
   /** Undefined for an unknown node. */
@@ -118,6 +153,7 @@ export class ClusterUsage implements Disposable {
     this.expiryTimer?.cancel()
     // This manager is new, has restarted or was cut off, unless no task ran.
     this.copy ??= this.copyHistory().finally(() => (this.copy = undefined))
+    void this.week?.copyFromOthers()
     try {
       do {
         const tasksMs = this.deps.store.view().count('task') * recordMsPerTask
@@ -138,7 +174,7 @@ export class ClusterUsage implements Disposable {
   /** Asks all other managers, because each may have gaps of its own. */
   private async copyHistory(): Promise<void> {
     const options = { signal: this.stop.signal, timeoutMs: copyTimeoutMs }
-    const copies = this.otherManagers().map(async (manager) => {
+    const copies = [...this.otherManagers().values()].map(async (manager) => {
       for await (const chunk of manager.readHistory({}, options)) this.history.fillGaps(chunk)
     })
     for (const result of await Promise.allSettled(copies)) {
@@ -164,21 +200,20 @@ export class ClusterUsage implements Disposable {
     this.unsharedEntries = 0
     this.shareTimer?.cancel()
     this.shareTimer = undefined
-    for (const manager of this.otherManagers()) {
+    for (const manager of this.otherManagers().values()) {
       manager
         .share({ nodes }, { timeoutMs: shareTimeoutMs })
         .catch((err: unknown) => this.deps.log.debug('cannot pass usage reports on to another manager', { err }))
     }
   }
 
-  private otherManagers(): Client<UsageMethods>[] {
+  /** By the ids of their nodes. */
+  private otherManagers(): Map<string, Client<UsageMethods>> {
     const { store, nodeId, connections } = this.deps
-    return store
-      .view()
-      .managers()
-      .filter((node) => node.id !== nodeId)
-      .flatMap(({ managerStatus }) =>
-        managerStatus?.address ? clientOf(usageService, connections.to(managerStatus.address)) : [],
-      )
+    const clients = new Map<string, Client<UsageMethods>>()
+    for (const { id, managerStatus } of store.view().managers())
+      if (id !== nodeId && managerStatus?.address)
+        clients.set(id, clientOf(usageService, connections.to(managerStatus.address)))
+    return clients
   }
 }

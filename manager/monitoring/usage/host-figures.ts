@@ -3,6 +3,13 @@ import { NodeState, type Node } from '#model/node.js'
 import { hostFigures, idleReportPeriods, type HostUsage, type HostUsageJson } from '#model/monitoring/usage.js'
 import type { CurrentUsage } from './current-usage.js'
 import { roundFigure } from './usage-history.js'
+import type { WeekRecorder } from './week/week-recorder.js'
+
+interface HostFiguresDeps {
+  clock: Clock
+  current: Pick<CurrentUsage, 'oldestFreshMs'>
+  recorder?: Pick<WeekRecorder, 'addHost'> | undefined
+}
 
 const names = Object.keys(hostFigures) as (keyof HostUsage)[]
 
@@ -11,13 +18,15 @@ export class HostFigures {
   /** The oldest report comes first. */
   private readonly reports = new Map<string, { receivedMs: number; host: HostUsage }>()
 
-  constructor(private readonly deps: { clock: Clock; current: Pick<CurrentUsage, 'oldestFreshMs'> }) {}
+  constructor(private readonly deps: HostFiguresDeps) {}
 
   /** Stores a report unless it has impossible numbers, and forgets those that are no longer fresh. */
   accept(nodeId: string, host: HostUsage): void {
     this.reports.delete(nodeId)
-    if (names.every((name) => host[name] >= 0 && Number.isFinite(host[name])))
+    if (names.every((name) => host[name] >= 0 && Number.isFinite(host[name]))) {
       this.reports.set(nodeId, { receivedMs: this.deps.clock.monotonicMs(), host })
+      this.deps.recorder?.addHost(nodeId, host)
+    }
     for (const [id, { receivedMs }] of this.reports) {
       if (this.isFresh(receivedMs)) break
       this.reports.delete(id)

@@ -18,6 +18,7 @@ import {
 import type { Service } from '#model/service.js'
 import type { Store } from '../../store/store.js'
 import { expectsErrors, RouteOutcome } from './route-outcomes.js'
+import type { WeekRecorder } from './week/week-recorder.js'
 
 /** The requests of a service or task at all proxies. */
 export interface Requests extends RequestLoad {
@@ -46,6 +47,7 @@ interface RequestFiguresDeps {
   clock: Clock
   /** A report that was received before this monotonic time no longer counts. */
   oldestFreshMs: () => number
+  recorder?: Pick<WeekRecorder, 'addRequests'> | undefined
 }
 
 interface ServiceTotals {
@@ -77,6 +79,7 @@ export class RequestFigures {
       if (!service || ![...entry.byStatusClass, entry.latencyMs, entry.abandoned ?? 0].every(isValidFigure)) continue
       const totals = this.markActive(service.id, nowMs)
       addCounts(totals.all, entry)
+      this.deps.recorder?.addRequests(nodeId, service.id, entry)
       if (getOrCreate(routes, service.id, () => new Set(routeAddressesOf(service))).has(entry.route)) {
         addCounts(getOrCreate(totals.byRoute, entry.route, noCounts), entry)
         if (expectsErrors(view, service)) totals.outcomes.clear()

@@ -20,7 +20,17 @@ import {
 } from './current-usage.js'
 import { History } from './history.js'
 import type { RequestFigures } from './request-figures.js'
+import type { WeekRecorder } from './week/week-recorder.js'
 import type { Store } from '../../store/store.js'
+
+interface UsageHistoryDeps {
+  store: Store
+  clock: Clock
+  current: CurrentUsage
+  requests: RequestFigures
+  /** It gets each reading of a service or node too. */
+  recorder?: Pick<WeekRecorder, 'addReading'> | undefined
+}
 
 /** The values of a point. */
 const columns = ['Tasks', 'MeasuredTasks', ...Object.values(usageFigures)] as const
@@ -34,14 +44,14 @@ export const slotKey = ({ serviceId, slot, nodeId }: Task): string => `${service
 export class UsageHistory {
   private readonly scopes: Record<UsageScope, History>
 
-  constructor(private readonly deps: { store: Store; clock: Clock; current: CurrentUsage; requests: RequestFigures }) {
+  constructor(private readonly deps: UsageHistoryDeps) {
     const create = (): History => new History(deps.clock, columns.length)
     this.scopes = { services: new History(deps.clock, serviceColumns.length), tasks: create(), nodes: create() }
   }
 
   /** Adds the current figures, in one pass over the tasks. `periodMs` is the time between two calls. */
   async record(periodMs: number): Promise<void> {
-    const { store, current } = this.deps
+    const { store, current, recorder } = this.deps
     const view = store.view()
     const slice = new TimeSlice()
     const add = (
@@ -53,6 +63,7 @@ export class UsageHistory {
       const reading = [started, measured]
       for (const name of usageFigureNames) reading.push(usage[name] ?? Number.NaN)
       this.scopes[scope].record(key, [...reading, ...more], periodMs)
+      if (scope !== 'tasks') recorder?.addReading(scope, key, { started, measured, usage }, periodMs)
     }
     const services = new Map(view.list('service').map(({ id }) => [id as string, emptySum()]))
     const nodes = new Map(

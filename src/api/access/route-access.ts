@@ -23,6 +23,7 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'GET /nodes': { role: 'viewer' },
   'GET /nodes/:id': { role: 'viewer' },
   'GET /skep/v1/stats/nodes': { role: 'viewer' },
+  'GET /skep/v1/stats/nodes/week': { role: 'viewer' },
   'GET /skep/v1/http/ca': { role: 'viewer' },
 
   // Their handlers filter the answers.
@@ -51,6 +52,7 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'GET /skep/v1/volume-moves': { role: 'viewer' },
   'GET /skep/v1/volume-protection': { role: 'viewer' },
   'GET /skep/v1/stats/services': { role: 'viewer', check: 'selection' },
+  'GET /skep/v1/stats/services/week': { role: 'viewer' },
   'GET /skep/v1/stats/tasks': { role: 'viewer', check: 'selection' },
   'GET /skep/v1/logs': { role: 'viewer', check: 'selection' },
 

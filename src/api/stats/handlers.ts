@@ -1,11 +1,16 @@
 import { invalid } from '#base/errors.js'
 import { usageScopes } from '#model/monitoring/usage.js'
-import { filterUsage } from '../access/filters/services.js'
+import { weekScopes } from '#model/monitoring/usage-week.js'
+import { filterUsage, filterWeek } from '../access/filters/services.js'
 import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
 
-/** Not in Docker's API: the usage of services, tasks or nodes, as a `UsageJson`. Any manager answers by itself. */
+/** Not in Docker's API: the usage of services, tasks or nodes. Any manager answers by itself. */
 export function statsRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
+  return [...currentRoutes(swarm), ...weekRoutes(swarm)]
+}
+
+function currentRoutes(swarm: ApiDeps['swarm']): Route[] {
   return usageScopes.map((scope) => {
     const handle: Handler = async (exchange) => {
       const { query } = exchange
@@ -16,5 +21,22 @@ export function statsRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
       exchange.json(200, scope === 'nodes' ? usage : exchange.filter(usage, filterUsage))
     }
     return { method: 'GET', path: `/skep/v1/stats/${scope}`, handle }
+  })
+}
+
+function weekRoutes(swarm: ApiDeps['swarm']): Route[] {
+  return weekScopes.map((scope) => {
+    const handle: Handler = async (exchange) => {
+      const { query } = exchange
+      const week = await swarm.usageWeek({
+        scope,
+        names: query.all('name'),
+        sinceMs: query.timeMs('since'),
+        untilMs: query.timeMs('until'),
+        history: query.flag('history'),
+      })
+      exchange.json(200, scope === 'nodes' ? week : exchange.filter(week, filterWeek))
+    }
+    return { method: 'GET', path: `/skep/v1/stats/${scope}/week`, handle }
   })
 }

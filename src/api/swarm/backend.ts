@@ -9,6 +9,7 @@ import type { NodeMembersJson } from '#model/hosts/node-members.js'
 import type { Availability } from '#model/node.js'
 import type { PruneLimits } from '#model/services/service-needs.js'
 import type { UsageJson, UsageQuery } from '#model/monitoring/usage.js'
+import type { WeekJson, WeekQuery } from '#model/monitoring/usage-week.js'
 
 export interface SwarmInitOptions {
   /** `address[:port]` or the name of an interface, as in the flags. */
@@ -57,6 +58,7 @@ export interface SwarmBackend {
   control(): Control
   /** What services, tasks or nodes use. Throws as `control` does, and `notFound` for an unknown name. */
   usage(query: UsageQuery): Promise<UsageJson>
+  usageWeek(query: WeekQuery): Promise<WeekJson>
   /** The fate of a node's tasks in a drain, by this manager's copy of the store. Throws as `control` does. */
   planDrainedTasks(nodeId: string): PlannedTasksJson[]
   /** What the members of clusters mean for the work on a node, by this manager's copy of the store. Throws as `control` does. */

@@ -4,9 +4,9 @@ import type { RequestsJson } from '#model/monitoring/request-figures.js'
 import type { UsageItemJson, UsageScope } from '#model/monitoring/usage.js'
 import type { Listing } from '../formatter.js'
 
-const missing = '--'
-const percent = (share: number | null): string => (share === null ? missing : `${(share * 100).toFixed(2)}%`)
-const size = (bytes: number | null): string => (bytes === null ? missing : binarySize(bytes))
+export const missing = '--'
+export const percent = (share: number | null): string => (share === null ? missing : `${(share * 100).toFixed(2)}%`)
+export const size = (bytes: number | null): string => (bytes === null ? missing : binarySize(bytes))
 const rate = (bytes: number | null): string => (bytes === null ? missing : `${humanSize(Math.round(bytes), 3)}/s`)
 const perSecond = (count: number): string => String(Number(count.toFixed(count < 100 ? 1 : 0)))
 

@@ -9,6 +9,7 @@ import { listFormatHelp, printListing } from '../formatter.js'
 import { naturalOrder } from '../table.js'
 import { escapeControls } from '../terminal-text.js'
 import { usageListing } from './usage-listing.js'
+import { printWeek } from './week-report.js'
 
 /** The largest comes first, and missing figures last. Equal rows are in the order of their names. */
 const sortKeys = new Map<string, (usage: UsageItemJson['Usage']) => number | null>([
@@ -36,16 +37,20 @@ export function usageVerb(kind: 'service' | 'node'): Verb {
       format: flag.string(listFormatHelp),
       'no-stream': flag.bool('Disable streaming stats and only pull the first result'),
       'no-trunc': flag.bool('Do not truncate output'),
+      since: flag.string('Show means and peaks since a timestamp or a time ago (e.g. "12h"), up to seven days'),
       sort: flag.string('Sort by "cpu" (default), "memory", "network" or "name"'),
       tasks: flag.bool('Show a line for each task'),
+      until: flag.string('Show means and peaks before a timestamp or a time ago'),
     },
     async run({ context, args, flags }) {
+      const refs = kind === 'node' ? await Promise.all(args.map((ref) => resolveSelf(context, ref))) : args
+      if (flags.since !== undefined || flags.until !== undefined) return printWeek(context, `${kind}s`, refs, flags)
       const sortKey = sortKeys.get(flags.sort ?? 'cpu')
       if (!sortKey) throw invalid(`cannot sort by "${flags.sort}": use cpu, memory, network or name`)
       const query: UsageQuery = {
         scope: flags.tasks ? 'tasks' : `${kind}s`,
-        services: kind === 'service' ? args : [],
-        nodes: kind === 'node' ? await Promise.all(args.map((ref) => resolveSelf(context, ref))) : [],
+        services: kind === 'service' ? refs : [],
+        nodes: kind === 'node' ? refs : [],
         history: false,
       }
       let warned: string[] = []

@@ -38,6 +38,7 @@ export function swarmBackend(node: SwarmNode, needs: SwarmBackend['needs'], cloc
     info: () => swarmInfo(node),
     control: () => node.control(),
     usage: async (query) => requireManager().usage.describe(query),
+    usageWeek: async (query) => requireManager().usage.describeWeek(query),
     planDrainedTasks: (nodeId) => planDrainedTasks(requireManager().store.view(), nodeId),
     describeNodeMembers: (nodeId) => describeNodeMembers(requireManager().store.view(), nodeId),
     warnOfMove: (move) => warnOfMove(requireManager().store.view(), move),

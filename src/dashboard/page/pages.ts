@@ -13,6 +13,7 @@ import { stackPage } from './stacks/stack.js'
 import { containerPage } from './task/container.js'
 import { taskPage } from './task/task.js'
 import { timelinePage } from './timeline/timeline.js'
+import { usagePage } from './usage/usage.js'
 import { volumesPage } from './volumes/volumes.js'
 
 /** All pages, in the order of the navigation. */
@@ -29,6 +30,7 @@ export const pages: readonly Page[] = [
   imagesPage,
   secretsPage,
   configsPage,
+  usagePage,
   timelinePage,
   logsPage,
   taskPage,

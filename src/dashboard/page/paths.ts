@@ -17,6 +17,8 @@ export const paths = {
   resources: (kind: 'network' | 'image' | 'secret' | 'config', search?: string): string =>
     `/resources${kind === 'network' ? '' : `/${kind}s`}${search === undefined ? '' : `?search=${encode(search)}`}`,
   volumes: '/volumes',
+  usage: (query: Partial<Record<'hours' | 'service' | 'node', string>>): string =>
+    `/usage?${new URLSearchParams(query).toString()}`,
   timeline: '/timeline',
   logs: (query: Partial<Record<'stack' | 'service' | 'task' | 'container' | 'search' | 'at', string>> = {}): string =>
     `/logs?${new URLSearchParams(query).toString()}`.replace(/\?$/, ''),

@@ -34402,6 +34402,243 @@ export namespace skep {
         }
 
         /**
+         * Properties of a UsageWeekRequest.
+         * @deprecated Use skep.v1.UsageWeekRequest.$Properties instead.
+         */
+        interface IUsageWeekRequest extends skep.v1.UsageWeekRequest.$Properties {
+        }
+
+        /** Represents a UsageWeekRequest. */
+        class UsageWeekRequest {
+
+            /**
+             * Constructs a new UsageWeekRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.UsageWeekRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** UsageWeekRequest firstHour. */
+            firstHour: number;
+
+            /**
+             * Creates a new UsageWeekRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns UsageWeekRequest instance
+             */
+            static create(properties: skep.v1.UsageWeekRequest.$Shape): skep.v1.UsageWeekRequest & skep.v1.UsageWeekRequest.$Shape;
+            static create(properties?: skep.v1.UsageWeekRequest.$Properties): skep.v1.UsageWeekRequest;
+
+            /**
+             * Encodes the specified UsageWeekRequest message. Does not implicitly {@link skep.v1.UsageWeekRequest.verify|verify} messages.
+             * @param message UsageWeekRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.UsageWeekRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a UsageWeekRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.UsageWeekRequest & skep.v1.UsageWeekRequest.$Shape} UsageWeekRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UsageWeekRequest & skep.v1.UsageWeekRequest.$Shape;
+        }
+
+        namespace UsageWeekRequest {
+
+            /** Properties of a UsageWeekRequest. */
+            interface $Properties {
+
+                /** UsageWeekRequest firstHour */
+                firstHour?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a UsageWeekRequest. */
+            type $Shape = skep.v1.UsageWeekRequest.$Properties;
+        }
+
+        /**
+         * Properties of a UsageHourRow.
+         * @deprecated Use skep.v1.UsageHourRow.$Properties instead.
+         */
+        interface IUsageHourRow extends skep.v1.UsageHourRow.$Properties {
+        }
+
+        /** Represents a UsageHourRow. */
+        class UsageHourRow {
+
+            /**
+             * Constructs a new UsageHourRow.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.UsageHourRow.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** UsageHourRow scope. */
+            scope: string;
+
+            /** UsageHourRow id. */
+            id: string;
+
+            /** UsageHourRow name. */
+            name: string;
+
+            /** UsageHourRow stack. */
+            stack: string;
+
+            /** UsageHourRow values. */
+            values: number[];
+
+            /**
+             * Creates a new UsageHourRow instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns UsageHourRow instance
+             */
+            static create(properties: skep.v1.UsageHourRow.$Shape): skep.v1.UsageHourRow & skep.v1.UsageHourRow.$Shape;
+            static create(properties?: skep.v1.UsageHourRow.$Properties): skep.v1.UsageHourRow;
+
+            /**
+             * Encodes the specified UsageHourRow message. Does not implicitly {@link skep.v1.UsageHourRow.verify|verify} messages.
+             * @param message UsageHourRow message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.UsageHourRow.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a UsageHourRow message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.UsageHourRow & skep.v1.UsageHourRow.$Shape} UsageHourRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UsageHourRow & skep.v1.UsageHourRow.$Shape;
+        }
+
+        namespace UsageHourRow {
+
+            /** Properties of a UsageHourRow. */
+            interface $Properties {
+
+                /** UsageHourRow scope */
+                scope?: (string|null);
+
+                /** UsageHourRow id */
+                id?: (string|null);
+
+                /** UsageHourRow name */
+                name?: (string|null);
+
+                /** UsageHourRow stack */
+                stack?: (string|null);
+
+                /** UsageHourRow values */
+                values?: (number[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a UsageHourRow. */
+            type $Shape = skep.v1.UsageHourRow.$Properties;
+        }
+
+        /**
+         * Properties of a UsageHour.
+         * @deprecated Use skep.v1.UsageHour.$Properties instead.
+         */
+        interface IUsageHour extends skep.v1.UsageHour.$Properties {
+        }
+
+        /** Represents a UsageHour. */
+        class UsageHour {
+
+            /**
+             * Constructs a new UsageHour.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.UsageHour.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** UsageHour number. */
+            number: number;
+
+            /** UsageHour width. */
+            width: number;
+
+            /** UsageHour rows. */
+            rows: skep.v1.UsageHourRow.$Properties[];
+
+            /** UsageHour isIncomplete. */
+            isIncomplete: boolean;
+
+            /**
+             * Creates a new UsageHour instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns UsageHour instance
+             */
+            static create(properties: skep.v1.UsageHour.$Shape): skep.v1.UsageHour & skep.v1.UsageHour.$Shape;
+            static create(properties?: skep.v1.UsageHour.$Properties): skep.v1.UsageHour;
+
+            /**
+             * Encodes the specified UsageHour message. Does not implicitly {@link skep.v1.UsageHour.verify|verify} messages.
+             * @param message UsageHour message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.UsageHour.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a UsageHour message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.UsageHour & skep.v1.UsageHour.$Shape} UsageHour
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UsageHour & skep.v1.UsageHour.$Shape;
+        }
+
+        namespace UsageHour {
+
+            /** Properties of a UsageHour. */
+            interface $Properties {
+
+                /** UsageHour number */
+                number?: (number|null);
+
+                /** UsageHour width */
+                width?: (number|null);
+
+                /** UsageHour rows */
+                rows?: (skep.v1.UsageHourRow.$Properties[]|null);
+
+                /** UsageHour isIncomplete */
+                isIncomplete?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a UsageHour. */
+            type $Shape = skep.v1.UsageHour.$Properties;
+        }
+
+        /**
          * Properties of a UsersPart.
          * @deprecated Use skep.v1.UsersPart.$Properties instead.
          */

@@ -37,6 +37,15 @@ export interface UsageHistoryChunk {
   series: UsageSeries[]
 }
 
+export interface UsageHour {
+  number: number
+  width: number
+  rows: { scope: string; id: string; name: string; stack: string; values: number[] }[]
+  isIncomplete: boolean
+}
+
+export const usageHourCodec = codec<UsageHour>(skep.v1.UsageHour)
+
 /** A task takes 53 bytes, and the longest route with its load 700. The rest is room for the figures of later releases. */
 const reportBytesMax = reportedTasksMax * 100 + reportedRequestsMax * 800
 
@@ -50,6 +59,7 @@ export const usageService = service('Usage', {
   ),
   share: unary(codec<SharedUsage>(skep.v1.SharedUsage), emptyCodec, ['manager']),
   readHistory: serverStream(emptyCodec, codec<UsageHistoryChunk>(skep.v1.UsageHistoryChunk), ['manager']),
+  readWeek: serverStream(codec<{ firstHour: number }>(skep.v1.UsageWeekRequest), usageHourCodec, ['manager']),
 })
 
 export type UsageMethods = typeof usageService.methods

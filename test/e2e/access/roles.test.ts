@@ -202,6 +202,7 @@ describe('the roles of users', function () {
       'doctor',
       'problems',
       'stats/services',
+      'stats/services/week',
       'stats/tasks',
       'http/routes',
       'http/logs',

@@ -1,7 +1,15 @@
 import { strict as assert } from 'node:assert'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import type { Browser, Locator } from 'playwright-core'
+import { nullLogger } from '#base/log.js'
+import { Scope } from '#base/scope.js'
 import { connect } from '#library/connect.js'
+import { describeWeek } from '#manager/monitoring/usage/week/describe-week.js'
+import { UsageWeek } from '#manager/monitoring/usage/week/usage-week.js'
 import { startManagerDaemon } from '../../support/api/manager-daemon.js'
+import { storeWeek } from '../../support/cluster/stored-week.js'
 import { checkLooks, launchBrowser, openDashboard } from '../../support/dashboard/dashboard.js'
 
 const timeoutMs = 90_000
@@ -54,6 +62,35 @@ describe('the dashboard of a manager with simulated nodes', function () {
     await reader.page.goto('/stacks/shop?revision=2')
     await reader.page.getByText('web: image web:1 → web:2', { exact: true }).last().waitFor()
     assert.equal(await reader.page.getByRole('button', { name: /Roll back/ }).count(), 0)
+  })
+
+  it('draws a week of usage with the largest service first, and marks its deployment', async () => {
+    await using daemon = await startManagerDaemon(1)
+    await using scope = new Scope()
+    const { store, clock } = daemon.manager
+    const directory = mkdtempSync(join(tmpdir(), 'skep-week-'))
+    scope.defer(() => rmSync(directory, { recursive: true }))
+    clock.setWall(Date.now() - clock.nowMs() - 2 * 86_400_000)
+    await daemon.manager.create('report')
+    clock.setWall(2 * 86_400_000)
+    const names = ['web', 'db', 'cache', 'mail', 'worker', 'search', 'report']
+    const services = names.map((name) => ({ scope: 'services' as const, id: name, name, stack: '' }))
+    await storeWeek(directory, [...services, { scope: 'nodes', id: 'n1', name: 'host1', stack: '' }], clock.nowMs())
+    const week = scope.use(new UsageWeek({ directory, clock, log: nullLogger, listOtherManagers: () => new Map() }))
+    daemon.backends.swarm.usageWeek = (query) => describeWeek({ store, clock, week }, query)
+    await using session = await openDashboard(daemon.host, { browser })
+    const { page } = session
+    page.setDefaultTimeout(timeoutMs)
+    await page.getByRole('link', { name: 'Usage', exact: true }).click()
+    await page.getByLabel('Period').selectOption('Last 7 days')
+    await page.getByText('A dashed line is a deployment').waitFor()
+    await page.getByText('Requests in 30 min').nth(1).waitFor()
+    const first = page.getByRole('group', { name: 'Usage of services' }).locator('tbody tr').first()
+    assert.match(await first.innerText(), /^report\s+\d+ MiB.*7 days\s+1$/s)
+    await checkLooks(page, 'usage')
+    await first.getByRole('link').click()
+    await page.getByRole('link', { name: 'db', exact: true }).waitFor({ state: 'detached' })
+    assert.deepEqual(session.errors, [])
   })
 
   it('draws the tasks of a service with 1,000 replicas a page at a time', async () => {

@@ -90,6 +90,18 @@ describe('the usage of services and nodes', () => {
     assert.ok(hot?.History?.CPUs.some((cpus) => (cpus ?? 0) > 0.03))
   })
 
+  it('has the past of a removed service after a change of the leader and a restart', async () => {
+    const readPast = (host: LabHost): Promise<string> =>
+      host.skep('service', 'stats', '--since', '12h', '--format', '{{.Name}} {{.MemUsage}} {{.Deployed}}', 'cold')
+    await follower.docker('service', 'rm', 'cold')
+    await follower.restart()
+    assert.match(
+      await eventually('it answers', () => readPast(follower)),
+      /^cold [\d.]+[KM]iB \/ [\d.]+[KM]iB \w+ \d+ \d\d:\d\d$/,
+    )
+    assert.match(await follower.skep('node', 'stats', '--since', '7d', 'self'), /\nh2 .* [\d.]+[MG]iB +0 /)
+  })
+
   it('names a node that is away, and shows no figures for it', async () => {
     worker.freeze()
     try {

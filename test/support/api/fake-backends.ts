@@ -432,6 +432,7 @@ export class FakeSwarm implements SwarmBackend {
     throw managerNeeded.worker()
   }
   usage: SwarmBackend['usage'] = () => Promise.reject(managerNeeded.worker())
+  usageWeek: SwarmBackend['usageWeek'] = () => Promise.reject(managerNeeded.worker())
 }
 
 export class FakeSystem implements SystemBackend {

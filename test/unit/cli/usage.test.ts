@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import type { UsageItemJson, UsageJson } from '#model/monitoring/usage.js'
+import type { WeekItemJson, WeekJson } from '#model/monitoring/usage-week.js'
 import { FakeDaemon, type Answers } from './support/fake-daemon.js'
 import { runLine } from './support/run-line.js'
 
@@ -44,6 +45,38 @@ describe('service stats and node stats', () => {
       ],
     )
     assert.deepEqual([code, stderr], [0, 'WARNING: metrics are missing, because node w2 is down\n'])
+  })
+
+  it('show the peaks of a period, and name what has no figures', async () => {
+    const at = (hour: number): string => new Date(2026, 0, 5, hour, 10).toISOString()
+    const past = (Name: string, PeakMemoryBytes: number, Deployments: string[]): WeekItemJson => ({
+      ...{
+        ID: `${Name}-id`,
+        Name,
+        MeasuredSeconds: 7_200,
+        CPUs: 0.1,
+        PeakCPUs: 1,
+        MemoryBytes: 2 ** 20,
+        PeakMemoryBytes,
+      },
+      ...{ PeakMemoryAt: at(3), Restarts: 4, Requests: 0, FailedRequests: 0, PeakHostMemoryBytes: null, Deployments },
+    })
+    const Items = [past('db', 2 ** 21, []), past('report', 2 ** 31, [at(1), at(2)])]
+    const week: WeekJson = { Since: at(0), Until: at(9), StepSeconds: 300, Items, IsIncomplete: false }
+    const answers = { 'GET /skep/v1/stats/services/week': week }
+    const { code, stdout, stderr } = await run('service stats --since 7d --sort memory db report wbe', answers)
+    assert.deepEqual(
+      stdout.split('\n', 3).map((line) => line.trimEnd().split(/ {2,}/).join('|')),
+      [
+        'NAME|CPU MEAN / PEAK|MEM MEAN / PEAK|MEM PEAK AT|RESTARTS|MEASURED|DEPLOYED',
+        'report|10.00% / 100.00%|1MiB / 2GiB|Jan 5 03:10|4|2 hours|Jan 5 02:10 and 1 before',
+        'db|10.00% / 100.00%|1MiB / 2MiB|Jan 5 03:10|4|2 hours',
+      ],
+    )
+    assert.equal(code, 1)
+    assert.match(stderr, /^Usage from Jan 5 00:10 to Jan 5 09:10\nwbe has no figures in that period/)
+    assert.match((await run('service stats --since 1h --tasks', answers)).stderr, /leave out --tasks/)
+    assert.match((await run('service stats --since yesterday', answers)).stderr, /"yesterday"/)
   })
 
   it('add the requests where a service has routes', async () => {

@@ -19,3 +19,7 @@ export function listPoints(
   const startSeconds = Date.parse(history.Start) / 1000
   return { times: values.map((_value, index) => startSeconds + (first + index) * history.StepSeconds), values }
 }
+
+/** Bytes are drawn in a binary unit, so that the ticks of the axis are round numbers. */
+export const binaryUnitOf = (largestBytes: number): number =>
+  1024 ** Math.floor(Math.log2(Math.max(1, largestBytes)) / 10)

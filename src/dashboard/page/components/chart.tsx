@@ -5,8 +5,11 @@ import { useEffect, useRef } from 'preact/hooks'
 import uPlot from 'uplot'
 import { isDark } from '../shell/theme.js'
 import { chooseTimeRange } from './chart-points.js'
+import { formatMinute } from './time.js'
 
 const heightPx = 140
+/** A chart of a longer time names the days. */
+const timesOnlySecondsMax = 6 * 3_600
 
 export interface ChartSeries {
   label: string
@@ -16,6 +19,8 @@ export interface ChartSeries {
   color?: 'busy' | 'good' | 'warning' | 'bad' | 'accent' | 'muted'
   /** A dashed line without a fill, for a limit or a reservation. */
   isReference?: boolean
+  /** The times of upright dashed lines in its colour. */
+  marks?: readonly number[]
 }
 
 interface ChartProps {
@@ -30,11 +35,17 @@ interface ChartProps {
 export function Chart({ title, times, series, format }: ChartProps): VNode {
   const element = useRef<HTMLDivElement>(null)
   const plot = useRef<uPlot | undefined>(undefined)
+  const latest = useRef(series)
+  latest.current = series
   const data = [times, ...series.map(({ values }) => values)] as uPlot.AlignedData
   useEffect(() => {
     const parent = element.current
     if (!parent) return undefined
-    const created = new uPlot(createOptions(parent, series, format), data, parent)
+    const created = new uPlot(
+      createOptions(parent, () => latest.current, format),
+      data,
+      parent,
+    )
     const observer = new ResizeObserver(() => created.setSize({ width: parent.clientWidth, height: heightPx }))
     observer.observe(parent)
     plot.current = created
@@ -59,9 +70,26 @@ function chooseTop(max: number, format: ChartProps['format']): number {
   return top
 }
 
+/** A time after the last point is drawn at that point. */
+function drawUprightLines(plot: uPlot, times: readonly number[], color: string): void {
+  const { ctx, bbox } = plot
+  ctx.save()
+  ctx.strokeStyle = color
+  ctx.lineWidth = uPlot.pxRatio
+  ctx.setLineDash([3 * uPlot.pxRatio, 3 * uPlot.pxRatio])
+  ctx.beginPath()
+  for (const time of times) {
+    const x = Math.min(plot.valToPos(time, 'x', true), bbox.left + bbox.width)
+    ctx.moveTo(x, bbox.top)
+    ctx.lineTo(x, bbox.top + bbox.height)
+  }
+  ctx.stroke()
+  ctx.restore()
+}
+
 function createOptions(
   parent: HTMLElement,
-  series: readonly ChartSeries[],
+  readSeries: () => readonly ChartSeries[],
   format: ChartProps['format'],
 ): uPlot.Options {
   // A canvas knows neither variables nor `light-dark()`.
@@ -74,7 +102,19 @@ function createOptions(
   const axis = { stroke: resolveColor('muted'), font: '11px system-ui, sans-serif', ticks: { show: false } }
   const formatTime = (seconds: number, withSeconds: boolean): string =>
     new Date(seconds * 1000).toLocaleTimeString('en-GB', { timeStyle: withSeconds ? 'medium' : 'short' })
+  const isLong = ({ scales: { x } }: uPlot): boolean => (x?.max ?? 0) - (x?.min ?? 0) > timesOnlySecondsMax
+  const formatTick = (seconds: number, step: number): string => {
+    const date = new Date(seconds * 1000)
+    const isMidnight = step >= 3_600 && date.getHours() === 0
+    return isMidnight
+      ? date.toLocaleDateString('en-GB', { day: 'numeric', month: 'short' })
+      : formatTime(seconds, step < 60)
+  }
+  const drawMarks = (plot: uPlot): void => {
+    for (const { marks = [], color = 'busy' } of readSeries()) drawUprightLines(plot, marks, resolveColor(color))
+  }
   return {
+    hooks: { draw: [drawMarks] },
     width: parent.clientWidth,
     height: heightPx,
     cursor: { y: false, drag: { x: false, y: false } },
@@ -88,7 +128,7 @@ function createOptions(
         size: 24,
         space: 80,
         grid: { show: false },
-        values: (_plot, ticks, _axis, _space, step) => ticks.map((tick) => formatTime(tick, step < 60)),
+        values: (_plot, ticks, _axis, _space, step) => ticks.map((tick) => formatTick(tick, step)),
       },
       {
         ...axis,
@@ -100,9 +140,12 @@ function createOptions(
     series: [
       {
         label: 'Time',
-        value: (_plot, seconds: number | null) => (seconds === null ? 'now' : formatTime(seconds, true)),
+        value(plot, seconds: number | null) {
+          if (seconds === null) return 'now'
+          return isLong(plot) ? formatMinute(seconds * 1000) : formatTime(seconds, true)
+        },
       },
-      ...series.map(
+      ...readSeries().map(
         ({ label, color = 'busy', isReference }): uPlot.Series => ({
           label,
           stroke: resolveColor(color),

@@ -34,17 +34,16 @@ export function Time({ at }: { at: string | number | undefined }): VNode | null 
   )
 }
 
-/** `Since 29 Dec, 03:12 (5 h ago)`, in the browser's time zone. */
+/** `29 Dec, 03:12`, in the browser's time zone. */
+export function formatMinute(at: string | number): string {
+  return new Date(at).toLocaleString('en-GB', { day: 'numeric', month: 'short', hour: '2-digit', minute: '2-digit' })
+}
+
+/** `Since 29 Dec, 03:12 (5 h ago)` */
 export function Since({ at }: { at: string }): VNode {
-  const start = new Date(at).toLocaleString('en-GB', {
-    day: 'numeric',
-    month: 'short',
-    hour: '2-digit',
-    minute: '2-digit',
-  })
   return (
     <span>
-      Since {start} (<Time at={at} />)
+      Since {formatMinute(at)} (<Time at={at} />)
     </span>
   )
 }

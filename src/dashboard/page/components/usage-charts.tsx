@@ -1,7 +1,7 @@
 import type { VNode } from 'preact'
 import type { UsageItemJson } from '#model/monitoring/usage.js'
 import { formatBytes, formatPercent } from '../format.js'
-import { listPoints } from './chart-points.js'
+import { binaryUnitOf, listPoints } from './chart-points.js'
 import { Chart, type ChartSeries } from './chart.js'
 
 /** The pause between two readings of the figures. */
@@ -27,9 +27,8 @@ interface UsageChartProps {
 
 function UsageChart({ title, item, figure, format }: UsageChartProps): VNode {
   const { times, values } = listPoints(item.History, figure)
-  // Bytes are drawn in a binary unit, so that the ticks of the axis are round numbers.
-  const largest = Math.max(1, item.Reserved[figure], item.Limit[figure], ...values.map(Number))
-  const unit = figure === 'CPUs' ? 1 : 1024 ** Math.floor(Math.log2(largest) / 10)
+  const largest = Math.max(item.Reserved[figure], item.Limit[figure], ...values.map(Number))
+  const unit = figure === 'CPUs' ? 1 : binaryUnitOf(largest)
   const createReference = (label: string, amount: number, color: 'accent' | 'bad'): ChartSeries[] =>
     amount > 0 ? [{ label, color, isReference: true, values: times.map(() => amount / unit) }] : []
   const series = [

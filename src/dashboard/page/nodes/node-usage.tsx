@@ -7,6 +7,7 @@ import { Meter } from '../components/status.js'
 import { UsageCharts, usageEveryMs } from '../components/usage-charts.js'
 import { formatBytes } from '../format.js'
 import { useCall } from '../live/hooks.js'
+import { paths } from '../paths.js'
 import { HostMeters } from './host-meters.js'
 
 type Resource = keyof AmountsJson
@@ -55,7 +56,15 @@ export function NodeUsage({ nodeId }: { nodeId: string }): VNode {
           <HostMeters host={item?.Host} />
         </div>
       </Section>
-      <Section title="Usage of tasks" aside={note ?? 'Sum of all tasks, last hour'}>
+      <Section
+        title="Usage of tasks"
+        aside={
+          <>
+            {note ?? 'Sum of all tasks, last hour'}
+            <a href={paths.usage({ hours: '168', node: nodeId })}>Last week</a>
+          </>
+        }
+      >
         <div class="card padded node-resources">
           {(['CPUs', 'MemoryBytes'] as const).map((resource) => (
             <div key={resource}>

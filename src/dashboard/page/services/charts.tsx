@@ -5,6 +5,7 @@ import { Chart, type ChartSeries } from '../components/chart.js'
 import { ErrorNote, Loading, Section } from '../components/layout.js'
 import { UsageCharts, usageEveryMs } from '../components/usage-charts.js'
 import { useCall } from '../live/hooks.js'
+import { paths } from '../paths.js'
 
 export function Charts({ id }: { id: string }): VNode | null {
   const query = { scope: 'services', services: [id], nodes: [], history: true } as const
@@ -16,7 +17,15 @@ export function Charts({ id }: { id: string }): VNode | null {
   const missing = value?.MissingNodes.map(({ Name }) => Name) ?? []
   const aside = missing.length > 0 ? `No metrics from ${missing.slice(0, 5).join(', ')}` : 'Sum of all tasks, last hour'
   return (
-    <Section title="Usage" aside={aside}>
+    <Section
+      title="Usage"
+      aside={
+        <>
+          {aside}
+          {item && <a href={paths.usage({ hours: '168', service: item.Name })}>Last week</a>}
+        </>
+      }
+    >
       <ErrorNote error={error} />
       {item && (
         <div class="grid charts">

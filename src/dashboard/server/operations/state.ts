@@ -4,6 +4,7 @@ import type { ContainerSummary } from '#model/engine-api/container.js'
 import type { SwarmChanges } from '#model/engine-api/swarm-changes.js'
 import type { LocalNodeState } from '#model/engine-api/swarm.js'
 import type { UsageQuery } from '#model/monitoring/usage.js'
+import type { WeekQuery } from '#model/monitoring/usage-week.js'
 import { deepEqual } from '#model/schema/equality.js'
 import type { Rights } from '#model/access/user.js'
 import { defineCall, defineStream, type OperationContext } from '../operation.js'
@@ -23,6 +24,9 @@ export interface HostFacts {
 
 /** `host` comes first. A manager goes on with `changes`, and any other host with all of its `containers`. */
 export type StateItem = { host: HostFacts } | { changes: SwarmChanges } | { containers: ContainerSummary[] }
+
+/** The period ends now, so that the page can repeat its call. */
+type RecentUsageQuery = Pick<WeekQuery, 'scope' | 'names' | 'history'> & { agoMs: number }
 
 const roundMs = 200
 /** The containers are listed after this time even without an event, so that the page notices a silent daemon. */
@@ -53,6 +57,9 @@ export const stateOperations = {
   }),
   'state.doctor': defineCall('read', ({ api, signal }) => api.system.doctor(signal)),
   'state.usage': defineCall('read', ({ api, signal }, query: UsageQuery) => api.swarm.usage(query, signal)),
+  'state.usageWeek': defineCall('read', ({ api, clock, signal }, { agoMs, ...query }: RecentUsageQuery) =>
+    api.swarm.usageWeek({ ...query, sinceMs: clock.nowMs() - agoMs }, signal),
+  ),
 }
 
 async function readUser({ api }: OperationContext): Promise<HostFacts['user']> {

@@ -73,7 +73,7 @@ async function startSwarm() {
     },
   })
   const startManager = (nodeId: string): void => {
-    managers.get(nodeId)?.[Symbol.dispose]()
+    void managers.get(nodeId)?.[Symbol.asyncDispose]()
     const connections = { to: (address: string) => connect(nodeId, address) }
     managers.set(nodeId, new ClusterUsage({ store, clock, log: nullLogger, nodeId, connections }))
   }

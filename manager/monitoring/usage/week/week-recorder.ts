@@ -1,0 +1,83 @@
+import type { Clock } from '#base/clock.js'
+import { failuresOf, requestsOf, type RequestCounts } from '#model/monitoring/request-figures.js'
+import type { HostUsage } from '#model/monitoring/usage.js'
+import type { WeekScope } from '#model/monitoring/usage-week.js'
+import { nodeName } from '#model/node.js'
+import { ownerOf } from '../../../specs/access/owners.js'
+import type { Store, StoreEvent } from '../../../store/store.js'
+import type { UsageSum } from '../current-usage.js'
+import type { Subject } from './hour.js'
+import { createPeriod, type Period } from './period.js'
+import type { UsageWeek } from './usage-week.js'
+
+/** Turns what a manager learns into the figures of the week. */
+export class WeekRecorder implements Disposable {
+  private readonly startMs: number
+  private readonly watch: { close(): void }
+
+  constructor(private readonly deps: { store: Store; clock: Clock; week: Pick<UsageWeek, 'add'> }) {
+    this.startMs = deps.clock.nowMs()
+    this.watch = deps.store.watch((change) => {
+      this.addRestarts(change)
+      return false
+    })
+  }
+
+  /** `periodMs` is the time since the last reading. */
+  addReading(
+    scope: WeekScope,
+    id: string,
+    { started, measured, usage }: Omit<UsageSum, 'placed'>,
+    periodMs: number,
+  ): void {
+    const { cpus, memoryBytes } = usage
+    if (cpus === undefined && memoryBytes === undefined) return
+    const period = createPeriod({
+      MeasuredSeconds: (periodMs / 1_000) * (started === 0 ? 1 : measured / started),
+      CPUs: cpus,
+      PeakCPUs: cpus,
+      MemoryBytes: memoryBytes,
+      PeakMemoryBytes: memoryBytes,
+    })
+    this.add(scope, id, period)
+  }
+
+  addHost(nodeId: string, { memoryBytes }: HostUsage): void {
+    this.add('nodes', nodeId, createPeriod({ PeakHostMemoryBytes: memoryBytes }))
+  }
+
+  addRequests(nodeId: string, serviceId: string, counts: RequestCounts): void {
+    const period = createPeriod({ Requests: requestsOf(counts), FailedRequests: failuresOf(counts) })
+    this.add('services', serviceId, period)
+    this.add('nodes', nodeId, period)
+  }
+
+  [Symbol.dispose](): void {
+    this.watch.close()
+  }
+
+  private addRestarts(change: StoreEvent): void {
+    if (change.table !== 'serviceRestarts' || change.action === 'remove') return
+    const { id, meta, total, recent } = change.object
+    const count = total - (change.old?.total ?? 0)
+    // A manager that starts applies its old log again.
+    if (count <= 0 || meta.updatedAtMs < this.startMs) return
+    this.add('services', id, createPeriod({ Restarts: count }))
+    for (const { nodeId } of recent.slice(-count)) this.add('nodes', nodeId, createPeriod({ Restarts: 1 }))
+  }
+
+  private add(scope: WeekScope, id: string, period: Period): void {
+    const subject = this.findSubject(scope, id)
+    if (subject) this.deps.week.add(subject, period)
+  }
+
+  private findSubject(scope: WeekScope, id: string): Subject | undefined {
+    const view = this.deps.store.view()
+    if (scope === 'nodes') {
+      const node = view.get('node', id)
+      return node && { scope, id, name: nodeName(node), stack: '' }
+    }
+    const service = view.get('service', id)
+    return service && { scope, id, name: service.spec.name, stack: ownerOf(view, service) ?? '' }
+  }
+}
