@@ -12,6 +12,7 @@
 #   npm run bench -- users                              requests with a user's key against --tlsverify
 #   npm run bench -- dead-host                          from a pulled cable until the lost replica runs again
 #   npm run bench -- failover                           writes to db:5432 after the primary's host dies, beside a client that asks all members
+#   npm run bench -- new-primary --peer 0.4.0           skep's share of a failover: from a new primary's check until clients reach it
 #   npm run bench -- swarm-pull                         an image from a registry to five nodes
 #   npm run bench -- rollout --peer docker              from a build to running on three nodes, beside Docker with a registry
 #   npm run bench -- stack --peer docker                20 services on three hosts: the first deployment, and an update of all

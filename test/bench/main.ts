@@ -46,6 +46,7 @@ import { benchMemory } from './memory.js'
 import { benchMigrate } from './migrate.js'
 import { benchMove } from './move.js'
 import { benchNetwork } from './network.js'
+import { benchNewPrimary } from './new-primary.js'
 import { benchPeers } from './peers/peers.js'
 import { PodmanEngine } from './podman-engine.js'
 import { benchPrograms } from './programs.js'
@@ -115,6 +116,8 @@ const otherBenches: Readonly<Record<string, Bench>> = {
   users: (context) => benchUsers(context, resolve(values.daemon)),
   'dead-host': (context) => benchDeadHost(context, resolve(values.daemon)),
   failover: (context) => benchFailover(context, resolve(values.daemon)),
+  'new-primary': (context) =>
+    benchNewPrimary(context, resolve(values.daemon), isEarlierRelease(peer) ? peer : undefined),
   'swarm-pull': (context) => benchSwarmPull(context, resolve(values.daemon)),
   'http-cpu': (context) =>
     benchHttpCpu(context, { daemon: resolve(values.daemon), versions: !without.includes('versions') }),
@@ -199,7 +202,7 @@ async function main(): Promise<number> {
   const machine = machineFacts()
 
   // These run the earlier daemon themselves, because no earlier release has them.
-  const selfCompared = ['at-rest', 'standby']
+  const selfCompared = ['at-rest', 'standby', 'new-primary']
   const ofRelease = positionals.filter((name) => !selfCompared.includes(name))
   const needsRelease = release !== undefined && wanted.some((name) => !selfCompared.includes(name))
   const earlier = !needsRelease ? [] : await measureRelease(release, argsForRelease(ofRelease), context.say)
