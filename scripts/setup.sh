@@ -122,6 +122,8 @@ if [ $with_long = 1 ]; then
   need unbound /usr/sbin/unbound
   need mariadb-server-core /usr/sbin/mariadbd
   need mariadb-client-core mariadb
+  need mariadb-server wsrep_sst_rsync
+  need galera-4 /usr/lib/galera/libgalera_smm.so
   need nats-server /usr/sbin/nats-server
   need caddy /usr/bin/caddy
   need libfaketime '/usr/lib/*/faketime/libfaketimeMT.so.1'

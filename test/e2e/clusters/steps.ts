@@ -6,24 +6,26 @@ import { currentRelease } from '#model/release.js'
 import { allWell, leaderOf } from '../../lab/faults.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { programsFolder } from '../../lab/lab-paths.js'
-import type { Lab } from '../../lab/lab.js'
 import { skepScript, SshHosts } from '../../lab/ssh-hosts.js'
 import { joinSwarm, nodes, tasks, updateState } from '../../lab/swarm.js'
-import { listContainers } from '../../support/clusters/containers.js'
 import { assertSuccess, deployStack, runSkep, settling } from '../../support/clusters/stacks.js'
 import { backupToolOrSkip } from '../../support/data/backup-tools.js'
 import { eventually } from '../../support/eventually.js'
 import { cutPowerAndCaches } from '../../support/hosts/power-cut.js'
-import { rebootingDaemon, type RebootingHosts } from '../../support/hosts/rebooting-hosts.js'
+import { rebootingDaemon } from '../../support/hosts/rebooting-hosts.js'
+import {
+  drain,
+  forEachCluster,
+  listPrimaries,
+  returnFormerPrimaries,
+  setAvailability,
+  waitForWrites,
+  writesToObserve,
+  type ClusterSwarm,
+  type Primary,
+} from './cluster-swarm.js'
+import { fallBehind } from './falling-behind.js'
 import type { WatchedCluster } from './watched-cluster.js'
-
-export interface ClusterSwarm {
-  lab: Lab
-  /** The three hosts of the swarm. The lab has a fourth, without a daemon. */
-  hosts: LabHost[]
-  power: RebootingHosts
-  clusters: WatchedCluster[]
-}
 
 /** Something that happens to all clusters at once. They are judged afterwards. */
 export interface Step {
@@ -32,20 +34,9 @@ export interface Step {
   stopsDaemons?: true
   /** It needs disks that lose what is not synced. */
   cutsPower?: true
+  skipIfImpossible?(context: Mocha.Context): unknown
   run(swarm: ClusterSwarm, context: Mocha.Context): Promise<void>
 }
-
-/** Ten seconds of writes, in which skep would make its next wrong move. */
-const writesToObserve = 40
-
-/** Lets all of them end before it throws, so that no command runs on into the next step. */
-async function forEachCluster(swarm: ClusterSwarm, work: (cluster: WatchedCluster) => Promise<unknown>): Promise<void> {
-  for (const result of await Promise.allSettled(swarm.clusters.map(work)))
-    if (result.status === 'rejected') throw result.reason
-}
-
-const waitForWrites = (swarm: ClusterSwarm): Promise<void> =>
-  forEachCluster(swarm, ({ writer }) => writer.waitForWrites(writesToObserve))
 
 const newVersion = (): object => ({ environment: { VERSION: randomUUID() } })
 
@@ -68,9 +59,18 @@ async function rollBack({ lab }: ClusterSwarm, { program, records, writer }: Wat
   for (const { ended } of records) assert.equal(ended.length, 1, `the update has stopped ${ended.join()}`)
 }
 
-async function drain({ lab }: ClusterSwarm, host: LabHost): Promise<void> {
-  assertSuccess(await runSkep(lab.host(1), ['node', 'update', '--availability=drain', host.name]))
-  await eventually(`${host.name} is empty`, () => listContainers(lab).every((one) => one.host !== host), settling)
+/** The first member is the primary of a new cluster. If it returned as an empty primary, the others would copy that. */
+async function emptyFirstMember({ lab }: ClusterSwarm, { program, records }: WatchedCluster): Promise<void> {
+  if (program.firstVolume === undefined) return
+  assertSuccess(await runSkep(lab.host(1), ['volume', 'restore', '--quiet', '--empty', program.firstVolume]))
+  await eventually('the first member stops', () => records.some(({ ended }) => ended.length > 0), settling)
+}
+
+/** The host of a primary, or else the leader's, with all primaries that it has. */
+async function chooseHost(swarm: ClusterSwarm, index: number): Promise<{ host: LabHost; primaries: Primary[] }> {
+  const all = await listPrimaries(swarm)
+  const host = all.at(index)?.host ?? (await leaderOf(swarm.lab, swarm.lab.host(1)))
+  return { host, primaries: all.filter((primary) => primary.host === host) }
 }
 
 async function rebootAll({ lab, power }: ClusterSwarm): Promise<void> {
@@ -112,18 +112,14 @@ async function upgrade(swarm: ClusterSwarm, context: Mocha.Context): Promise<voi
   for (const { ended } of clusters.flatMap(({ records }) => records)) assert.deepEqual(ended, [])
 }
 
-/** Kills the host of a primary, or else the leader's. Returns once the managers have noticed. */
-async function killHost(swarm: ClusterSwarm): Promise<{ dead: LabHost; survivor: LabHost }> {
-  const { lab, hosts, power, clusters } = swarm
-  const primaries = await Promise.all(clusters.map((cluster) => cluster.findPrimary()))
-  const primary = listContainers(lab).find(({ hostname }) => primaries.includes(hostname))
-  const dead = primary?.host ?? (await leaderOf(lab, lab.host(1)))
+/** Returns another host, once the managers have noticed. */
+async function killHost({ hosts, power }: ClusterSwarm, dead: LabHost): Promise<LabHost> {
   const survivor = hosts.find((host) => host !== dead) ?? dead
   dead.cutOff()
   await power.turnOff(dead)
   const isDown = async (): Promise<boolean> => (await nodes(survivor)).some(({ status }) => status === 'Down')
   await eventually(`${dead.name} is down`, isDown, settling)
-  return { dead, survivor }
+  return survivor
 }
 
 async function boot({ lab, power }: ClusterSwarm, hosts: readonly LabHost[]): Promise<void> {
@@ -138,7 +134,8 @@ async function killHostDuringUpdate(swarm: ClusterSwarm): Promise<void> {
     assertSuccess(await deployStack(lab, program, ['--detach'], newVersion())),
   )
   await forEachCluster(swarm, waitForFirstStop)
-  const { dead, survivor } = await killHost(swarm)
+  const { host: dead } = await chooseHost(swarm, -1)
+  const survivor = await killHost(swarm, dead)
   const services = clusters.flatMap(({ program }) => program.services.map((name) => `${program.stack}_${name}`))
 
   // The host may have died while another member was away, and skep may have chosen a stop before it knew.
@@ -172,7 +169,9 @@ async function cutAllPower(swarm: ClusterSwarm): Promise<void> {
   await boot(swarm, hosts)
 }
 
+/** With two primaries on different hosts, a drain and a dead host each come once for the first and once for the last. */
 export const allSteps: Step[] = [
+  { name: 'an empty first member', run: (swarm) => forEachCluster(swarm, (one) => emptyFirstMember(swarm, one)) },
   { name: 'an update', run: (swarm) => forEachCluster(swarm, (cluster) => update(swarm, cluster)) },
   {
     name: 'a version that crashes',
@@ -195,22 +194,28 @@ export const allSteps: Step[] = [
       }),
   },
   {
-    name: 'a drain',
+    name: "a drain of a primary's host",
     async run(swarm) {
-      await drain(swarm, swarm.lab.host(2))
-      await waitForWrites(swarm)
-      await swarm.lab.host(1).skep('node', 'update', '--availability=active', 'h2')
+      const { host, primaries } = await chooseHost(swarm, 0)
+      await drain(swarm, host)
+      await returnFormerPrimaries(swarm, primaries, () => setAvailability(swarm, host, 'active'))
     },
   },
+  { name: 'heavy writes while a member falls behind', run: fallBehind },
   { name: 'a reboot of all hosts', stopsDaemons: true, run: rebootAll },
-  { name: 'an upgrade of skep', stopsDaemons: true, run: upgrade },
+  {
+    name: 'an upgrade of skep',
+    stopsDaemons: true,
+    skipIfImpossible: (context) => backupToolOrSkip(context, 'sshd'),
+    run: upgrade,
+  },
   {
     name: 'a dead host',
     stopsDaemons: true,
     async run(swarm) {
-      const { dead } = await killHost(swarm)
-      await waitForWrites(swarm)
-      await boot(swarm, [dead])
+      const { host, primaries } = await chooseHost(swarm, 0)
+      await killHost(swarm, host)
+      await returnFormerPrimaries(swarm, primaries, () => boot(swarm, [host]))
     },
   },
   { name: 'a dead host during an update', stopsDaemons: true, run: killHostDuringUpdate },
@@ -223,7 +228,7 @@ export const allSteps: Step[] = [
       await lab.host(4).startDaemon()
       await joinSwarm(lab.host(4), lab.host(1))
       await allWell(lab.host(1), settling.timeoutMs)
-      await drain(swarm, lab.host(2))
+      await drain(swarm, (await chooseHost(swarm, -1)).host)
     },
   },
 ]

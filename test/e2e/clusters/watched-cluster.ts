@@ -15,6 +15,8 @@ export class WatchedCluster implements AsyncDisposable {
   private readonly reading: Application
   /** The acknowledged writes that a power cut was allowed to take. */
   private readonly excused = new Set<number>()
+  /** The lost writes that `countLostWrites` has reported. */
+  private readonly counted = new Set<number>()
 
   constructor(
     lab: Lab,
@@ -34,17 +36,28 @@ export class WatchedCluster implements AsyncDisposable {
     for (const number of this.writer.acknowledged.keys()) this.excused.add(number)
   }
 
+  /** Waits until the cluster is whole, and returns the members that have answered at the service's name meanwhile. */
+  async watchPrimariesUntilWhole(): Promise<Set<string | undefined>> {
+    const reached = new Set<string | undefined>()
+    await this.ask('is whole', async () => {
+      reached.add(await this.program.findPrimary?.(this.reading))
+      await this.assertWhole()
+    })
+    return reached
+  }
+
+  /** The number of acknowledged writes that have gone missing since the last call, also of excused ones. */
+  async countLostWrites(): Promise<number> {
+    const before = this.counted.size
+    for (const number of await this.listLostWrites()) this.counted.add(number)
+    return this.counted.size - before
+  }
+
   /** Waits until the cluster is whole, and throws if it has lost a write or its quorum, or if members share a host. */
   async judge(): Promise<void> {
-    await this.ask('is whole', async () => {
-      for (const { isComplete, quorum } of this.records)
-        assert.ok(isComplete, `one of ${quorum.members.join()} is away`)
-      await this.program.assertWhole(this.reading)
-    })
+    await this.ask('is whole', () => this.assertWhole())
     await this.writer.waitForWrites(3)
-    const acknowledged = [...this.writer.acknowledged.keys()]
-    const stored = new Set(await this.ask('can be read', () => this.program.read(this.reading)))
-    const lost = acknowledged.filter((number) => !stored.has(number) && !this.excused.has(number))
+    const lost = (await this.ask('can be read', () => this.listLostWrites())).filter((one) => !this.excused.has(one))
     assert.deepEqual(lost, [], 'acknowledged writes are lost')
     for (const { breaches, present } of this.records) {
       assert.deepEqual(breaches, [], 'a quorum has ended')
@@ -55,6 +68,17 @@ export class WatchedCluster implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.writer[Symbol.asyncDispose]()
     for (const application of [this.writing, this.reading]) application[Symbol.dispose]()
+  }
+
+  private async assertWhole(): Promise<void> {
+    for (const { isComplete, quorum } of this.records) assert.ok(isComplete, `one of ${quorum.members.join()} is away`)
+    await this.program.assertWhole(this.reading)
+  }
+
+  private async listLostWrites(): Promise<number[]> {
+    const acknowledged = [...this.writer.acknowledged.keys()]
+    const stored = new Set(await this.program.read(this.reading))
+    return acknowledged.filter((number) => !stored.has(number))
   }
 
   private async ask<T>(what: string, question: () => Promise<T>): Promise<T> {

@@ -30,6 +30,14 @@ export class Application implements Disposable {
     private readonly options: { timeoutMs: number; hosts?: readonly LabHost[] },
   ) {}
 
+  /** Returns a client in the same task, with connections of its own. */
+  clone(): Application {
+    this.findNamespace()
+    const clone = new Application(this.lab, this.options)
+    clone.task = this.task
+    return clone
+  }
+
   /** Runs one exchange with `HOST:PORT` within the timeout. After a failure, the next one gets a new connection. */
   async talk<T>(target: string, exchange: (connection: Connection, isNew: boolean) => Promise<T>): Promise<T> {
     const netns = this.findNamespace()

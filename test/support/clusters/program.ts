@@ -31,6 +31,8 @@ export interface Program {
   secrets?: Record<string, string>
   services: readonly string[]
   quorums: readonly Quorum[]
+  /** The words of the `skep` commands that follow its first deployment. Each is repeated until it succeeds. */
+  firstCommands?: readonly string[][]
   /** What its administrator does once. It is repeated until it succeeds. */
   initialize?(application: Application): Promise<unknown>
   write(application: Application, number: number, failures: number): Promise<unknown>
@@ -42,6 +44,8 @@ export interface Program {
   findPrimary?(application: Application): Promise<string>
   /** It applies to the members of the first quorum. */
   catchUpLimit?: CatchUpLimit
+  /** The volume of its first member, if that member rejoins by itself after it was emptied. */
+  firstVolume?: string
   /** It acknowledges writes that are on no disk yet. */
   losesWritesInPowerCut?: true
 }

@@ -73,7 +73,15 @@ export async function startClusters(lab: Lab, programs: readonly Program[]): Pro
     manager,
     programs.map(({ stack }) => `${stack}_default`),
   )
-  for (const program of programs) await waitUntilFormed(lab, program)
+  const form = async (program: Program): Promise<void> => {
+    for (const words of program.firstCommands ?? [])
+      await eventually(`"skep ${words.join(' ')}" succeeds`, () => manager.skep(...words), {
+        ...settling,
+        everyMs: 1_000,
+      })
+    await waitUntilFormed(lab, program)
+  }
+  await Promise.all(programs.map(form))
   // A rollback cannot return to a revision that was superseded before its verdict.
   for (const { stack } of programs) {
     const hasVerdict = async (): Promise<boolean> =>

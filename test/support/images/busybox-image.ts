@@ -12,14 +12,24 @@ export interface ImageRecipe {
   command: string[]
   stopSignal?: string
   env?: string[]
-  /** More files by absolute path, in a second layer. */
-  files?: Record<string, { content: string | Buffer; mode?: number }>
+  /** More files by absolute path, in a second layer. A path that ends with a slash is a directory. */
+  files?: Record<string, { content: string | Buffer; mode?: number; uid?: number }>
   labels?: Record<string, string>
   user?: string
   workingDir?: string
   volumes?: string[]
   exposedPorts?: string[]
   healthcheck?: HealthConfig
+}
+
+/** The files of an image with a user besides root, who owns an empty directory. */
+export function ownedBy(user: string, directory: string): NonNullable<ImageRecipe['files']> {
+  const uid = 999
+  return {
+    '/etc/passwd': { content: `root:x:0:0::/root:/bin/sh\n${user}:x:${uid}:${uid}::${directory}:/bin/sh\n` },
+    '/etc/group': { content: `root:x:0:\n${user}:x:${uid}:\n` },
+    [`${directory}/`]: { content: '', mode: 0o755, uid },
+  }
 }
 
 /**
@@ -168,8 +178,9 @@ async function buildBusyboxLayer(): Promise<Buffer> {
 
 function filesLayer(files: NonNullable<ImageRecipe['files']>): Buffer {
   const layer: TarFile[] = []
-  for (const [path, { content, mode }] of Object.entries(files)) {
-    layer.push({ name: entryName(path.replace(/^\//, '')), mode: mode ?? 0o644, mtimeSeconds, content })
+  for (const [path, { content, mode = 0o644, uid = 0 }] of Object.entries(files)) {
+    const type = path.endsWith('/') ? 'directory' : 'file'
+    layer.push({ name: entryName(path.replace(/^\//, '')), type, mode, uid, gid: uid, mtimeSeconds, content })
   }
   return tarOf(...layer)
 }

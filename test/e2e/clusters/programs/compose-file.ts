@@ -2,6 +2,9 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Program } from '../../../support/clusters/program.js'
 
+/** The only change to the guide's checks: a busy machine must not make them fail. */
+export const patientCheck = { timeout: '10s' }
+
 export const composeFile =
   (content: object): Program['writeFiles'] =>
   (directory) =>

@@ -1,11 +1,16 @@
 import { strict as assert } from 'node:assert'
 import type { Application } from '../../../support/clusters/application.js'
+import { readGuideCheck } from '../../../support/clusters/guide-checks.js'
 import { threeMembers, type Program } from '../../../support/clusters/program.js'
 import { filesWithLibraries } from '../../../support/engine/host-files.js'
 import type { ImageRecipe } from '../../../support/images/busybox-image.js'
-import { composeFile, replicasWithVolumes } from './compose-file.js'
+import { composeFile, patientCheck, replicasWithVolumes } from './compose-file.js'
 
 const program = '/usr/bin/etcd'
+/** etcd keeps this many entries of its log before a snapshot. Version 3.4 has no setting for it. */
+const catchUpEntries = 5_000
+/** The entries between two snapshots. The default of 100,000 would take minutes to write. */
+const snapshotCount = 500
 const makeImage = (): ImageRecipe => ({ name: 'etcd', command: [program], files: filesWithLibraries([program]) })
 
 /** The JSON gateway of etcd's API, whose keys are in base64: https://etcd.io/docs/v3.4/dev-guide/api_grpc_gateway/ */
@@ -28,6 +33,26 @@ async function readFrom(application: Application, member: string): Promise<numbe
   return kvs.map(({ key }) => Number(atob(key)))
 }
 
+/** A client with one connection would wait for a sync of the disks after each entry. */
+const ballastConnections = 20
+
+/** Writes enough entries that a snapshot drops those that the member has missed, and then compacts the keys' history. */
+async function writeBallast(application: Application, member: string): Promise<void> {
+  const body = JSON.stringify({ key: btoa('-ballast') })
+  const request = `POST /v3/kv/put HTTP/1.1\r\nHost: etcd\r\nContent-Length: ${body.length}\r\n`
+  const each = (catchUpEntries + 2 * snapshotCount) / ballastConnections
+  const write = async (): Promise<void> => {
+    using own = application.clone()
+    const responses = await own.talk(`${member}:2379`, (connection) => {
+      connection.send(`${`${request}\r\n${body}`.repeat(each - 1)}${request}Connection: close\r\n\r\n${body}`)
+      return connection.readToEnd()
+    })
+    assert.equal(responses.match(/HTTP\/1.1 200/g)?.length, each, responses.slice(-500))
+  }
+  await Promise.all(Array.from({ length: ballastConnections }, write))
+  await call(application, member, 'compaction', { revision: catchUpEntries })
+}
+
 /** The writer uses the first of `endpoints`, and the next one after each failure. */
 function client(members: string[], endpoints: string[]): Omit<Program, 'name' | 'stack' | 'services' | 'writeFiles'> {
   const endpointAfter = (failures: number): string => endpoints[failures % endpoints.length] ?? ''
@@ -41,13 +66,18 @@ function client(members: string[], endpoints: string[]): Omit<Program, 'name' | 
     async assertWhole(application) {
       for (const member of members) await readFrom(application, member)
     },
+    catchUpLimit: {
+      name: `its ${catchUpEntries} entries for catching up, with snapshot-count lowered to ${snapshotCount}`,
+      exceed: (application, away) => writeBallast(application, members.find((member) => member !== away) ?? ''),
+      evidence: [/start to send database snapshot/, /finished applying incoming snapshot/],
+    },
   }
 }
 
 const service = (name: string, members: string[]): object => ({
   image: 'etcd',
   hostname: name,
-  'x-traffic-check': { http: '2379/health', interval: '1s', timeout: '10s' },
+  'x-traffic-check': { ...readGuideCheck('etcd'), ...patientCheck },
   environment: {
     ETCD_NAME: name,
     ETCD_DATA_DIR: '/data/etcd',
@@ -59,6 +89,7 @@ const service = (name: string, members: string[]): object => ({
     // A busy machine must cause no election.
     ETCD_HEARTBEAT_INTERVAL: '500',
     ETCD_ELECTION_TIMEOUT: '5000',
+    ETCD_SNAPSHOT_COUNT: String(snapshotCount),
   },
 })
 

@@ -1,9 +1,10 @@
 // The protocol and JetStream's API: https://docs.nats.io/reference/reference-protocols
 import { strict as assert } from 'node:assert'
 import type { Application } from '../../../support/clusters/application.js'
+import { readGuideCheck } from '../../../support/clusters/guide-checks.js'
 import { threeMembers, type Program } from '../../../support/clusters/program.js'
 import { filesWithLibraries } from '../../../support/engine/host-files.js'
-import { replicasWithVolumes } from './compose-file.js'
+import { patientCheck, replicasWithVolumes } from './compose-file.js'
 
 const program = '/usr/sbin/nats-server'
 const members = threeMembers('nats-')
@@ -52,7 +53,7 @@ export const nats: Program = {
   services: ['nats'],
   writeFiles: replicasWithVolumes('nats', {
     image: 'nats',
-    'x-traffic-check': { http: '8222/healthz', interval: '1s', timeout: '10s' },
+    'x-traffic-check': { ...readGuideCheck('NATS JetStream'), ...patientCheck },
   }),
   quorums: [{ members, port: 4222 }],
   initialize: (application) => request(application, 'nats', '$JS.API.STREAM.CREATE.writes', stream),
@@ -66,6 +67,16 @@ export const nats: Program = {
       const { cluster } = await request(application, member, '$JS.API.STREAM.INFO.writes', {})
       assert.equal(cluster?.replicas?.filter(({ current, offline }) => current && !offline).length, 2)
     }
+  },
+  catchUpLimit: {
+    name: "the 8 MB at which it compacts a stream's log",
+    async exceed(application, away) {
+      const member = members.find((one) => one !== away) ?? ''
+      const ballast = { filler: 'x'.repeat(500_000) }
+      for (let count = 0; count < 40; count++) await request(application, member, 'writes.ballast', ballast)
+    },
+    // A member asks for the stream's messages only after it has got a snapshot in place of the log.
+    evidence: [/Catchup for stream '\$G > writes' complete/],
   },
   // It syncs its files every two minutes.
   losesWritesInPowerCut: true,
