@@ -2,6 +2,7 @@ import { rmSync } from 'node:fs'
 import { rm, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Clock, Timer } from '#base/clock.js'
+import { ExpiryClock } from '#base/clock-watch.js'
 import { errnoOf, notFound } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { Sequencer } from '#base/sequencer.js'
@@ -45,8 +46,10 @@ export class KeptLogs implements LogPolicy, Disposable {
   private readonly sweeps = new Sequencer()
   private nextSweep: { timer: Timer; delayMs: number } | undefined
   private isClosed = false
+  private readonly expiries: ExpiryClock
 
   constructor(private readonly deps: KeptLogsDeps) {
+    this.expiries = new ExpiryClock(deps.clock)
     this.scheduleSweep(sweepDelayMs)
   }
 
@@ -105,7 +108,7 @@ export class KeptLogs implements LogPolicy, Disposable {
   /** Deletes what is beyond the bounds. */
   sweep(): Promise<void> {
     return this.sweeps.run(async () => {
-      const { directory, bounds, clock } = this.deps
+      const { directory, bounds } = this.deps
       if (this.byTask.size === 0) return
       const { blocks, bsize } = await statfs(directory)
       // Some file systems report no size.
@@ -113,7 +116,7 @@ export class KeptLogs implements LogPolicy, Disposable {
       const taskBytes = Math.min(bounds.taskBytes, nodeBytes)
       // Deleting comes first, because trimming needs room.
       const trimmed = this.list().map((kept) => ({ ...kept, bytes: Math.min(kept.bytes, taskBytes) }))
-      for (const { id } of selectExcess(trimmed, { ...bounds, nodeBytes }, clock.nowMs())) await this.delete(id)
+      for (const { id } of selectExcess(trimmed, { ...bounds, nodeBytes }, this.expiries)) await this.delete(id)
       for (const kept of this.list()) if (kept.bytes > taskBytes) await this.trim(kept, taskBytes)
     })
   }

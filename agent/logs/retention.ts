@@ -1,3 +1,4 @@
+import type { ExpiryClock } from '#base/clock-watch.js'
 import { groupBy } from '#base/group.js'
 
 /** The limits on the logs that a node keeps of removed tasks. */
@@ -39,8 +40,12 @@ export function measureQuietMs(logs: Iterable<RetainedLog>, serviceId: string, e
 }
 
 /** The logs to delete. If the node has too much, the service that has the most gives way, and so no smaller one. */
-export function selectExcess<Log extends RetainedLog>(logs: readonly Log[], bounds: LogBounds, nowMs: number): Log[] {
-  const isExpired = (log: Log): boolean => nowMs - log.endedMs > bounds.ageMs
+export function selectExcess<Log extends RetainedLog>(
+  logs: readonly Log[],
+  bounds: LogBounds,
+  expiries: Pick<ExpiryClock, 'hasPassed'>,
+): Log[] {
+  const isExpired = (log: Log): boolean => expiries.hasPassed(log.endedMs + bounds.ageMs + 1)
   const excess = logs.filter(isExpired)
   const oldestFirst = logs.filter((log) => !isExpired(log)).sort((a, b) => a.endedMs - b.endedMs)
   const services = [...groupBy(oldestFirst, ({ serviceId }) => serviceId).values()]

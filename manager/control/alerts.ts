@@ -5,7 +5,7 @@ import { swarmSubject } from '#model/monitoring/problem.js'
 import { checkChannelUrl, kindOfChannel, originOf } from '../monitoring/alerts/channel-url.js'
 import { isPending } from '../monitoring/alerts/lifecycle.js'
 import { notify, recordOutcome, type OutgoingAlert } from '../monitoring/alerts/notification.js'
-import { setSilence } from '../monitoring/alerts/silences.js'
+import { isInForce, setSilence } from '../monitoring/alerts/silences.js'
 import { listDueReports, releaseReport } from '../monitoring/alerts/report-queue.js'
 import { validateFileAnnotations } from '../specs/annotations-validate.js'
 import { useRelease } from '../store/releases.js'
@@ -34,7 +34,7 @@ export class AlertControl {
         ...(channel.periodMs !== undefined && { periodMs: channel.periodMs }),
         ...(channel.deployments && { deployments: channel.deployments }),
       })),
-      silences: view.list('alertSilence').filter(({ untilMs }) => untilMs > this.deps.clock.nowMs()),
+      silences: view.list('alertSilence').filter((silence) => isInForce(silence, this.deps.clock.nowMs())),
     }
   }
 

@@ -38,13 +38,13 @@ export function findStopCommand(tx: ReadTx, volume: string): string | undefined 
 }
 
 /** Records a backup that a user has made, once for each service that uses the volume on that node. */
-export function recordBackup(tx: WriteTx, { nodeId, volume, last }: ManualBackup): void {
+export function recordBackup(tx: WriteTx, { nodeId, volume, last }: ManualBackup, nowMs: number): void {
   const place = { volume, nodeId, nodeName: nodeName(resolve(tx, 'node', nodeId)) }
   const locations = tx.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity)
   const ids = locations.filter((location) => location.nodeId === nodeId).map(({ id }) => id)
   for (const id of locations.length > 0 ? ids : [volumeLocationId(volume)]) {
     const old = tx.get('volumeBackup', id)
-    const backups = withBackup(old, last)
+    const backups = withBackup(old, last, nowMs)
     if (old) {
       const { others: _, ...rest } = old
       tx.update('volumeBackup', { ...rest, ...((backups.last ?? last) === last && place), ...backups })

@@ -167,7 +167,7 @@ export function createControl(deps: ControlDeps): Control {
         if (holdsSchedules(tx)) for (const { id } of tx.list('stackGrants')) restartLifetime(tx, id, clock.nowMs())
         setScheduleHold(tx, false, clock.nowMs())
       }),
-    recordBackup: (backup) => deps.store.update((tx) => recordBackup(tx, backup)),
+    recordBackup: (backup) => deps.store.update((tx) => recordBackup(tx, backup, deps.clock.nowMs())),
     recordRestoredVolumes: (restored) => deps.store.update((tx) => recordRestoredVolumes(tx, deps, restored)),
     planDrain: async (ref) => planDrain(deps.store.view(), nodes.get(ref).id),
 

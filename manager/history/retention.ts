@@ -1,3 +1,4 @@
+import { ExpiryClock } from '#base/clock-watch.js'
 import { groupBy } from '#base/group.js'
 import type { ClusterEvent } from '#model/control.js'
 import { categoryOf, historyAgeMaxMs, type EventCategory } from '#model/monitoring/history.js'
@@ -32,14 +33,14 @@ interface Entry {
 
 const sumBytes = (entries: readonly Entry[]): number => entries.reduce((sum, { bytes }) => sum + bytes, 0)
 
-/** The ids of the events before `oldestMs`, and of the others that have no room. */
-function* findRemovals(tx: ReadTx, oldestMs: number): Steps<{ expired: string[]; excess: string[] }> {
+/** The ids of the events that have expired, and of the others that have no room. */
+function* findRemovals(tx: ReadTx, expiries: ExpiryClock): Steps<{ expired: string[]; excess: string[] }> {
   const expired: string[] = []
   const entries: Entry[] = []
   for (const part of tx.listInParts('event')) {
     for (const { id, event } of part) {
       const category = categoryOf(event)
-      if (event.timeMs < oldestMs) expired.push(id)
+      if (expiries.hasPassed(event.timeMs + historyAgeMaxMs)) expired.push(id)
       else entries.push({ id, bytes: bytesOf(event), category, subject: `${category} ${event.table} ${event.name}` })
     }
     yield
@@ -79,8 +80,11 @@ class EventReaper implements LoopHandler {
   readonly name = 'event reaper'
   readonly ignoresTasks = true
   private bytes = 0
+  private readonly expiries: ExpiryClock
 
-  constructor(private readonly deps: LoopDeps) {}
+  constructor(private readonly deps: LoopDeps) {
+    this.expiries = new ExpiryClock(deps.clock)
+  }
 
   reset(): void {
     this.bytes = 0
@@ -100,10 +104,11 @@ class EventReaper implements LoopHandler {
   async run(): Promise<void> {
     const { store, clock, log } = this.deps
     const view = store.view()
-    const oldestMs = clock.nowMs() - historyAgeMaxMs
     const [first] = view.byIdPrefix('event', '', 1)
-    if (!first || (this.bytes <= historyBytesMax && first.event.timeMs >= oldestMs - expiryDelayMs)) return
-    const { expired, excess } = await runSteps(findRemovals(view, oldestMs), clock, () => store.nextTurn())
+    const endMs = (first?.event.timeMs ?? Infinity) + historyAgeMaxMs
+    const isOld = this.expiries.hasPassed(endMs) && clock.nowMs() > endMs + expiryDelayMs
+    if (!first || (this.bytes <= historyBytesMax && !isOld)) return
+    const { expired, excess } = await runSteps(findRemovals(view, this.expiries), clock, () => store.nextTurn())
     await batch(store, [...expired, ...excess], (tx, id) => tx.get('event', id) && tx.remove('event', id))
     if (excess.length > 0) log.info('removed events early, because the history is full', { count: excess.length })
   }

@@ -1,5 +1,6 @@
 import { unlessAborted } from '#base/abort.js'
 import { TimeLimit, withTimeout, type Clock } from '#base/clock.js'
+import { watchWallClock } from '#base/clock-watch.js'
 import type { Logger } from '#base/log.js'
 import { nextTurn } from '#base/time-slice.js'
 import type { LoopFigures, Stuck } from '../store/store-loop.js'
@@ -17,6 +18,7 @@ export interface LeaderLoop extends AsyncDisposable {
   readonly name: string
   /** Starts. Returns at once, or resolves when it can serve. */
   start(): void | Promise<void>
+  clockWasSet?(): void
   figures?(): LoopFigures
   whyStuck?(): Stuck | undefined
 }
@@ -36,6 +38,7 @@ interface Term {
   /** The loop whose start was begun last. */
   starting?: { loop: LeaderLoop; done: Promise<void> }
   started?: Promise<void>
+  clockWatch?: Disposable
 }
 
 /** Starts loops when this manager becomes the leader, and stops them when it no longer is. */
@@ -67,6 +70,7 @@ export class Leader implements AsyncDisposable {
     const { term } = this
     this.term = undefined
     term?.ended.abort()
+    term?.clockWatch?.[Symbol.dispose]()
     // All are told at once, so that one that hangs keeps no other running.
     const stops = term?.loops.toReversed().map((loop) => this.stopLoop(loop, term)) ?? []
     this.stopped = Promise.all([this.stopped, ...stops]).then(() => undefined)
@@ -92,7 +96,11 @@ export class Leader implements AsyncDisposable {
     const { signal } = term.ended
     await this.stopped
     try {
-      if (!signal.aborted) term.loops = this.makeLoops()
+      signal.throwIfAborted()
+      term.loops = this.makeLoops()
+      term.clockWatch = watchWallClock(this.deps.clock, () => {
+        for (const loop of term.loops) loop.clockWasSet?.()
+      })
       for (const loop of term.loops) {
         signal.throwIfAborted()
         const hangs = (): Error => new Error(`${loop.name}: has not started within ${startMaxMs / 1000}s`)

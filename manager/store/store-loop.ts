@@ -42,6 +42,8 @@ export interface LoopHandler {
   observe(change: StoreChange): void
   /** Does the recorded work. Never runs twice at once. After a failure, `reset` is called and it runs again. */
   run(): Promise<void>
+  /** Notes that the wall clock was set, which no timer follows. A run comes next. */
+  clockWasSet?(): void
   /** The faults that only this loop can see. */
   listFaults?(): Fault[]
 }
@@ -117,6 +119,12 @@ export class StoreLoop<Deps extends LoopDeps = LoopDeps> implements AsyncDisposa
 
   listFaults(): Fault[] {
     return this.handler.listFaults?.() ?? []
+  }
+
+  clockWasSet(): void {
+    if (!this.handler.clockWasSet) return
+    this.handler.clockWasSet()
+    this.wake()
   }
 
   /** Undefined unless a run hangs, or all runs have failed for some time. */

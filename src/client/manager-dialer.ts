@@ -67,6 +67,9 @@ const explanations: Record<string, string> = {
     'the managers have no certificate for this address: an admin can add it with "skep swarm update --api-address"',
   SELF_SIGNED_CERT_IN_CHAIN: anotherSwarm,
   CERT_SIGNATURE_FAILURE: anotherSwarm,
+  CERT_NOT_YET_VALID: "its certificate is not valid yet: this machine's clock is behind, or the manager's is ahead",
+  CERT_HAS_EXPIRED:
+    "its certificate has expired: this machine's clock is ahead, or the manager's is behind. If both are right, the CA of this key has expired: ask an admin for a new invitation",
 }
 
 function explainFailure(thrown: unknown): string {

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import { cp, mkdir, readdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Clock } from '#base/clock.js'
+import { ExpiryClock } from '#base/clock-watch.js'
 import { syncFileSystem } from '#engine/kernel/files.js'
 import { writeFileAtomic } from '#sys/atomic-file.js'
 
@@ -24,12 +25,14 @@ export class FormerStates {
   private readonly root: string
   /** The manager's certificates, from a demotion until the log is gone. */
   private readonly held: string
+  private readonly expiries: ExpiryClock
 
   /** `folder` is `<data-root>/swarm`. */
   constructor(
     private readonly folder: string,
     private readonly clock: Clock,
   ) {
+    this.expiries = new ExpiryClock(clock)
     this.root = join(folder, 'set-aside')
     this.held = join(folder, 'manager-certificates')
   }
@@ -75,7 +78,9 @@ export class FormerStates {
   /** Removes the states that have expired, and returns the others. */
   async sweep(): Promise<FormerState[]> {
     const all = await this.list()
-    const expired = all.filter(({ timeMs, isDropped }) => !isDropped && this.clock.nowMs() - timeMs > unmarkedLifeMs)
+    const expired = all.filter(
+      ({ timeMs, isDropped }) => !isDropped && this.expiries.hasPassed(timeMs + unmarkedLifeMs),
+    )
     for (const { path } of expired) await remove(path)
     return all.filter((state) => !expired.includes(state))
   }

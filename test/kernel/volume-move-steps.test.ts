@@ -309,6 +309,13 @@ describe('the steps of a move on its nodes', () => {
     assert.deepEqual(readdirSync(source.root), ['logs.old-move1'])
   })
 
+  it('keep an old copy while the clock is years ahead', async () => {
+    await run('measure', 'setAside')
+    clock.setWall(1e11)
+    await source.volumes.removeExpired()
+    assert.equal(read(source, 'data.old-move1'), 'first data')
+  })
+
   it('keep an old copy for good if the age is 0', async () => {
     await Object.assign(source, { keepMs: 0 }).start()
     await run('measure', 'setAside')

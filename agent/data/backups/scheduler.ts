@@ -96,7 +96,7 @@ export class BackupScheduler implements AsyncDisposable {
       for (const { volume, state, last: recorded } of orders) {
         const own = entries.get(volume)
         const newest = own && own.schedule.endedMs >= state.endedMs ? own.schedule : state
-        const last = newerBackup(own?.last, recorded)
+        const last = newerBackup(own?.last, recorded, clock.nowMs())
         const schedule = applySettings(newest, state, clock.nowMs())
         const entry = { isOfService: true, schedule, ...(last && { last }) }
         if (!deepEqual(own, entry)) await entries.put(volume, entry)

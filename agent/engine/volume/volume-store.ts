@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Clock } from '#base/clock.js'
+import { ExpiryClock } from '#base/clock-watch.js'
 import { conflict, internal, invalid, messageOf, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { KeyValueStore } from '#base/key-value.js'
@@ -79,6 +80,7 @@ export class VolumeStore {
   private readonly locks: LenientBucket<VolumeLock>
   private readonly renames: VolumeRenames
   private readonly changes: KeyedSequencer
+  private readonly expiries: ExpiryClock
   private listener: (event: VolumeEvent) => void = () => undefined
 
   constructor(
@@ -91,6 +93,7 @@ export class VolumeStore {
     private readonly files: VolumeFiles = volumeFilesHere,
     hostId = root,
   ) {
+    this.expiries = new ExpiryClock(clock)
     this.holders = new VolumeHolders(store)
     const records = new VolumeRecords({
       store,
@@ -464,7 +467,7 @@ export class VolumeStore {
   /** Removes the volumes that were set aside and whose time is over, unless a container names them. */
   async removeExpired(): Promise<void> {
     const isExpired = (name: string): boolean =>
-      (this.records.get(name)?.keptAside?.untilMs ?? Infinity) <= this.clock.nowMs()
+      this.expiries.hasPassed(this.records.get(name)?.keptAside?.untilMs ?? Infinity)
     for (const name of [...this.records.all.keys()].filter(isExpired))
       await this.changes.run(name, async () => {
         if (isExpired(name) && !this.locks.get(name) && this.usersOf(name).length === 0) await this.drop(name)

@@ -106,6 +106,10 @@ class BackupLoop implements LoopHandler {
     }
   }
 
+  clockWasSet(): void {
+    for (const nodeId of this.plans.keys()) this.askAtMs.set(nodeId, 0)
+  }
+
   async run(): Promise<void> {
     const { store } = this.deps
     const hasRecordsToClose = this.arePlansStale && store.view().count('volumeBackup') > 0
@@ -228,7 +232,7 @@ function nextRecord(
     volume,
     nodeId,
     nodeName,
-    ...withBackup(old, made),
+    ...withBackup(old, made, nowMs),
     schedule: { ...state, isOverdue: !holdsSchedules(tx) && nowMs >= overdueAtMs(state) },
     problem: plan.problem,
   }

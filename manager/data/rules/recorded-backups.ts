@@ -1,4 +1,5 @@
 import type { BackupRecord, LastBackup } from '#model/data/backup-record.js'
+import { compareBackups } from '#model/data/backup-schedule.js'
 import type { ReadTx } from '../../store/store.js'
 
 type RecordedBackups = Pick<BackupRecord, 'last' | 'others'>
@@ -11,8 +12,12 @@ export function listRecordedBackups({ last, others }: RecordedBackups): LastBack
 }
 
 /** Adds a backup to those of a record. `last` always has a secret, so that the swarm can restore it by itself. */
-export function withBackup(old: RecordedBackups | undefined, made?: LastBackup): RecordedBackups {
-  const all = [...listRecordedBackups(old ?? {}), ...(made ? [made] : [])].sort((a, b) => b.timeMs - a.timeMs)
+export function withBackup(
+  old: RecordedBackups | undefined,
+  made: LastBackup | undefined,
+  nowMs: number,
+): RecordedBackups {
+  const all = [...listRecordedBackups(old ?? {}), ...(made ? [made] : [])].sort((a, b) => compareBackups(a, b, nowMs))
   const newest = all
     .filter((one, at) => !all.slice(0, at).some((newer) => replaces(newer, one)))
     .map((one) => withCreation(one, all))

@@ -69,6 +69,10 @@ class AlertLoop implements LoopHandler {
     this.raisedAtMs.clear()
   }
 
+  clockWasSet(): void {
+    this.raisedAtMs.clear()
+  }
+
   observe({ table, action, object, old }: StoreChange): void {
     if (table !== 'problem') return
     if (action === 'remove') this.raisedAtMs.delete(object.id)

@@ -1,3 +1,4 @@
+import { isInFuture } from '#base/clock-watch.js'
 import type { ReadTx } from '../../store/store.js'
 
 /**
@@ -30,7 +31,8 @@ export class FlapTracker {
   constructor(private readonly holdMs: number) {}
 
   forgetEnded(nowMs: number): void {
-    for (const [key, { seenAtMs }] of this.series) if (nowMs - seenAtMs >= this.holdMs) this.series.delete(key)
+    for (const [key, { sinceMs, seenAtMs }] of this.series)
+      if (nowMs - seenAtMs >= this.holdMs || isInFuture(Math.max(sinceMs, seenAtMs), nowMs)) this.series.delete(key)
   }
 
   /** Notes that the problem is open, and returns its start: that of the first occurrence, once they add up to a minute. */

@@ -1,3 +1,4 @@
+import { isInFuture } from '#base/clock-watch.js'
 import type { Alert, AlertChannel } from '#model/monitoring/alert.js'
 
 const reminderMs = 24 * 3_600_000
@@ -23,8 +24,10 @@ export function whileOpen(
 ): AlertState | undefined {
   if (old?.status === 'firing') {
     // Alertmanager tells alerts apart by their labels, so the subject keeps its first name.
-    const { status, subject, sinceMs, delivered } = old
-    const announcedAtMs = nowMs - old.announcedAtMs >= reminderMs ? nowMs : old.announcedAtMs
+    const { status, subject, delivered } = old
+    const sinceMs = isInFuture(old.sinceMs, nowMs) ? condition.sinceMs : old.sinceMs
+    const isReminderDue = nowMs - old.announcedAtMs >= reminderMs || isInFuture(old.announcedAtMs, nowMs)
+    const announcedAtMs = isReminderDue ? nowMs : old.announcedAtMs
     return { ...condition, status, subject, sinceMs, delivered, announcedAtMs }
   }
   if (nowMs - condition.sinceMs < holdMs) return old
@@ -36,8 +39,11 @@ export function whileOpen(
 /** The alert of a problem that has ended. */
 export function afterEnd(old: AlertState, endedMs: number, nowMs: number, holdMs: number): AlertState {
   if (old.status === 'resolved') return old
-  if (nowMs - endedMs < holdMs) return { ...old, endedMs }
-  return { ...old, endedMs, status: 'resolved', announcedAtMs: nowMs }
+  // Alertmanager refuses an alert that ends before its start.
+  const sinceMs = isInFuture(old.sinceMs, nowMs) ? Math.min(endedMs, nowMs) : old.sinceMs
+  if (isInFuture(endedMs, nowMs)) return { ...old, sinceMs, endedMs: nowMs }
+  if (nowMs - endedMs < holdMs) return { ...old, sinceMs, endedMs }
+  return { ...old, sinceMs, endedMs, status: 'resolved', announcedAtMs: nowMs }
 }
 
 /** Whether the channel has yet to receive the alert as it is now. Whoever has heard of a problem also hears its end. */

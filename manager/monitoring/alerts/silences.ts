@@ -1,5 +1,6 @@
+import { isInFuture } from '#base/clock-watch.js'
 import { conflict, invalid, notFound } from '#base/errors.js'
-import { wholeSwarm } from '#model/monitoring/alert.js'
+import { wholeSwarm, type AlertSilence } from '#model/monitoring/alert.js'
 import { nodeName } from '#model/node.js'
 import type { Problem } from '#model/monitoring/problem.js'
 import { problemCodes } from '#model/monitoring/problem-codes.js'
@@ -23,7 +24,12 @@ export function isSilenced(
   // Its subject is the service, and its id ends with the route.
   if (code === 'route-failing') targets.push(id.replace(`${code}/${subject.id}`, 'route'))
   if (stack !== undefined) targets.push(`stack/${stack}`)
-  return targets.some((target) => (tx.get('alertSilence', target)?.untilMs ?? 0) > nowMs)
+  return targets.some((target) => isInForce(tx.get('alertSilence', target), nowMs))
+}
+
+/** A silence that was set while the clock was ahead would last until that time. */
+export function isInForce(silence: AlertSilence | undefined, nowMs: number): boolean {
+  return silence !== undefined && silence.untilMs > nowMs && !isInFuture(silence.meta.updatedAtMs, nowMs)
 }
 
 /** Begins or replaces the target's silence. A duration of 0 ends it. */
@@ -39,7 +45,7 @@ export function setSilence(tx: WriteTx, target: string, durationMs: number, nowM
   }
   const untilMs = nowMs + durationMs
   if (old) return tx.update('alertSilence', { ...old, untilMs })
-  for (const other of tx.list('alertSilence')) if (other.untilMs <= nowMs) tx.remove('alertSilence', other.id)
+  for (const other of tx.list('alertSilence')) if (!isInForce(other, nowMs)) tx.remove('alertSilence', other.id)
   if (tx.count('alertSilence') >= silencesMax)
     throw conflict(`a swarm may have ${silencesMax} silences: silence a stack, a code or the whole swarm instead`)
   tx.create('alertSilence', { id, untilMs })

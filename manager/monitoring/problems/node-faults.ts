@@ -1,3 +1,4 @@
+import { humanDuration } from '#base/human-duration.js'
 import { listSome } from '#base/list-some.js'
 import { asSentence } from '#base/sentence.js'
 import { defaults } from '#model/defaults.js'
@@ -148,6 +149,7 @@ function clockFaults(answered: readonly Answered[]): Fault[] {
   if (!first || !last) return []
   const differenceMs = last.aheadMs - first.aheadMs
   if (differenceMs - first.errorMs - last.errorMs <= clockDifferenceMaxMs) return []
-  const message = `The clock of ${nodeName(last.node)} is ${(differenceMs / 1000).toFixed(1)} s ahead of ${nodeName(first.node)}. Logs are out of order, and certificates may be rejected.`
+  const amount = differenceMs < 2 * 3_600_000 ? `${(differenceMs / 1000).toFixed(1)} s` : humanDuration(differenceMs)
+  const message = `The clock of ${nodeName(last.node)} is ${amount} ahead of ${nodeName(first.node)}. Logs are out of order, and certificates may be rejected.`
   return [{ code: 'clocks-differ', subject: swarmSubject, level: 'problem', message }]
 }

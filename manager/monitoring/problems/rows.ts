@@ -1,3 +1,4 @@
+import { isInFuture } from '#base/clock-watch.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { endedProblemKeptMs, isOpenProblem, type Problem } from '#model/monitoring/problem.js'
 import { problemKindOf, type ProblemCode } from '#model/monitoring/problem-codes.js'
@@ -34,12 +35,13 @@ export function planFaults(
     const stored = tx.get('problem', fault.id)
     const old = stored && isOpenProblem(stored) ? stored : undefined
     if (!stored && fault.level === 'warning' && tx.count('problem') + changes.length >= rowsForWarningsMax) continue
-    const sinceMs = old?.sinceMs ?? sinceMsOf(fault)
+    // A problem that a wrong clock has dated in the future would never become an alert.
+    const sinceMs = old && isInFuture(old.sinceMs, nowMs) ? nowMs : (old?.sinceMs ?? sinceMsOf(fault))
     if (sinceMs === undefined) continue
     const row = rowOf(fault, sinceMs)
     const cause = old && row.causeId === '' ? tx.get('problem', old.causeId) : undefined
     if (cause && isLingering(tx, cause, row, nowMs)) Object.assign(row, { causeId: cause.id, nodeId: cause.nodeId })
-    if (!old || !isSame(old, row)) changes.push({ id: row.id, row })
+    if (!old || old.sinceMs !== sinceMs || !isSame(old, row)) changes.push({ id: row.id, row })
   }
   return changes
 }
@@ -57,8 +59,12 @@ export function planEnds(tx: ReadTx, faults: readonly JudgedFault[], answers: No
   return tx.list('problem').flatMap((problem): RowChange[] => {
     const { id, sinceMs, endedMs } = problem
     if (present.has(id)) return []
-    if (endedMs !== undefined) return nowMs - endedMs >= endedProblemKeptMs ? [{ id }] : []
-    return isUnknown(tx, problem, answers) ? [] : [{ id, row: { ...problem, endedMs: Math.max(sinceMs, nowMs) } }]
+    if (endedMs !== undefined)
+      return nowMs - endedMs >= endedProblemKeptMs || isInFuture(endedMs, nowMs) ? [{ id }] : []
+    const startMs = isInFuture(sinceMs, nowMs) ? nowMs : sinceMs
+    return isUnknown(tx, problem, answers)
+      ? []
+      : [{ id, row: { ...problem, sinceMs: startMs, endedMs: Math.max(startMs, nowMs) } }]
   })
 }
 

@@ -156,7 +156,7 @@ export function renewalOf({ createdAtMs, expiresAtMs, renewalMs }: UserKey): num
 
 /** The last use of a key is stored at most once an hour. */
 export function isUseOutdated({ lastUsedAtMs = -Infinity }: UserKey, nowMs: number): boolean {
-  return nowMs - lastUsedAtMs >= 3_600_000
+  return Math.abs(nowMs - lastUsedAtMs) >= 3_600_000
 }
 
 /** Throws `invalid` for a bad name. An empty name is allowed. */

@@ -65,8 +65,18 @@ export function missedSinceMs({ settings, goodMs }: ScheduleState): number {
   return nextTimeMs(settings, goodMs)
 }
 
-export function newerBackup(a: LastBackup | undefined, b: LastBackup | undefined): LastBackup | undefined {
-  return a && (!b || a.timeMs >= b.timeMs) ? a : b
+/** Sorts the newest first. A backup that a wrong clock has dated in the future must not hide those that follow it. */
+export function compareBackups(a: LastBackup, b: LastBackup, nowMs: number): number {
+  const isAhead = ({ timeMs }: LastBackup): number => Number(timeMs > nowMs + 24 * hourMs)
+  return isAhead(a) - isAhead(b) || b.timeMs - a.timeMs
+}
+
+export function newerBackup(
+  a: LastBackup | undefined,
+  b: LastBackup | undefined,
+  nowMs: number,
+): LastBackup | undefined {
+  return a && (!b || compareBackups(a, b, nowMs) <= 0) ? a : b
 }
 
 /** Time zones make the calculation slow, and many volumes ask the same again and again. */

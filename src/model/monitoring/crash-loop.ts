@@ -1,3 +1,5 @@
+import { isInFuture } from '#base/clock-watch.js'
+
 /** Two crashes are a loop only if they are this close. Three are one at any pace. */
 const pairGapMaxMs = 2 * 60_000
 /** A loop is over when a task has run for so many of its usual gaps, within the two limits. */
@@ -13,6 +15,8 @@ const gapsMax = 4
  * A program that crashes every hour is in one from its third crash until it has run for two and a half hours.
  */
 export function isCrashLoop(timesMs: readonly number[], upForMs: number): boolean {
+  // Crashes that a wrong clock has dated in the future would be a loop until then.
+  if (isInFuture(0, upForMs)) return false
   let gapsMs: number[] = []
   for (const [at, timeMs] of timesMs.slice(1).entries()) {
     const gapMs = timeMs - (timesMs[at] ?? timeMs)

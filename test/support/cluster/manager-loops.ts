@@ -122,6 +122,13 @@ export class TestManager implements AsyncDisposable {
     }
   }
 
+  /** Sets the wall clock forward, or back if negative, and tells the loops as a leader does. */
+  async setClock(byMs: number): Promise<void> {
+    this.clock.setWall(byMs)
+    for (const loop of this.loops) loop.clockWasSet?.()
+    await this.quiet()
+  }
+
   async stop(): Promise<void> {
     for (const loop of this.loops) await loop[Symbol.asyncDispose]()
     this.loops = []

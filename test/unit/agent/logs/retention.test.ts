@@ -16,7 +16,7 @@ describe('which logs of removed tasks stay', () => {
     for (const minute of minutes) {
       const log = { serviceId: 'web', specVersion: 1, bytes: 10, minute, endedMs: startMs + minute * 60_000, ...given }
       logs.push({ ...log, ...(how === 'crash' && { quietMs: measureQuietMs(logs, log.serviceId, log.endedMs) }) })
-      const excess = selectExcess(logs, bounds, log.endedMs)
+      const excess = selectExcess(logs, bounds, { hasPassed: (atMs) => atMs <= log.endedMs })
       logs = logs.filter((one) => !excess.includes(one))
     }
   }

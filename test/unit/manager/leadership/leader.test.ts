@@ -45,6 +45,20 @@ function recorder(faults: Record<string, () => Promise<void>> = {}) {
 }
 
 describe('the leader', () => {
+  it('tells the loops of its term that the clock was set', async () => {
+    let calls = 0
+    const loop = { name: 'a', start: () => undefined, clockWasSet: () => void calls++, [Symbol.asyncDispose]: settle }
+    const { leader, clock } = leaderOf(() => [loop])
+    await leader.lead()
+    await clock.advance(60_000)
+    assert.equal(calls, 0)
+    clock.setWall(-3_600_000)
+    await clock.advance(10_000)
+    assert.equal(calls, 1)
+    await leader.resign()
+    assert.equal(clock.pendingTimers, 0)
+  })
+
   it('starts its loops in order and stops them in reverse, once per term', async () => {
     const { events, make } = recorder()
     const { leader } = leaderOf(make)
@@ -116,6 +130,7 @@ describe('the leader', () => {
     await first
     await Promise.all([leader.lead(), clock.advance(5_000)])
     assert.deepEqual(events, ['start a1', 'stop b1', 'stop a1', 'start a2', 'start b2'])
+    await leader.resign()
     assert.deepEqual(
       [errors, clock.pendingTimers],
       [['a: has not stopped properly: it hangs, and is abandoned after 5s'], 0],
