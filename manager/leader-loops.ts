@@ -55,6 +55,7 @@ import { sourceLoop } from './sources/source-loop.js'
 import { stackOutcomeLoop } from './stacks/outcome-loop.js'
 import type { LoopDeps } from './store/store-loop.js'
 import { externalSigner } from './trust/ca/external-ca.js'
+import { rootRenewalLoop } from './trust/ca/renewal-loop.js'
 import { rotationLoop } from './trust/ca/rotation-loop.js'
 import { signingLoop } from './trust/ca/signing-loop.js'
 
@@ -128,6 +129,7 @@ export function leaderLoops({
       externalSigner(() => identity.current(), deps.clock),
     ),
     rotationLoop(certificates),
+    rootRenewalLoop(certificates),
     whileLeading('dispatcher', dispatcher),
     whileLeading('log broker', logBroker),
     roleManagerLoop(orchestration, raft),

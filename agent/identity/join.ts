@@ -1,11 +1,14 @@
 import { delay, type Clock } from '#base/clock.js'
 import { kindOf, messageOf, StatusError, type ErrorKind } from '#base/errors.js'
+import { describeDay } from '#model/monitoring/expiry.js'
 import type { Availability, NodeRole } from '#model/node.js'
 import { currentRelease } from '#model/release.js'
+import { lastToEnd, readDated } from '#pki/certificate-dates.js'
 import { createCsr } from '#pki/csr.js'
 import { parseJoinToken } from '#pki/join-token.js'
 import { verifyNodeCertificate } from '#pki/node-certificate.js'
 import { rootDigest } from '#pki/root-ca.js'
+import { keepVouchedFor } from '#pki/root-renewal.js'
 import { builtInAuthorities } from '#sys/built-in-authorities.js'
 import { caService, type CaMethods, type RootCaCertificateResponse } from '#wire/services/ca-service.js'
 import { dispatcherService } from '#wire/services/dispatcher-service.js'
@@ -125,7 +128,16 @@ async function fetchRoot(
         `The join token is of another swarm than the manager at ${manager}, or from before its root CA was rotated`,
     )
   }
-  return swarm
+  const certificatePem = keepVouchedFor(swarm.certificatePem)
+  const endMs = lastToEnd(readDated(certificatePem))?.notAfterMs ?? Infinity
+  if (clock.nowMs() >= endMs) {
+    throw new StatusError(
+      'invalid',
+      `the swarm's root CA expired on ${describeDay(endMs)}, and this host's clock shows ${describeDay(clock.nowMs())}. ` +
+        'Correct the clock, or follow the advice of "skep doctor" on a manager',
+    )
+  }
+  return { ...swarm, certificatePem }
 }
 
 /**

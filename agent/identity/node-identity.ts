@@ -14,6 +14,7 @@ import {
   type NodeIdentity as CertificateIdentity,
 } from '#pki/node-certificate.js'
 import { backdateMs, parseCertificate, splitPem } from '#pki/root-ca.js'
+import { trustAnchors } from '#pki/root-renewal.js'
 import type { CaMethods } from '#wire/services/ca-service.js'
 import type { Client } from '#wire/service-table.js'
 import type { IdentitySource, TlsIdentity } from '#wire/grpc/tls-identity.js'
@@ -46,6 +47,7 @@ export class NodeIdentity implements IdentitySource {
   /** Another role was requested than for the last attempt, so do not wait. */
   private urgent = false
   private inFlight = 0
+  private anchors: { rootsPem: string; anchorsPem: string } | undefined
 
   private constructor(
     private readonly deps: NodeIdentityDeps,
@@ -103,7 +105,14 @@ export class NodeIdentity implements IdentitySource {
   }
 
   current(): TlsIdentity {
-    return { ...this.held, clusterId: this.clusterId, nodeId: this.nodeId }
+    const { rootsPem } = this.held
+    if (this.anchors?.rootsPem !== rootsPem) this.anchors = { rootsPem, anchorsPem: trustAnchors(rootsPem) }
+    return { ...this.held, rootsPem: this.anchors.anchorsPem, clusterId: this.clusterId, nodeId: this.nodeId }
+  }
+
+  /** The roots as the managers have sent them. Those of `current` are for TLS. */
+  get rootsPem(): string {
+    return this.held.rootsPem
   }
 
   onChange(listener: () => void): () => void {

@@ -3,12 +3,15 @@ import { isDeepStrictEqual } from 'node:util'
 import { invalid } from '#base/errors.js'
 import type { Cluster, ClusterSpec, RootCa } from '#model/cluster.js'
 import { readPrivateKey } from '#pki/x509.js'
+import { lastToEnd, readDated } from '#pki/certificate-dates.js'
 import { createRootCa, crossSign, parseCertificate, splitPem, type SigningCa } from '#pki/root-ca.js'
+import { isSameAuthority, latestPemOf } from '#pki/root-renewal.js'
 
 /**
  * The root CA of a cluster after a change of its spec: unchanged, or with a rotation started, replaced or cancelled. A
  * rotation to a new root starts when `forceRotate` changes. A rotation to a given signing CA starts when the spec
- * contains it, with its key or with an external CA that names it. Giving the current root cancels a rotation. Join
+ * contains it, with its key or with an external CA that names it. Giving the current root cancels a rotation, and
+ * giving it with a later end renews it. Join
  * tokens, and the root that joining nodes get, stay until every node has moved. Throws `invalid` for a CA that
  * cannot sign.
  */
@@ -23,7 +26,7 @@ export async function nextRootCa(
   if (
     changed &&
     keyPem === '' &&
-    !ca.externalCas.some(({ caCertPem }) => caCertPem === '' || sameCertificate(caCertPem, certPem))
+    !ca.externalCas.some(({ caCertPem }) => caCertPem === '' || isSameRoot(caCertPem, certPem))
   ) {
     throw invalid(
       'the key of the root is not with the swarm, and none of its external CAs is for that root: nobody could sign',
@@ -37,17 +40,26 @@ async function changedRoot(
   ca: ClusterSpec['ca'],
   nowMs: number,
 ): Promise<RootCa> {
-  const given = requestedCa(before, ca)
+  const given = requestedCa({ rootCa, spec: before }, ca)
   const forced = ca.forceRotate !== rootCa.lastForcedRotation
   const counted: RootCa = { ...rootCa, lastForcedRotation: ca.forceRotate }
   if (!given) return forced ? rotateTo(counted, await createRootCa(nowMs), nowMs) : rootCa
-  await validateSigningCa(given, nowMs)
-  if (sameCertificate(given.certPem, rootCa.certPem)) {
+  await validateSigningCa(given)
+  if (isSameRoot(given.certPem, rootCa.certPem)) {
     const { rotation: _, ...settled } = counted
+    const latestPem = latestPemOf(given.certPem)
+    const isRenewal = endOf(latestPem) > endOf(settled.certPem)
+    if (isRenewal) checkValidNow(latestPem, nowMs)
+    const certPem = isRenewal ? `${settled.certPem.trimEnd()}\n${latestPem}` : settled.certPem
     // The key of a root that an external CA signs for may follow later. It is needed only to leave that root.
-    return { ...settled, keyPem: settled.keyPem || given.keyPem }
+    return { ...settled, certPem, keyPem: settled.keyPem || given.keyPem }
   }
-  if (rootCa.rotation && sameCertificate(given.certPem, rootCa.rotation.certPem)) return counted
+  checkValidNow(latestPemOf(given.certPem), nowMs)
+  if (
+    rootCa.rotation &&
+    parseCertificate(latestPemOf(given.certPem)).raw.equals(parseCertificate(rootCa.rotation.certPem).raw)
+  )
+    return counted
   return rotateTo(counted, given, nowMs)
 }
 
@@ -56,17 +68,21 @@ async function changedRoot(
  */
 export function withoutSigningKey(spec: ClusterSpec, { certPem, rotation }: RootCa): ClusterSpec {
   const { signingCaCertPem } = spec.ca
-  const kept = signingCaCertPem !== '' && sameCertificate(signingCaCertPem, rotation?.certPem ?? certPem)
+  const kept = signingCaCertPem !== '' && isSameRoot(signingCaCertPem, rotation?.certPem ?? certPem)
   return { ...spec, ca: { ...spec.ca, signingCaCertPem: kept ? signingCaCertPem : '', signingCaKeyPem: '' } }
 }
 
 /** Clients send back the certificate that they received, without its key. That does not request a change. */
-function requestedCa(before: ClusterSpec, ca: ClusterSpec['ca']): SigningCa | undefined {
+function requestedCa(
+  { rootCa, spec: before }: Pick<Cluster, 'rootCa' | 'spec'>,
+  ca: ClusterSpec['ca'],
+): SigningCa | undefined {
   if (ca.signingCaKeyPem !== '' && ca.signingCaCertPem !== '')
     return { certPem: ca.signingCaCertPem, keyPem: ca.signingCaKeyPem }
   if (ca.signingCaKeyPem !== '') throw invalid('the key of the signing CA is given without its certificate')
   if (ca.signingCaCertPem !== '' && ca.signingCaCertPem !== before.ca.signingCaCertPem) {
-    if (ca.externalCas.some(({ caCertPem }) => caCertPem !== '' && sameCertificate(caCertPem, ca.signingCaCertPem)))
+    const known = [rootCa.certPem, ...ca.externalCas.map(({ caCertPem }) => caCertPem)]
+    if (known.some((pem) => pem !== '' && isSameRoot(pem, ca.signingCaCertPem)))
       return { certPem: ca.signingCaCertPem, keyPem: '' }
     throw invalid('the certificate of the signing CA is given without its key, and no external CA names it as its root')
   }
@@ -78,27 +94,35 @@ async function rotateTo(rootCa: RootCa, to: SigningCa, nowMs: number): Promise<R
     throw invalid(
       'the present root cannot sign for its successor, as its key is with an external CA: give it with its certificate first',
     )
-  const certPem = splitPem(to.certPem)[0] ?? ''
+  const certPem = latestPemOf(to.certPem)
   return {
     ...rootCa,
     rotation: { certPem, keyPem: to.keyPem, crossSignedPem: await crossSign(certPem, rootCa, nowMs) },
   }
 }
 
-async function validateSigningCa({ certPem, keyPem }: SigningCa, nowMs: number): Promise<void> {
-  if (splitPem(certPem).length !== 1)
+async function validateSigningCa({ certPem, keyPem }: SigningCa): Promise<void> {
+  const pems = splitPem(certPem)
+  // "skep swarm ca" prints all certificates of a root that was renewed.
+  if (pems.length === 0 || !pems.every((pem) => isSameRoot(pem, certPem)))
     throw invalid('the signing CA must be one certificate in PEM: a chain cannot be the root of a swarm')
-  const certificate = parseCertificate(certPem)
+  const certificate = parseCertificate(latestPemOf(certPem))
   if (keyPem !== '') await readPrivateKey(keyPem)
   if (keyPem !== '' && !certificate.checkPrivateKey(createPrivateKey(keyPem)))
     throw invalid('the certificate and the key of the signing CA do not belong together')
   if (!certificate.ca || !certificate.verify(certificate.publicKey))
     throw invalid('the signing CA is not a root: its certificate must be signed by itself and be one of a CA')
+}
+
+function checkValidNow(certPem: string, nowMs: number): void {
+  const certificate = parseCertificate(certPem)
   if (nowMs < Date.parse(certificate.validFrom) || nowMs >= Date.parse(certificate.validTo)) {
     throw invalid(`the signing CA is valid from ${certificate.validFrom} to ${certificate.validTo}, not now`)
   }
 }
 
-function sameCertificate(a: string, b: string): boolean {
-  return parseCertificate(a).raw.equals(parseCertificate(b).raw)
+function isSameRoot(a: string, b: string): boolean {
+  return isSameAuthority(parseCertificate(a), parseCertificate(b))
 }
+
+const endOf = (certPem: string): number => lastToEnd(readDated(certPem))?.notAfterMs ?? 0

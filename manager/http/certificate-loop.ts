@@ -1,4 +1,5 @@
 import { rfc3339 } from '#base/clock.js'
+import { isInFuture } from '#base/clock-watch.js'
 import { invalid, messageOf } from '#base/errors.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { httpAuthorityId, type HttpCertificate, type IssuedCertificate } from '#model/http/http-certificate.js'
@@ -18,7 +19,7 @@ const dayMs = 24 * 3600_000
 /** How long a certificate from ACME outlives its last route. A stack that comes back then needs no new order. */
 const unusedMaxMs = 30 * dayMs
 const warningMaxMs = 30 * dayMs
-/** Timers do not follow a wall clock that is set. */
+/** Timers do not follow a wall clock that is slowly corrected. */
 const checkPeriodMaxMs = 3600_000
 /** The most signatures between two writes, so that the first of many names need not wait for the last. */
 const signaturesMax = 50
@@ -66,6 +67,11 @@ class CertificateKeeper implements LoopHandler {
       for (const [name, { source }] of this.wanted) if (source === 'secret') this.dueNames.add(name)
       this.isDue ||= this.dueNames.size > 0
     } else if (change.table === 'cluster' && this.routed.size > 0) this.isDue = this.isWantedStale = true
+  }
+
+  clockWasSet(): void {
+    this.loop.cancelTimer('check all')
+    this.isDue = true
   }
 
   async run(): Promise<void> {
@@ -151,7 +157,7 @@ class CertificateKeeper implements LoopHandler {
   private async ensureRoot(view: ReadTx, extraDomains: string[], nowMs: number): Promise<SigningCa> {
     const old = view.get('httpAuthority', httpAuthorityId)
     if (old && deepEqual(this.deps.signer.extraDomainsIn(old.certPem), extraDomains)) return old
-    const root = await this.deps.signer.createHttpRoot({ extraDomains, keyPem: old?.keyPem, nowMs })
+    const root = await this.deps.signer.createHttpRoot({ extraDomains, earlier: old, nowMs })
     await this.deps.store.update((tx) => {
       if (old) tx.update('httpAuthority', { ...old, ...root })
       else tx.create('httpAuthority', { id: httpAuthorityId, ...root })
@@ -187,7 +193,7 @@ function nextRecord(
   if (!want) {
     // Other certificates are at hand at any time, and the copy of a user's key must not outlive its secret.
     if (old?.source !== 'acme' || old.issued?.source === 'secret') return undefined
-    const unusedSinceMs = old.unusedSinceMs || nowMs
+    const unusedSinceMs = old.unusedSinceMs > 0 && !isInFuture(old.unusedSinceMs, nowMs) ? old.unusedSinceMs : nowMs
     return nowMs < unusedSinceMs + unusedMaxMs ? { ...old, unusedSinceMs, isExpiring: false } : undefined
   }
   // After a change of the source, the old certificate serves until there is a new one.
@@ -208,7 +214,7 @@ function readSecret(tx: ReadTx, secretName: string, name: string): Pick<Content,
   try {
     const secret = tx.byName('secret', secretName)
     if (!secret) throw invalid('it does not exist')
-    const { leaf, lacksIssuer: _lacksIssuer, ...certificate } = certificateIn(secret.spec)
+    const { leaf, lacksIssuer: _lacksIssuer, issuersPem: _issuersPem, ...certificate } = certificateIn(secret.spec)
     const issued = tx.get('httpCertificate', name)?.issued
     if (issued?.origin === secret.id) return { issued, error: '' }
     checkCoversName(leaf, name)

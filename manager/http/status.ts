@@ -1,3 +1,5 @@
+import { rfc3339 } from '#base/clock.js'
+import { isInFuture } from '#base/clock-watch.js'
 import { messageOf } from '#base/errors.js'
 import { keptUntilMs, wildcardOf, type AcmeAccount, type HttpCertificate } from '#model/http/http-certificate.js'
 import {
@@ -16,12 +18,14 @@ import {
   type HttpProxyProblem,
   type HttpRouteStatus,
 } from '#model/http/http-status.js'
+import { authorityNoticeMs, describeDay, describeExpiry } from '#model/monitoring/expiry.js'
 import { nodeName, NodeState } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { isAsleep } from '#model/services/sleep.js'
 import { mention } from '#model/access/mention.js'
 import { encodeMaintenance } from '#model/stacks/stack-maintenance.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import { findEarlierIssuer } from './rules/chain-end.js'
 import { httpSettingsIn, olderNodesFault, trustedOnlyFault } from './rules/http-settings.js'
 import { findChainGap, usersIn } from './rules/route-secrets.js'
 import { maintenanceOf } from '../stacks/rules/maintenance.js'
@@ -83,7 +87,7 @@ export function certificateStatuses(tx: ReadTx, nowMs: number): HttpCertificateS
   const statusOf = (record: HttpCertificate): HttpCertificateStatus => ({
     ...stagingFault(record, acmeDirectoryUrl),
     ...chainFault(tx, record),
-    ...certificateStatusOf(record, account, nowMs),
+    ...withChainDates(tx, record, certificateStatusOf(record, account, nowMs), nowMs),
   })
   return tx
     .list('httpCertificate')
@@ -97,6 +101,33 @@ export function certificateStatuses(tx: ReadTx, nowMs: number): HttpCertificateS
       const error = own.Error && `it uses the certificate of ${wildcard.id}, and cannot get its own: ${own.Error}`
       return { ...own, Source, State, NotAfter, Wildcard: wildcard.id, ...(error && { Error: error }) }
     })
+}
+
+/** The ACME loop tries to get another chain before this. */
+const acmeIssuerNoticeMs = 10 * 86_400_000
+/** A user's certificate is accepted this long before its start. */
+const startSlackMs = 3_600_000
+
+/** A certificate is valid only from its own start, and only as long as its issuers are. */
+function withChainDates(
+  tx: ReadTx,
+  { issued }: HttpCertificate,
+  status: HttpCertificateStatus,
+  nowMs: number,
+): HttpCertificateStatus {
+  if (!issued || issued.source === 'swarm') return status
+  if (isInFuture(issued.notBeforeMs - startSlackMs, nowMs)) {
+    const error = `it is valid from ${describeDay(issued.notBeforeMs)}, but the manager's clock shows ${describeDay(nowMs)}`
+    return { ...status, Error: error }
+  }
+  const issuer = findEarlierIssuer(tx, issued)
+  if (!issuer) return status
+  const NotAfter = rfc3339(issuer.notAfterMs)
+  const leftMs = issuer.notAfterMs - nowMs
+  if (leftMs > (issued.source === 'acme' ? acmeIssuerNoticeMs : authorityNoticeMs)) return { ...status, NotAfter }
+  const cause = `it depends on the CA ${issuer.name}, which ${describeExpiry(issuer.notAfterMs, nowMs)}`
+  const error = status.Error === undefined ? cause : `${cause}, and ${status.Error}`
+  return { ...status, NotAfter, State: leftMs > 0 ? 'expiring' : 'expired', Error: error }
 }
 
 function chainFault(tx: ReadTx, { issued }: HttpCertificate): { Error: string } | undefined {

@@ -355,7 +355,9 @@ export async function startDaemon(
       log: log.child({ part: 'migration' }),
     })
     migration.recover()
+    const tls = await tlsFiles(config)
     const doctor = new Doctor({
+      tls,
       ids,
       migration,
       writerGuard,
@@ -471,7 +473,6 @@ export async function startDaemon(
     })
     scope.defer(() => server.close())
     opened.server = server
-    const tls = await tlsFiles(config)
     for (const address of addresses) await server.listen(address, tls)
     users.serveWith(server)
     git.serveWith(server)

@@ -1,4 +1,4 @@
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import type { Clock } from '#base/clock.js'
 import type { IdSource } from '#base/id.js'
 import type { Logger } from '#base/log.js'
@@ -22,11 +22,9 @@ import { PluginStore } from '#engine/plugin/plugin-store.js'
 import type { OverlaySnapshotter } from '#engine/snapshot/overlay.js'
 import { Proxies } from '#registry/proxies.js'
 import { proxySettings, type DaemonConfig } from './config.js'
+import { registryCertificateFolders } from './registry-certificates.js'
 import { readTrustPolicies } from './trust-policies.js'
 import { version } from '#sys/version.js'
-
-/** The certificates of registries are read from here too, after skepd's own. */
-export const dockersCertificates = '/etc/docker/certs.d'
 
 /** The images of this host: their store, the registries they come from, and the policies that admit them. */
 interface ImageParts {
@@ -91,8 +89,7 @@ export async function openImageParts(scope: Scope, deps: ImagePartsDeps): Promis
     {
       mirrors: config['registry-mirror'],
       insecure: [...insecureByDefault, ...config['insecure-registry']],
-      // Docker's own directory counts too, so that hosts set up for it need nothing new.
-      certificates: [join(dirname(config['config-file']), 'certs.d'), dockersCertificates],
+      certificates: registryCertificateFolders(config),
       downloadsAtOnce: config['max-concurrent-downloads'],
       uploadsAtOnce: config['max-concurrent-uploads'],
       downloadAttemptsMax: config['max-download-attempts'],

@@ -158,7 +158,7 @@ export class SwarmMembership {
       rng,
       log: log.child({ part: 'session' }),
       describe: async () => ({
-        ...(await agent.describe(identity.current().certPem, identity.current().rootsPem)),
+        ...(await agent.describe(identity.current().certPem, identity.rootsPem)),
         peerPort: advertised.port,
       }),
       advertiseAddress: advertised.host,

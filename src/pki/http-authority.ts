@@ -2,7 +2,10 @@ import { createHash, createPublicKey, type webcrypto } from 'node:crypto'
 import type { Extension, JsonName, Name } from '@peculiar/x509'
 import { isAddressName } from '#model/http/http-route.js'
 import { privateDomains, privateSubnets } from '#model/http/private-names.js'
+import { readDated } from './certificate-dates.js'
+import { readDer, splitDer } from './der.js'
 import { backdateMs, parseCertificate, pemOf, rootValidity, wholeSeconds, type SigningCa } from './root-ca.js'
+import { latestPemOf } from './root-renewal.js'
 import { generateKeyPair, privateKeyPem, readPrivateKey, signingAlgorithm, x509 } from './x509.js'
 
 /** Far below the 825 days that Apple's systems accept from a private root, and long enough to outlast lost managers. */
@@ -11,8 +14,11 @@ const httpCertificateLifetimeMs = 90 * 24 * 3600_000
 export interface HttpRootOptions {
   /** Domains outside the private ones for which it may sign. */
   extraDomains: readonly string[]
-  /** The key of an earlier root. Certificates are then valid under both, as far as each permits their names. */
-  keyPem?: string | undefined
+  /**
+   * The root whose key and end it keeps, and whose latest certificate it replaces. Certificates are then valid under
+   * both, as far as each permits their names.
+   */
+  earlier?: SigningCa | undefined
   nowMs: number
 }
 
@@ -26,7 +32,9 @@ export type HttpSigner = typeof httpSigner
  */
 export async function createHttpRoot(options: HttpRootOptions): Promise<SigningCa> {
   const library = await x509()
-  const keyPem = options.keyPem ?? (await privateKeyPem((await generateKeyPair()).privateKey))
+  const earlier = readDated(options.earlier?.certPem ?? '')
+  const replaced = earlier.at(-1)
+  const keyPem = options.earlier?.keyPem ?? (await privateKeyPem((await generateKeyPair()).privateKey))
   const publicKeyDer = createPublicKey(keyPem).export({ format: 'der', type: 'spki' })
   const publicKey = new library.PublicKey(publicKeyDer)
   // A browser may have the roots of several swarms, so each gets a name of its own.
@@ -39,6 +47,8 @@ export async function createHttpRoot(options: HttpRootOptions): Promise<SigningC
     signingKey: await readPrivateKey(keyPem),
     signingAlgorithm,
     ...rootValidity(options.nowMs),
+    // The warning before the end has to be true for the browsers that have the replaced certificate.
+    ...(replaced && { notAfter: new Date(replaced.notAfterMs) }),
     extensions: [
       new library.BasicConstraintsExtension(true, 0, true),
       new library.KeyUsagesExtension(library.KeyUsageFlags.keyCertSign | library.KeyUsageFlags.cRLSign, true),
@@ -47,33 +57,21 @@ export async function createHttpRoot(options: HttpRootOptions): Promise<SigningC
       await library.SubjectKeyIdentifierExtension.create(publicKey),
     ],
   })
-  return { certPem: pemOf(certificate), keyPem }
+  return { certPem: [...earlier.slice(0, -1).map(({ pem }) => pem), pemOf(certificate)].join(''), keyPem }
 }
 
 /** The domains outside the private ones that the root permits. It reads the DER, to spare a leader the library. */
 export function extraDomainsIn(rootPem: string): string[] {
-  const { raw } = parseCertificate(rootPem)
+  const { raw } = parseCertificate(latestPemOf(rootPem))
   const criticalNameConstraints = Buffer.from('0603551d1e0101ff', 'hex')
   const value = raw.subarray(raw.indexOf(criticalNameConstraints) + criticalNameConstraints.length)
   // An octet string, the sequence in it, and its first member: the permitted subtrees.
-  let subtrees = readDer(readDer(readDer(value).content).content).content
-  const domains: string[] = []
+  const subtrees = splitDer(readDer(readDer(readDer(value).content).content).content)
   const dnsNameTag = 0x82
-  while (subtrees.length > 0) {
-    const { content: base, rest } = readDer(subtrees)
-    if (base[0] === dnsNameTag) domains.push(readDer(base).content.toString())
-    subtrees = rest
-  }
-  return domains.filter((domain) => !privateDomains.includes(domain))
-}
-
-/** The content of the first element, and the bytes after it (X.690, section 8.1). */
-function readDer(bytes: Buffer): { content: Buffer; rest: Buffer } {
-  const first = bytes.readUInt8(1)
-  const lengthBytes = first < 0x80 ? 0 : first - 0x80
-  const start = 2 + lengthBytes
-  const end = start + (lengthBytes === 0 ? first : bytes.readUIntBE(2, lengthBytes))
-  return { content: bytes.subarray(start, end), rest: bytes.subarray(end) }
+  return subtrees
+    .map(({ content }) => readDer(content))
+    .flatMap(({ tag, content }) => (tag === dnsNameTag ? content.toString() : []))
+    .filter((domain) => !privateDomains.includes(domain))
 }
 
 /** A new key and its certificate for these names and addresses. */

@@ -8,6 +8,8 @@ export interface OwnCertificate {
   leaf: X509Certificate
   /** The certificate, then its issuers in order. */
   chainPem: string
+  /** Its issuers in order, with the root if the secret has it. */
+  issuersPem: string
   keyPem: string
   notBeforeMs: number
   notAfterMs: number
@@ -34,11 +36,14 @@ export function readOwnCertificate(data: Uint8Array): OwnCertificate {
   const key = readKey(blocks.filter(({ label }) => label.endsWith('PRIVATE KEY')))
   const [leaf] = certificates.filter((one) => one.checkPrivateKey(key)).sort((a, b) => endOf(b) - endOf(a))
   if (!leaf) throw invalid('its private key belongs to none of its certificates')
-  const chainPem = chainOf(leaf, certificates).join('')
+  const issuers = issuersOf(leaf, certificates)
+  // Roots are left out, because a client trusts only those that it has.
+  const chainPem = [leaf, ...issuers.filter((one) => !one.checkIssued(one))].join('')
   if (chainPem.length > chainLengthMax) throw invalid(`its certificates have more than ${chainLengthMax} bytes`)
   const keyPem = key.export({ format: 'pem', type: 'pkcs8' }).toString()
   const lacksIssuer = !certificates.some(({ subject }) => subject === leaf.issuer)
-  return { leaf, chainPem, keyPem, lacksIssuer, notBeforeMs: Date.parse(leaf.validFrom), notAfterMs: endOf(leaf) }
+  const times = { notBeforeMs: Date.parse(leaf.validFrom), notAfterMs: endOf(leaf) }
+  return { leaf, chainPem, issuersPem: issuers.join(''), keyPem, lacksIssuer, ...times }
 }
 
 /** Throws `invalid` unless browsers accept the certificate for the name of a route. They ignore the subject. */
@@ -99,15 +104,16 @@ function readKey([block, ...others]: PemBlock[]): KeyObject {
   throw invalid(`its private key must be RSA with at least ${rsaBitsMin} bits, or ECDSA on P-256, P-384 or P-521`)
 }
 
-/** The leaf and its issuers. Roots are left out, because a client trusts only those that it has. */
-function chainOf(leaf: X509Certificate, certificates: readonly X509Certificate[]): X509Certificate[] {
-  const intermediates = certificates.filter((one) => !one.checkIssued(one))
+/** The issuers of the leaf in order. Intermediates come before roots, and a renewed issuer before its old certificate. */
+function issuersOf(leaf: X509Certificate, certificates: readonly X509Certificate[]): X509Certificate[] {
+  const isRoot = (one: X509Certificate): boolean => one.checkIssued(one)
+  const candidates = certificates.toSorted((a, b) => Number(isRoot(a)) - Number(isRoot(b)) || endOf(b) - endOf(a))
   const chain = [leaf]
   for (const last of chain) {
-    const issuer = intermediates.find((one) => !chain.includes(one) && last.checkIssued(one))
-    if (issuer) chain.push(issuer)
+    const issuer = candidates.find((one) => !chain.includes(one) && last.checkIssued(one))
+    if (issuer && !isRoot(last)) chain.push(issuer)
   }
-  return chain
+  return chain.slice(1)
 }
 
 const endOf = ({ validTo }: X509Certificate): number => Date.parse(validTo)

@@ -3,7 +3,7 @@ import type { X509Certificate as WrittenCertificate } from '@peculiar/x509'
 import { StatusError } from '#base/errors.js'
 import { generateKeyPair, privateKeyPem, readPrivateKey, signingAlgorithm, x509, type X509 } from './x509.js'
 
-/** A certificate authority with its key, both PEM. */
+/** A certificate authority with its key, both PEM. A root that was renewed has several certificates, the oldest first. */
 export interface SigningCa {
   certPem: string
   keyPem: string
@@ -11,14 +11,14 @@ export interface SigningCa {
 
 /** Certificates are valid from this long before their creation, because the nodes' clocks differ. */
 export const backdateMs = 3600_000
-const rootValidityMs = 20 * 365.25 * 24 * 3600_000
+export const rootValidityMs = 20 * 365.25 * 24 * 3600_000
 
 /**
  * The clock of a host that founds a swarm may be wrong and corrected later. Its root must be valid then too, so it
  * starts long ago, and ends 20 years after a time that is certainly over.
  */
 const longAgoMs = Date.UTC(2000, 0)
-const certainlyOverMs = Date.UTC(2026, 0)
+export const certainlyOverMs = Date.UTC(2026, 0)
 const rootStart = (nowMs: number): Date => wholeSeconds(Math.min(nowMs - backdateMs, longAgoMs))
 
 export function rootValidity(nowMs: number): { notBefore: Date; notAfter: Date } {
@@ -54,7 +54,8 @@ export async function crossSign(newRootPem: string, old: SigningCa, nowMs: numbe
     signingKey: await readPrivateKey(old.keyPem),
     signingAlgorithm,
     notBefore: rootStart(nowMs),
-    notAfter: oldRoot.notAfter < newRoot.notAfter ? oldRoot.notAfter : newRoot.notAfter,
+    // The old root may have expired, and still has to lead its nodes to the new one.
+    notAfter: newRoot.notAfter,
     extensions: [
       ...authorityExtensions(library),
       await library.SubjectKeyIdentifierExtension.create(newRoot.publicKey),

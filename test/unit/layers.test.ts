@@ -13,7 +13,7 @@ const containerParts = [
 
 const withWire = [...foundations, 'src/wire', 'src/pki']
 /** What other parts must know of a feature, such as the node of a volume. They use only the store and each other. */
-const rules = ['activities', 'data', 'http', 'orchestrator', 'specs', 'stacks', 'users'].map(
+const rules = ['activities', 'data', 'http', 'orchestrator', 'specs', 'stacks', 'trust', 'users'].map(
   (feature) => `manager/${feature}/rules`,
 )
 const onStore = ['src/model', 'src/base', 'manager/store', ...rules]

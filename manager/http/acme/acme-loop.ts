@@ -7,6 +7,7 @@ import { digestOf } from '#sys/digest.js'
 import { adoptBinding } from './account.js'
 import type { AcmeNetwork } from './acme-network.js'
 import { AcmeClient } from './client.js'
+import { dropFutureTimes } from './future-times.js'
 import { Issuer } from './issuer.js'
 import { orderAtMs, recheckPauseMs, renewalInfoAtMs, wantsAcme, type Authority } from './schedule.js'
 import type { Jobs } from '../../store/loop-jobs.js'
@@ -37,7 +38,7 @@ interface Job {
 const namesAtOnce = 8
 /** While names are queued, all names are read again no more often than this. */
 const scanIntervalMs = 1_000
-/** The times in the store are of the wall clock, which may be set while a timer waits. */
+/** The times in the store are of the wall clock, which may be slowly corrected while a timer waits. */
 const sleepMaxMs = 10 * 60_000
 
 /** Orders and renews the certificates whose source is ACME. Without such a name it does nothing. */
@@ -50,6 +51,7 @@ class AcmeLoop implements LoopHandler {
   /** The names that are due, the most urgent last. */
   private queue: string[] = []
   private isQueueStale = false
+  private areTimesChecked = false
   private scannedAtMs = -Infinity
   private session: Session | undefined
   /** Shared by all names, until the proxies need something new. */
@@ -79,6 +81,11 @@ class AcmeLoop implements LoopHandler {
     this.names.clear()
     for (const record of tx.list('httpCertificate')) if (wantsAcme(record)) this.names.add(record.id)
     this.proxiesReady = undefined
+    this.clockWasSet()
+  }
+
+  clockWasSet(): void {
+    this.areTimesChecked = false
     this.isQueueStale = true
   }
 
@@ -100,6 +107,10 @@ class AcmeLoop implements LoopHandler {
     const { store, clock } = this.deps
     if (!this.isQueueStale && this.queue.length === 0) return
     await adoptBinding(store)
+    if (!this.areTimesChecked) {
+      this.areTimesChecked = true
+      await dropFutureTimes(store, clock.nowMs())
+    }
     if (this.names.size === 0) {
       this.loop.cancelTimer('scan')
       this.isQueueStale = false

@@ -65,7 +65,7 @@ export function printable(text: string, lengthMax = textLengthMax): string {
 }
 
 /** The longest limit of Let's Encrypt lasts a week. A wrong header must not stop renewals for longer. */
-const retryAfterMaxMs = 7 * 24 * 3_600_000
+export const retryAfterMaxMs = 7 * 24 * 3_600_000
 
 /** The pause that `Retry-After` asks for, as seconds or a date (RFC 9110, 10.2.3). 0 without one. */
 export function retryAfterMs(headers: IncomingHttpHeaders, nowMs: number): number {

@@ -7,6 +7,7 @@ import {
   type RenewalWindow,
 } from '#model/http/http-certificate.js'
 import type { RenewalInfo } from './client.js'
+import { findEarlierIntermediate } from '../rules/chain-end.js'
 
 /*
  * When to order, renew and try again. The limits are from https://letsencrypt.org/docs/rate-limits/.
@@ -15,6 +16,8 @@ import type { RenewalInfo } from './client.js'
 const minuteMs = 60_000
 const hourMs = 60 * minuteMs
 const dayMs = 24 * hourMs
+/** The longest time between two requests for renewal information. */
+export const renewalCheckMaxMs = dayMs
 
 /** The authority in force, and a digest of the settings for it. */
 export interface Authority {
@@ -47,9 +50,21 @@ export function orderAtMs(record: HttpCertificate, account: AcmeAccount | undefi
   if (hasOpenOrder(record, account)) return allowedAtMs
   const issued = issuedBy(record, authority)
   // Renewals do not count as new orders.
-  if (issued) return Math.max(allowedAtMs, record.renewal?.renewAtMs ?? pointInLife(issued, 2 / 3))
+  if (issued) {
+    const plannedMs = record.renewal?.renewAtMs ?? pointInLife(issued, 2 / 3)
+    return Math.max(allowedAtMs, Math.min(plannedMs, renewalForChainMs(issued)))
+  }
   const paidAtMs = (account?.ordersPaidUntilMs ?? 0) - (newOrdersMax - 1) * orderCostMs
   return Math.max(allowedAtMs, paidAtMs, keptUntilMs(record, authority.directoryUrl))
+}
+
+/**
+ * When to renew because an intermediate ends first. A certificate from about that time or later has the best chain that
+ * the authority offers, so another order would only use up its limits.
+ */
+function renewalForChainMs(issued: IssuedCertificate): number {
+  const atMs = (findEarlierIntermediate(issued)?.notAfterMs ?? Infinity) - 14 * dayMs
+  return atMs > issued.notBeforeMs + 2 * dayMs ? atMs : Infinity
 }
 
 /** When to ask for renewal information. Never for a certificate that has expired (RFC 9773, 4.3). */
@@ -70,8 +85,8 @@ function waitsUntilMs(attempts: Attempts | undefined, { settingsDigest }: Author
 }
 
 /** Let's Encrypt gives an account 300 new orders, and one more every 36 seconds. */
-const newOrdersMax = 300
-const orderCostMs = 36_000
+export const newOrdersMax = 300
+export const orderCostMs = 36_000
 
 export function isLetsEncrypt({ directoryUrl }: Authority): boolean {
   return new URL(directoryUrl).hostname.endsWith('.api.letsencrypt.org')
@@ -137,7 +152,7 @@ export function planRenewal(
   rng: Rng,
   nowMs: number,
 ): RenewalWindow {
-  const checkAtMs = Math.ceil(nowMs + Math.min(Math.max(info?.retryAfterMs || 6 * hourMs, minuteMs), dayMs))
+  const checkAtMs = Math.ceil(nowMs + Math.min(Math.max(info?.retryAfterMs || 6 * hourMs, minuteMs), renewalCheckMaxMs))
   if (!info) return { startMs: 0, endMs: 0, renewAtMs: pointInLife(issued, 2 / 3), ...before, checkAtMs }
   const [startMs, endMs] = [Math.max(0, info.startMs), Math.max(0, info.endMs)]
   if (before?.startMs === startMs && before.endMs === endMs) return { ...before, checkAtMs }

@@ -7,6 +7,7 @@ import { directoryFaults, imageVolumeFaults } from './data-faults.js'
 import { listPrimaryPeers } from '../../orchestrator/rules/primary-peers.js'
 import type { Steps } from '../../store/steps.js'
 import type { ReadTx } from '../../store/store.js'
+import { authorityFaults } from '../../trust/rules/authority-faults.js'
 import { findMissingNode, linkCauses, type JudgedFault } from './causes.js'
 import { channelFaults } from './channel-faults.js'
 import { dataPathFactsOf } from './data-path-fault.js'
@@ -35,6 +36,7 @@ const restartMaxMs = 45_000
 const storeChecks: readonly ((tx: ReadTx, nowMs: number) => Fault[])[] = [
   channelFaults,
   keyFaults,
+  authorityFaults,
   crowdingFaults,
   deploymentFaults,
   sourceFaults,

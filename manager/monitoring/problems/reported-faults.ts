@@ -1,4 +1,4 @@
-import { isAboutSession, type Finding } from '#model/monitoring/doctor-report.js'
+import { isAboutRoot, isAboutSession, type Finding } from '#model/monitoring/doctor-report.js'
 import { nodeName, type Node } from '#model/node.js'
 import { nodeSubject, type Fault } from '#model/monitoring/problem.js'
 import { problemKindOf } from '#model/monitoring/problem-codes.js'
@@ -23,7 +23,7 @@ export function reportedFaults(tx: ReadTx, answers: NodeAnswers): Fault[] {
     if (!node) return []
     // The answer has come through a session, so a check that found none is outdated.
     const ofLevel = (level: Fault['level']): Finding[] =>
-      answer.report.Findings.filter((one) => one.Level === level && !isAboutSession(one))
+      answer.report.Findings.filter((one) => one.Level === level && !isAboutSession(one) && !isAboutRoot(one))
     return [...ofLevel('problem'), ...ofLevel('warning')]
       .slice(0, faultsPerNodeMax)
       .map((one) => faultOf(node, one, needed))

@@ -7,6 +7,7 @@ import type { NodeRole } from '#model/node.js'
 import { readCsr } from '#pki/csr.js'
 import { checkChain, readNodeCertificate, roleUnits } from '#pki/node-certificate.js'
 import { parseCertificate, splitPem } from '#pki/root-ca.js'
+import { isSameAuthority, trustAnchors } from '#pki/root-renewal.js'
 import type { TlsIdentity } from '#wire/grpc/tls-identity.js'
 import { signerOf, trustedRoots } from './trust.js'
 
@@ -49,7 +50,7 @@ export function externalSigner(identity: () => TlsIdentity, clock: Clock): SignE
 function externalCasOf({ spec, rootCa }: Cluster): Cluster['spec']['ca']['externalCas'] {
   const root = parseCertificate(signerOf(rootCa).certPem)
   return spec.ca.externalCas.filter(
-    ({ caCertPem }) => caCertPem === '' || parseCertificate(caCertPem).raw.equals(root.raw),
+    ({ caCertPem }) => caCertPem === '' || isSameAuthority(parseCertificate(caCertPem), root),
   )
 }
 
@@ -98,7 +99,7 @@ async function postRequest(
   const options: RequestOptions = {
     method: 'POST',
     headers: { 'Content-Type': 'application/json', 'Content-Length': Buffer.byteLength(body) },
-    ca: rootsPem,
+    ca: trustAnchors(rootsPem),
     cert: identity.certPem,
     key: identity.keyPem,
     signal: either,

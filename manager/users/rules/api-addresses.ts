@@ -1,4 +1,6 @@
+import type { UserKey } from '#model/access/user.js'
 import { parseCertificate } from '#pki/root-ca.js'
+import { endOfCopyMs } from '#pki/root-renewal.js'
 import { fingerprintOf } from '#pki/user-certificate.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -24,4 +26,9 @@ export function apiAddressesIn(tx: ReadTx): string[] {
 export function apiCaDigestIn(tx: ReadTx): string {
   const ca = tx.list('cluster')[0]?.apiCa
   return ca ? fingerprintOf(parseCertificate(ca.certPem)) : ''
+}
+
+/** When the clients that have this key stop trusting the API port. */
+export function endOfKeyCaMs(tx: ReadTx, { createdAtMs }: UserKey): number {
+  return endOfCopyMs(tx.list('cluster')[0]?.apiCa?.certPem ?? '', createdAtMs)
 }

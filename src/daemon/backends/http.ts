@@ -10,6 +10,7 @@ import { httpRoutesOf } from '#model/http/http-route.js'
 import type { HttpRouteStatus } from '#model/http/http-status.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 import { extraDomainsIn } from '#pki/http-authority.js'
+import { latestPemOf } from '#pki/root-renewal.js'
 import { resolveHostName } from '#sys/host-lookup.js'
 import { foreseeProxyProblems } from '../http/foreseen-problems.js'
 import { traceRoute } from '../http/route-trace.js'
@@ -53,7 +54,7 @@ export function httpBackend(
         for (let waitedMs = 0; findRoot() === undefined && waitedMs < rootWaitMs; waitedMs += rootPollMs)
           await delay(clock, rootPollMs, signal)
       const root = findRoot()
-      if (root !== undefined) return { Certificate: root, ExtraDomains: extraDomainsIn(root) }
+      if (root !== undefined) return { Certificate: latestPemOf(root), ExtraDomains: extraDomainsIn(root) }
       throw notFound(
         'the swarm creates its authority with the first HTTP route: add one with "skep service create --http"',
       )

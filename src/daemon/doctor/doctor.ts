@@ -1,3 +1,4 @@
+import type { TlsFiles } from '#api/server.js'
 import { must } from '#base/assert.js'
 import { withTimeout, type Clock } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
@@ -37,12 +38,13 @@ import type { SwarmBackupSchedule } from '../swarm-backups/schedule.js'
 import { addressFindings, remedyByAddress } from './address-findings.js'
 import { backupFindings } from './backup-findings.js'
 import { BackupPlaces } from './backup-places.js'
+import { nodeCertificateFindings } from './certificate-findings.js'
 import { containerFindings } from './container-findings.js'
 import { DiskWatch } from './disk-watch.js'
 import { dockerFindings } from './docker-findings.js'
 import { problem, withCode } from './finding.js'
 import { firewallFindings } from './firewall-findings.js'
-import { certificateFinding, startFindings } from './host-findings.js'
+import { startFindings } from './host-findings.js'
 import { hostReport } from './host-report.js'
 import { stalledLogFindings } from './log-findings.js'
 import { lossFindings } from './loss-findings.js'
@@ -66,6 +68,8 @@ interface DoctorDeps {
   config: DaemonConfig
   parts: Pick<HostParts, 'networks' | 'networkTables' | 'engine' | 'managedPlugins' | 'volumes' | 'programs'>
   tools: HostTools
+  /** The certificates of the daemon's own TLS port. */
+  tls?: TlsFiles | undefined
   swarm: Pick<
     SwarmNode,
     'membership' | 'error' | 'locked' | 'control' | 'portsBesideDocker' | 'formerStates' | 'missingAddresses'
@@ -186,7 +190,7 @@ export class Doctor {
     const { config, parts, tools, swarm, clock } = this.deps
     const { context } = parts.engine
     await refreshPrograms(context)
-    const report = await hostReport(config, clock, { missing: parts.programs.missing, tools }, () =>
+    const report = await hostReport(config, clock, { missing: parts.programs.missing, tools, tls: this.deps.tls }, () =>
       this.deps.disk.check(),
     )
     const inUse = {
@@ -259,11 +263,7 @@ export class Doctor {
       const remedy = 'Let the node leave the swarm and join again. For a manager, see docs/operate/failover.md.'
       const { certPem } = membership.identity.current()
       findings.push(
-        withCode(
-          'host-certificate-late',
-          certificateFinding("this node's certificate", certPem, clock.nowMs(), { renewed: true, remedy }),
-          'node',
-        ),
+        ...nodeCertificateFindings(certPem, membership.identity.rootsPem, clock.nowMs(), remedy),
         ...addressFindings(swarm.missingAddresses),
         ...quorumFindings(membership.quorumFlappingSinceMs),
         ...(membership.managerFailure === '' ? [] : [membershipProblem(asSentence(membership.managerFailure))]),

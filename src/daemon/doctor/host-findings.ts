@@ -1,16 +1,12 @@
-import { X509Certificate } from 'node:crypto'
 import type { StatsFs } from 'node:fs'
-import { messageOf } from '#base/errors.js'
-import { asSentence, capitalize } from '#base/sentence.js'
+import { asSentence } from '#base/sentence.js'
 import type { CgroupSupport } from '#engine/runtime/cgroup/support.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
-import { certificateUrgentMs } from '#model/monitoring/problem.js'
 import { shortageOf } from '#node/space-watch.js'
 import { problemCodes } from '#model/monitoring/problem-codes.js'
 import type { HostLack } from '../host-lack.js'
 import { ok } from './finding.js'
 
-const dayMs = 24 * 3600_000
 /** Keeps a host's report within the size that managers accept. */
 export const startFailuresMax = 10
 /** Shares of a disk that are free. */
@@ -19,10 +15,6 @@ const emptyShare = 0.02
 /** A disk that has less than both is about to be full. */
 const urgentShare = 0.05
 const urgentBytes = 5e9
-/** A node renews its certificate long before only this share of its life is left. */
-const overdueShare = 0.05
-/** Certificates of the API are renewed by people, who need some time. */
-const expiresSoonMs = 30 * dayMs
 
 export function missingPart({ part, fault, isPredicate, remedy }: HostLack): Finding {
   return {
@@ -93,47 +85,6 @@ export function mtuFinding(uplink: { name: string; mtu: number } | undefined, br
     Message: `The MTU is ${bridgeMtu} on the default network, but ${uplink.mtu} on ${uplink.name}. Large packets may be dropped.`,
     Remedy: `Set "mtu" to ${uplink.mtu} in daemon.json, and restart skepd.`,
   }
-}
-
-/** `renewed` certificates renew themselves. `pem` is undefined if the file cannot be read. */
-export function certificateFinding(
-  name: string,
-  pem: string,
-  nowMs: number,
-  { renewed, remedy }: { renewed: boolean; remedy: string },
-): Finding {
-  const Check = 'certificates'
-  const subject = capitalize(name)
-  let certificate: X509Certificate
-  try {
-    certificate = new X509Certificate(pem)
-  } catch (thrown) {
-    return {
-      Check,
-      Level: 'problem',
-      Message: `${subject} cannot be read. ${asSentence(messageOf(thrown))}`,
-      Remedy: remedy,
-    }
-  }
-  const [from, until] = [Date.parse(certificate.validFrom), Date.parse(certificate.validTo)]
-  const day = (ms: number): string => new Date(ms).toISOString().slice(0, 10)
-  if (nowMs < from)
-    return {
-      Check,
-      Level: 'problem',
-      Message: `${subject} is valid from ${day(from)}, but this host's clock shows ${day(nowMs)}.`,
-      Remedy: "Set the host's clock.",
-    }
-  if (nowMs > until) return { Check, Level: 'problem', Message: `${subject} expired on ${day(until)}.`, Remedy: remedy }
-  const leftMs = until - nowMs
-  if (leftMs < (renewed ? overdueShare * (until - from) : expiresSoonMs)) {
-    const Level = leftMs < certificateUrgentMs ? 'problem' : 'warning'
-    const Remedy = renewed
-      ? 'See why it is not renewed in "journalctl -u skepd", on the node and on the leader.'
-      : remedy
-    return { Check, Level, Message: `${subject} expires on ${day(until)}.`, Remedy }
-  }
-  return ok(Check, `${name} is valid until ${day(until)}`)
 }
 
 export interface StartFailure {

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import { readFile, statfs } from 'node:fs/promises'
 import { hostname, release } from 'node:os'
 import { dirname } from 'node:path'
+import type { TlsFiles } from '#api/server.js'
 import type { Clock } from '#base/clock.js'
 import { messageOf } from '#base/errors.js'
 import { asSentence } from '#base/sentence.js'
@@ -16,22 +17,17 @@ import type { DiskFault } from '#model/node.js'
 import type { DaemonConfig } from '../config.js'
 import { findTools, hostCheckOptions, type HostTools } from '../host-check.js'
 import type { HostLack } from '../host-lack.js'
+import { registryCertificateFolders } from '../registry-certificates.js'
+import { apiCertificateFindings, clockFindings, registryCertificateFindings } from './certificate-findings.js'
 import { ok, problem, withCode } from './finding.js'
-import {
-  certificateFinding,
-  controllerFinding,
-  delegatedFinding,
-  diskFinding,
-  missingPart,
-  mtuFinding,
-} from './host-findings.js'
+import { controllerFinding, delegatedFinding, diskFinding, missingPart, mtuFinding } from './host-findings.js'
 import { programFindings } from './program-findings.js'
 
 /** Checks what every host needs, whether the daemon runs or not. A daemon that runs hands in what it has `found`. */
 export async function hostReport(
   config: DaemonConfig,
   clock: Clock,
-  found?: { missing: readonly HostLack[]; tools: HostTools },
+  found?: { missing: readonly HostLack[]; tools: HostTools; tls?: TlsFiles | undefined },
   findDiskProblem = probeDisk,
 ): Promise<HostReport> {
   const dataRoot = existingFolder(config['data-root'])
@@ -47,7 +43,9 @@ export async function hostReport(
     ),
     await checkDisk(dataRoot, await findDiskProblem(dataRoot)),
     withCode('host-limited', networkMtu(config), 'mtu'),
-    ...(await apiCertificates(config, clock.nowMs())),
+    ...clockFindings(clock.nowMs()),
+    ...(await apiCertificates(config, clock.nowMs(), found?.tls)),
+    ...(await registryCertificateFindings(registryCertificateFolders(config), clock.nowMs())),
   ]
   return { Hostname: hostname(), NodeID: '', DataPathMtu: 0, Findings: findings }
 }
@@ -92,16 +90,13 @@ function networkMtu(config: DaemonConfig): Finding {
   }
 }
 
-async function apiCertificates(config: DaemonConfig, nowMs: number): Promise<Finding[]> {
+/** A daemon that runs still uses the certificates that it has `loaded`, whatever their files have now. */
+async function apiCertificates(config: DaemonConfig, nowMs: number, loaded: TlsFiles | undefined): Promise<Finding[]> {
   if (!config.tls && !config.tlsverify) return []
-  const path = config.tlscert
-  const pem = await readFile(path, 'utf8').catch(() => '')
-  const remedy = `Put a new certificate at ${path}, and restart skepd.`
-  return [
-    withCode(
-      'host-certificate-late',
-      certificateFinding(`the API's certificate ${path}`, pem, nowMs, { renewed: false, remedy }),
-      'api',
-    ),
-  ]
+  const read = (path: string): Promise<string> => readFile(path, 'utf8').catch(() => '')
+  const files = loaded ?? {
+    cert: await read(config.tlscert),
+    clientCa: config.tlsverify ? await read(config.tlscacert) : '',
+  }
+  return apiCertificateFindings(config, files, nowMs)
 }

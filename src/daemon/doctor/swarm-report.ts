@@ -5,7 +5,7 @@ import { pathMtuOf } from '#manager/monitoring/problems/mtu-faults.js'
 import type { NodeAnswers } from '#manager/monitoring/problems/node-answers.js'
 import { listUnjudged } from '#manager/monitoring/problems/rows.js'
 import type { ReadTx } from '#manager/store/store.js'
-import type { DoctorReport, Finding, HostReport } from '#model/monitoring/doctor-report.js'
+import { isAboutRoot, type DoctorReport, type Finding, type HostReport } from '#model/monitoring/doctor-report.js'
 import { nodeName } from '#model/node.js'
 import { isOpenProblem, type Problem } from '#model/monitoring/problem.js'
 import { problemKindOf, type ProblemCode } from '#model/monitoring/problem-codes.js'
@@ -49,7 +49,7 @@ export function swarmReport(
   const Hosts = [...answers.values()].flatMap((answer): HostReport[] => {
     if (typeof answer === 'string') return []
     // The report has a section for each host, so the message need not name it.
-    const Findings = answer.report.Findings.map((own) => ({
+    const Findings = answer.report.Findings.filter((own) => !isAboutRoot(own)).map((own) => ({
       ...own,
       ...reported.get(own),
       Check: own.Check,

@@ -56,6 +56,9 @@ export const sessionKey = 'session'
 /** The `Key` of the finding `address-missing`. */
 export const addressUse = { management: 'management', dataPath: 'data-path' } as const
 
+/** Each node reports the end of the swarm's root, which the managers see for themselves. */
+export const isAboutRoot = ({ Code }: Finding): boolean => Code === 'authority-expiring'
+
 export function isAboutSession({ Code, Key, Message }: Finding): boolean {
   return Key ? Code === 'membership-broken' && Key === sessionKey : isOldSessionFinding(Message)
 }

@@ -90,6 +90,12 @@ export const problemCodes = {
     meaning: "A user's key that is in use expires within 14 days, or has just expired.",
     remedy: 'Run "skep user renew" with that key, or replace it.',
   },
+  'authority-expiring': {
+    section: 'between',
+    check: 'certificates',
+    meaning: 'A CA that the swarm or its clients trust expires soon, or has expired.',
+    remedy: 'Replace it. See docs/operate/expiry.md.',
+  },
   'clocks-differ': {
     section: 'between',
     check: 'clocks',
@@ -396,8 +402,14 @@ export const problemCodes = {
   'host-certificate-late': {
     section: 'host',
     check: 'certificates',
-    meaning: 'The certificate of a node or of its API expires soon, or is not valid.',
+    meaning: 'A certificate of a node, its API or a registry expires soon, or is not valid.',
     remedy: 'Renew the certificate.',
+  },
+  'clock-wrong': {
+    section: 'host',
+    check: 'clocks',
+    meaning: "A host's clock is years behind.",
+    remedy: 'Set the clock, and synchronize it with NTP (chrony or systemd-timesyncd).',
   },
   'host-backup-late': {
     section: 'host',

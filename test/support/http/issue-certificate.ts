@@ -18,6 +18,7 @@ export async function issueCertificate(
   issuer?: Issued,
   validMs = 3_600_000,
   extensions: x509.Extension[] = [],
+  isAuthority = issuer === undefined,
 ): Promise<Issued> {
   x509.cryptoProvider.set(webcrypto)
   const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' }
@@ -33,8 +34,10 @@ export async function issueCertificate(
     signingKey: (issuer ?? { keys }).keys.privateKey,
     extensions: [
       ...extensions,
-      new x509.BasicConstraintsExtension(issuer === undefined, undefined, true),
-      ...(issuer ? [new x509.SubjectAlternativeNameExtension([{ type: isIP(name) ? 'ip' : 'dns', value: name }])] : []),
+      new x509.BasicConstraintsExtension(isAuthority, undefined, true),
+      ...(isAuthority
+        ? []
+        : [new x509.SubjectAlternativeNameExtension([{ type: isIP(name) ? 'ip' : 'dns', value: name }])]),
     ],
   })
   const der = Buffer.from(await webcrypto.subtle.exportKey('pkcs8', keys.privateKey))

@@ -48,11 +48,21 @@ export async function createKey({ caDigest, managers }: SwarmAddress, source: st
   }
 }
 
-/** Takes the CA with this digest from a server's chain. Nothing is sent, because the server is not verified yet. */
+/**
+ * Takes the CA with this digest from a server's chain, and the certificates with which it has renewed itself. Nothing is
+ * sent, because the server is not verified yet.
+ */
 async function fetchCa(address: string, digest: string, signal: AbortSignal): Promise<string | undefined> {
   const socket = (await new HttpClient(parseHost(address, true), { verify: false }).connection(signal)) as TLSSocket
   const { issuerCertificate: issuer }: Partial<DetailedPeerCertificate> = socket.getPeerCertificate(true) ?? {}
   socket.destroy()
-  const isWanted = issuer && createHash('sha256').update(issuer.raw).digest('hex') === digest
-  return isWanted ? new X509Certificate(issuer.raw).toString() : undefined
+  if (!issuer || createHash('sha256').update(issuer.raw).digest('hex') !== digest) return undefined
+  // The last certificate of a chain is its own issuer, or has none.
+  const chain = new Set<Partial<DetailedPeerCertificate>>([issuer])
+  for (const { issuerCertificate } of chain) if (issuerCertificate) chain.add(issuerCertificate)
+  const { publicKey } = new X509Certificate(issuer.raw)
+  return [...chain]
+    .flatMap(({ raw }) => (raw ? new X509Certificate(raw) : []))
+    .filter((one) => one.publicKey.equals(publicKey) && one.verify(publicKey))
+    .join('')
 }

@@ -7,7 +7,7 @@ import { isDockersProgram, type RemovalFacts } from '#model/hosts/docker-removal
 import { hostPrograms } from '#model/hosts/host-programs.js'
 import { describeContainers } from '../../doctor/runtime-findings.js'
 import { describeLack } from '../../host-lack.js'
-import { dockersCertificates } from '../../image-parts.js'
+import { dockersCertificates } from '../../registry-certificates.js'
 import { findMissingFiles } from '../../missing-files.js'
 import type { RemovalDeps } from './removal-facts.js'
 import { listIfPresent } from './stored-in-docker.js'

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
+import { certificateFinding } from '#daemon/doctor/certificate-findings.js'
 import {
-  certificateFinding,
   controllerFinding,
   delegatedFinding,
   diskFinding,
@@ -67,7 +67,7 @@ describe('the findings of skep doctor', () => {
   })
 
   it('tell of a certificate that cannot be read', () => {
-    const found = certificateFinding("the API's certificate", '', 0, { renewed: false, remedy: 'put a new one there' })
+    const found = certificateFinding("the API's certificate", [], 0, { renewed: false, remedy: 'put a new one there' })
     assert.deepEqual([found.Level, found.Remedy], ['problem', 'put a new one there'])
   })
 })

@@ -108,6 +108,12 @@ export class CertificateFixture implements AsyncDisposable {
     return this.write((tx) => tx.update('httpCertificate', { ...must(this.record(name), name), ...change }))
   }
 
+  /** Sets the wall clock, and tells the loop as a leader does. No timer fires. */
+  setClock(byMs: number): void {
+    this.clock.setWall(byMs)
+    this.loop?.clockWasSet()
+  }
+
   /** Sets the wall clock forward, and lets the loop's timer fire. */
   async passDays(days: number): Promise<void> {
     this.clock.setWall(days * dayMs - 3600_000)

@@ -7,7 +7,7 @@ import { eventually } from '#test/support/eventually.js'
 import { issueCertificate } from '#test/support/http/issue-certificate.js'
 import { serviceSpec } from '#test/support/cluster/objects.js'
 import { x509 } from '#pki/x509.js'
-import { CertificateFixture, fromAcme, ownPem } from './fixture.js'
+import { CertificateFixture, dayMs, fromAcme, ownPem } from './fixture.js'
 
 const statusOf = ({ store, clock }: CertificateFixture, name: string): HttpCertificateStatus =>
   certificateStatuses(store.view(), clock.nowMs()).find(({ Name }) => Name === name) ?? assert.fail(name)
@@ -42,6 +42,33 @@ describe("the state of a user's own certificate", () => {
     assert.equal(errors(), '')
     await swarm.route('web', 'a.com=80')
     await eventually('the route has an error', () => errors().startsWith('the proxy answers these challenges itself'))
+  })
+
+  it('ends with its intermediate or root, and warns of that months ahead', async () => {
+    await using swarm = await CertificateFixture.start()
+    const chainOf = async (rootDays: number, intermediateDays: number): Promise<string> => {
+      const root = await issueCertificate('root', undefined, rootDays * dayMs)
+      const intermediate = await issueCertificate('middle', root, intermediateDays * dayMs, [], true)
+      const { pem, keyPem } = await issueCertificate('a.com', intermediate, 365 * dayMs)
+      return [pem, keyPem, intermediate.pem, root.pem].join('\n')
+    }
+    const daysLeft = (): number =>
+      Math.round((Date.parse(statusOf(swarm, 'a.com').NotAfter ?? '') - Date.now()) / dayMs)
+    await swarm.setSecret('own', await chainOf(900, 200))
+    await swarm.route('web', 'a.com=80 cert=own')
+    assert.deepEqual([statusOf(swarm, 'a.com').State, daysLeft()], ['valid', 200])
+    await swarm.passDays(30)
+    const { Level, Message, Remedy } = certificateFinding(statusOf(swarm, 'a.com'))
+    assert.match(
+      `${Level} ${Message} ${Remedy}`,
+      /^warning .*depends on the CA middle, which expires on .*secret update/,
+    )
+    await swarm.passDays(171)
+    assert.equal(statusOf(swarm, 'a.com').State, 'expired')
+    await swarm.setSecret('own', await chainOf(300, 900))
+    assert.match(statusOf(swarm, 'a.com').Error ?? '', /the CA root, which expires/)
+    await swarm.setSecret('own', await chainOf(900, 900))
+    assert.deepEqual([certificateFinding(statusOf(swarm, 'a.com')).Level, daysLeft()], ['ok', 365])
   })
 
   it('warns of a missing intermediate', async () => {

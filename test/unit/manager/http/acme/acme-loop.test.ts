@@ -255,6 +255,16 @@ withPrograms(describe, 'pebble')('the ACME loop with pebble', () => {
     await swarm.waitForError(name, /failed to verify certificate.*--acme-ca-cert/)
   })
 
+  it('orders at once when a clock that was years ahead is corrected', async () => {
+    await start()
+    const aheadMs = 5 * 365 * dayMs
+    swarm.setClock(aheadMs)
+    await swarm.addName(name)
+    await swarm.waitForError(name, /check the clock of this manager/)
+    swarm.setClock(-aheadMs)
+    await swarm.waitForCertificate(name)
+  })
+
   it('refuses a certificate for another key', async () => {
     await start()
     const { chainPem } = await swarm.obtain('other.example.test')

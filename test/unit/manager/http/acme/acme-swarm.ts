@@ -139,6 +139,12 @@ export class AcmeSwarm implements AsyncDisposable {
     await this.configure({})
   }
 
+  /** Sets the wall clock, and tells the loop as a leader does. */
+  setClock(byMs: number): void {
+    this.aheadMs += byMs
+    this.loop?.clockWasSet()
+  }
+
   async addName(id: string, fields: Partial<HttpCertificate> = {}): Promise<void> {
     const record = { id, source: 'acme' as const, ...noAttempts, unusedSinceMs: 0, isExpiring: false, ...fields }
     await this.store.update((tx) => tx.create('httpCertificate', record))

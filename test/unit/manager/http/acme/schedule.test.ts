@@ -15,6 +15,7 @@ import {
 } from '#manager/http/acme/schedule.js'
 import type { AcmeAccount, HttpCertificate, IssuedCertificate } from '#model/http/http-certificate.js'
 import { httpConfig, httpSettingsOf } from '#model/http/http-settings.js'
+import { issueCertificate } from '#test/support/http/issue-certificate.js'
 
 const hourMs = 3_600_000
 const dayMs = 24 * hourMs
@@ -131,5 +132,22 @@ describe('the schedule of ACME orders', () => {
     assert.deepEqual(planRenewal(issued, plan, undefined, rng, startMs), { ...plan, checkAtMs: startMs + 6 * hourMs })
     const late = { ...info, startMs: issued.notAfterMs, endMs: issued.notAfterMs + dayMs }
     assert.equal(planRenewal(issued, plan, late, rng, startMs).renewAtMs, startMs + 63 * dayMs)
+  })
+})
+
+describe('the renewal of a certificate whose intermediate ends first', () => {
+  it('comes two weeks before that end, and is not repeated for the same chain', async () => {
+    const intermediate = await issueCertificate('intermediate', undefined, 40 * dayMs)
+    const chainPem = (await issueCertificate('a.test', intermediate)).pem + intermediate.pem
+    const orderAtMsOf = (notBeforeMs: number): number =>
+      orderAtMs(
+        record({ issued: { ...issued, chainPem, notBeforeMs, notAfterMs: notBeforeMs + 90 * dayMs } }),
+        account,
+        production,
+      )
+    const nowMs = Date.now()
+    const firstMs = orderAtMsOf(nowMs)
+    assert.equal(Math.round((firstMs - nowMs) / dayMs), 26)
+    assert.equal(orderAtMsOf(firstMs - hourMs), firstMs - hourMs + 60 * dayMs)
   })
 })

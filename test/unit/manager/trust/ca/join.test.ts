@@ -430,11 +430,11 @@ describe('a node that joins a swarm', () => {
     await identity.renew(() => clientOf(caService, pool.to(authority.address)), new AbortController().signal)
     let changes = 0
     identity.onChange(() => changes++)
-    await identity.trustRoots(`${identity.current().rootsPem.replaceAll('-----BEGIN', '\n-----BEGIN')}\n`)
+    await identity.trustRoots(`${identity.rootsPem.replaceAll('-----BEGIN', '\n-----BEGIN')}\n`)
     assert.equal(changes, 0)
     await identity.trustRoots(fresh.certPem)
     assert.equal(changes, 1)
-    assert.equal((await NodeIdentity.load(deps()))?.current().rootsPem, fresh.certPem)
+    assert.equal((await NodeIdentity.load(deps()))?.rootsPem, fresh.certPem)
     await assert.rejects(identity.trustRoots('nothing'), { kind: 'invalid' })
   })
 })

@@ -156,7 +156,7 @@ describe('a rotation of the root CA', function () {
     )
     // A node that joins during the rotation trusts both roots.
     const late = await adopt(await joinAsWorker())
-    assert.equal(splitPem(late.current().rootsPem).length, 2)
+    assert.equal(splitPem(late.rootsPem).length, 2)
     agent(late)
     await eventually(
       'the node that joined during the rotation is ready',
@@ -170,7 +170,7 @@ describe('a rotation of the root CA', function () {
     for (const role of ['worker', 'manager'] as const)
       assert.equal(parseJoinToken(after.joinTokens[role]).rootDigest, after.digest)
     for (const identity of [own, worker, late]) {
-      await eventually('the new root alone is trusted', () => identity.current().rootsPem === after.certPem)
+      await eventually('the new root alone is trusted', () => identity.rootsPem === after.certPem)
       await issuerOf(identity.current().certPem, after.certPem)
     }
     const next = await adopt(await joinAsWorker())
@@ -216,7 +216,7 @@ describe('a rotation of the root CA', function () {
       [undefined, rootCa.certPem, rootCa.joinTokens],
     )
     // Certificates signed by the abandoned root still lead to the old one.
-    await eventually('the old root alone is trusted', () => own.current().rootsPem === rootCa.certPem)
+    await eventually('the old root alone is trusted', () => own.rootsPem === rootCa.certPem)
     agent(away)
     await eventually('both are ready', async () => {
       const nodes = await started.control.listNodes()
