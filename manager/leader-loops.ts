@@ -1,3 +1,4 @@
+import type { ProbeHost } from '#model/hosts/unreachable-host.js'
 import type { AskNode } from '#model/questions/question.js'
 import type { HttpSigner } from '#pki/http-authority.js'
 import type { IdentitySource } from '#wire/grpc/tls-identity.js'
@@ -26,6 +27,7 @@ import { moveLoop } from './data/moves/move-loop.js'
 import { restoreLoop } from './data/restore/restore-loop.js'
 import { standbyLoop } from './data/standby/standby-loop.js'
 import type { Dispatcher } from './dispatcher/dispatcher.js'
+import { primaryLoop } from './dispatcher/primary-loop.js'
 import { eventReaperLoop } from './history/retention.js'
 import { acmeLoop } from './http/acme/acme-loop.js'
 import type { AcmeNetwork } from './http/acme/acme-network.js'
@@ -80,6 +82,7 @@ export interface LeaderLoopDeps extends LoopDeps {
   alertSender?: AlertSender | undefined
   alertHoldMs?: number | undefined
   httpSigner?: HttpSigner | undefined
+  probeHost?: ProbeHost | undefined
 }
 
 /**
@@ -101,6 +104,7 @@ export function leaderLoops({
   alertSender,
   alertHoldMs,
   httpSigner,
+  probeHost,
   ...deps
 }: LeaderLoopDeps): LeaderLoop[] {
   const certificates = { ...deps, log: deps.log.child({ part: 'ca' }) }
@@ -131,6 +135,7 @@ export function leaderLoops({
     rotationLoop(certificates),
     rootRenewalLoop(certificates),
     whileLeading('dispatcher', dispatcher),
+    primaryLoop({ ...asking, probeHost }),
     whileLeading('log broker', logBroker),
     roleManagerLoop(orchestration, raft),
     allocatorLoop({ ...orchestration, networkPlugins }, released),
@@ -156,9 +161,9 @@ export function leaderLoops({
     constraintEnforcerLoop(orchestration),
     cutOffTasksLoop(orchestration),
     startOrderLoop(orchestration),
-    replicatedLoop(orchestration),
-    globalLoop(orchestration),
-    ...jobLoops(orchestration),
+    replicatedLoop(asking),
+    globalLoop(asking),
+    ...jobLoops(asking),
     oneOffLoop(orchestration),
     scheduleLoop(orchestration),
     balanceLoop(orchestration),

@@ -170,6 +170,7 @@ export class Manager implements AsyncDisposable {
       new Leader(deps, () =>
         leaderLoops({
           ...deps,
+          probeHost: options.probeHost,
           dispatcher,
           logBroker,
           usage,

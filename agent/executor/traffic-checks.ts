@@ -109,7 +109,7 @@ export class TrafficChecks extends ForwardingController {
 }
 
 /** An address that clients use, because a program that listens only on loopback cannot serve them. */
-function checkedAddressOf({ networks }: Task): string {
+export function checkedAddressOf({ networks }: Task): string {
   const attached = networks.filter(({ addresses }) => addresses.length > 0)
   const [cidr = '127.0.0.1'] = (attached.find(({ network }) => !network.spec.ingress) ?? attached[0])?.addresses ?? []
   return cidr.split('/', 1)[0] as string

@@ -204,7 +204,7 @@ export class SilentHosts {
 }
 
 /** Firewalls that were set up for Swarm allow TCP to the port of the probes, where nothing listens. */
-function portsOf(node: Node): HostPort[] {
+export function portsOf(node: Node): HostPort[] {
   const { address, probePort = 0 } = peerOf(node)
   const daemonPort = { host: node.status.address, port: node.description?.peerPort ?? 0 }
   return [{ host: address, port: probePort }, daemonPort].filter(({ host, port }) => host !== '' && port > 0)

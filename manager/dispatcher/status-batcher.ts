@@ -5,7 +5,7 @@ import type { Task, TaskStatus } from '#model/task.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { isPrimary, trafficCheckOf, whyAway } from '#model/services/traffic.js'
 import { BatchWriter } from './batch-writer.js'
-import { listCandidates } from '../orchestrator/rules/primary-peers.js'
+import { firstClaimOf } from './primary-claims.js'
 import { withRejection } from '../orchestrator/rules/reject-task.js'
 import type { ReadTx, Store, WriteTx } from '../store/store.js'
 
@@ -92,12 +92,10 @@ function withoutStrayHealth(tx: ReadTx, task: Task, status: TaskStatus): TaskSta
   return { ...status, container }
 }
 
-/** Claims are ordered by their arrival, because the clocks of nodes differ. A node's own number does not count. */
+/** A node's own number does not count. */
 function setPrimaryClaim(tx: WriteTx, task: Task, status: TaskStatus): void {
   delete status.primaryClaim
-  if (!isPrimary({ ...task, status })) return
-  const claims = listCandidates(tx, task.serviceId).map((other) => other.status.primaryClaim ?? 0)
-  status.primaryClaim = task.status.primaryClaim ?? claims.reduce((a, b) => Math.max(a, b), 0) + 1
+  if (isPrimary({ ...task, status })) status.primaryClaim = task.status.primaryClaim ?? firstClaimOf(tx, task)
 }
 
 /** A task only moves forward: a late report of an earlier state changes nothing. */

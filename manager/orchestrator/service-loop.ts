@@ -1,3 +1,4 @@
+import type { AskDeps } from '#model/questions/question.js'
 import type { ServiceId, TaskId } from '#model/ids.js'
 import { Availability, NodeState, type Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
@@ -96,14 +97,14 @@ export class ServiceLoop implements LoopHandler {
   private readonly kind: ServiceKind
 
   constructor(
-    private readonly deps: LoopDeps & { kind: ServiceKind },
+    private readonly deps: LoopDeps & AskDeps & { kind: ServiceKind },
     loop: Loop,
   ) {
     this.kind = deps.kind
     this.name = `${deps.kind.name} orchestrator`
     this.factory = { ids: deps.ids, nowMs: () => deps.clock.nowMs() }
     this.restarts = new RestartSupervisor(deps.clock, this.factory, loop)
-    this.updates = new UpdateSupervisor(deps.clock, this.factory, this.restarts, deps.log, loop, this.gate)
+    this.updates = new UpdateSupervisor(deps, this.factory, this.restarts, loop, this.gate)
   }
 
   reset(): void {

@@ -7,7 +7,7 @@ import { isAsleep, maySleep } from '#model/services/sleep.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { fallbackOf, workedOf, type ServiceVersion } from '#model/services/worked.js'
-import { isBack, passesTrafficCheck } from '#model/services/traffic.js'
+import { isBack, isPrimary, passesTrafficCheck, trafficCheckOf } from '#model/services/traffic.js'
 import { isMigration } from '../orchestrator/rules/migrations.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { missingReferences } from './service-conflicts.js'
@@ -93,6 +93,8 @@ function hasWorkingTask(tx: ReadTx, service: Service, nowMs: number, wasMonitore
     .filter((task) => task.specVersion === specVersion || taskSpecsEqual(spec.task, task.spec))
   const state = service.updateStatus?.state
   const isRollingOut = state === UpdateState.updating
+  // Replicas look the same under a version that can have no primary.
+  if (isRollingOut && trafficCheckOf({ spec: spec.task })?.selectsPrimary && !tasks.some(isPrimary)) return false
   // A program that crashes soon after each start runs now and then. Its failed tasks may have left the history, but an
   // update or a first wake that has ended without a record had no task that lasted.
   const hadTrial = state === UpdateState.completed || (maySleep(spec) && workedOf(service).previous && !isRollingOut)

@@ -7,14 +7,16 @@ import { mayEnd } from '#model/services/restart-policy.js'
 import * as limits from '#model/services/start-limits.js'
 import { TaskState, isFailure } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
-import { getsTraffic, isBack, lacksPrimary, whyNoTraffic } from '#model/services/traffic.js'
+import { failureOfChecks, isBack, lacksPrimary } from '#model/services/traffic.js'
 import type { Failure } from '#model/monitoring/failure.js'
 import { failureMessage, messageFields } from '#model/monitoring/failure-message.js'
 import { awaitsTurn, failureOfTask, publicErrorOf } from '#model/monitoring/failure-of.js'
-import { listPrimaryPeers } from '../orchestrator/rules/primary-peers.js'
+import { catchUpMaxMs } from '../orchestrator/rules/catching-up.js'
+import { listCandidates } from '../orchestrator/rules/primary-peers.js'
 import { byCreation, byStatusTime, groupBySlot, isGlobal, isJob, isWanted, newestOf } from '../orchestrator/slots.js'
 import { isTaskDirty } from '../orchestrator/task-factory.js'
 import type { ReadTx } from '../store/store.js'
+import { findAwaitedMembers } from './first-members.js'
 import type { Watch } from './watch.js'
 
 export interface Verdict {
@@ -52,6 +54,7 @@ export function judgeTasks(tx: ReadTx, service: Service, watch: Watch): Verdict 
   const slots = slotsOf(tx, service)
   const needed = countNeeded(service, slots.size)
   const counts = { up: 0, proven: 0 }
+  const awaitsMembers = findAwaitedMembers(tx, service, watch)
   let failure: Verdict | undefined
   let obstacle: string | undefined
   for (const [key, { current, hasOld }] of slots) {
@@ -61,7 +64,8 @@ export function judgeTasks(tx: ReadTx, service: Service, watch: Watch): Verdict 
     if (!hasOld && (isDone || up)) counts.up++
     if (!hasOld && (isDone || (up && hasLasted(tx, up, trialMsOf(monitorMs, followsCrashes(up, failed)), watch))))
       counts.proven++
-    else if (!isDone) failure ??= findFailure(service, { key, current, failed, hasOld }, watch)
+    else if (!isDone)
+      failure ??= findFailure(tx, service, { key, current, failed, hasOld, isEarly: awaitsMembers(current) }, watch)
     obstacle ??= describeObstacle(current)
   }
   if (slots.size === 0 && isGlobal(service)) {
@@ -75,8 +79,8 @@ export function judgeTasks(tx: ReadTx, service: Service, watch: Watch): Verdict 
       return { outcome: 'running', message: obstacle ?? `${counts.up} of ${needed} tasks are ready` }
     return { outcome: 'running', message: 'its tasks have just started', isUp: true }
   }
-  if (lacksPrimary(tx.tasksByService(service.id)) && !listPrimaryPeers(tx, service.id).some(getsTraffic)) {
-    const isOver = watch.hasHeld(`${service.id} no primary`, limits.waitingMaxMs)
+  if (lacksPrimary(listCandidates(tx, service.id))) {
+    const isOver = !awaitsMembers([]) && watch.hasHeld(`${service.id} no primary`, limits.waitingMaxMs)
     return failedIf(isOver, { kind: 'no-primary' })
   }
   // Nodes need a moment for a change that starts no task, such as a new route or fewer replicas.
@@ -92,14 +96,8 @@ const isComplete = (task: Task | undefined): boolean => task?.status.state === T
 function describeObstacle(tasks: readonly Task[]): string | undefined {
   const waiting = tasks.find((task) => isWanted(task) && task.status.err !== '')
   if (waiting) return publicErrorOf(waiting)
-  const withheld = findWithheld(tasks)
+  const withheld = tasks.map(failureOfChecks).find(Boolean)
   return withheld && failureMessage(withheld)
-}
-
-/** The failure of a task that runs, and that only its traffic check keeps from counting. */
-function findWithheld(tasks: readonly Task[]): Failure | undefined {
-  const task = tasks.find((one) => whyNoTraffic(one) !== undefined && !isBack(one))
-  return task && { kind: 'no-traffic', taskId: task.id, nodeId: task.nodeId, detail: whyNoTraffic(task) ?? '' }
 }
 
 /** Names the nodes on which a global service still runs an older version. Empty if there are none. */
@@ -181,10 +179,22 @@ function takesPart(tx: ReadTx, nodeId: string, { current, hasOld }: JudgedSlot):
   return current.some(isWanted) || (hasEnded && node.spec.availability !== Availability.drain)
 }
 
-/** The failure of a slot that has no prospect of a task that works. `failed` is sorted by time. */
+/** Whether a replica still has time to catch up. One that was away before the change has used that time. */
+function mayCatchUp(tx: ReadTx, task: Task, watch: Watch): boolean {
+  const limitMs = catchUpMaxMs(task, () => listCandidates(tx, task.serviceId))
+  const leftMs = limitMs - watch.ageMs(task.status.awaySinceMs ?? 0)
+  if (leftMs > 0) watch.lookAgainIn(leftMs)
+  return leftMs > 0
+}
+
+/**
+ * The failure of a slot that has no prospect of a task that works. `failed` is sorted by time. `isEarly` is set while the
+ * slot cannot be expected to work, because other members are missing.
+ */
 function findFailure(
+  tx: ReadTx,
   service: Service,
-  { key, current, failed, hasOld }: JudgedSlot & { key: string; failed: Task[] },
+  { key, current, failed, hasOld, isEarly }: JudgedSlot & { key: string; failed: Task[]; isEarly: boolean },
   watch: Watch,
 ): Verdict | undefined {
   const slot = `${service.id} ${service.specVersion} ${key}`
@@ -197,6 +207,7 @@ function findFailure(
     const isOver = watch.hasHeld(`${slot} empty`, newest === latest ? refillMaxMs : limits.missingMaxMs)
     return isOver ? failure({ kind: 'not-restarted' }, latest ?? newest) : undefined
   }
+  if (isEarly) return undefined
   const waiting = wanted.find(
     ({ status }) => status.err !== '' && status.state < TaskState.running && !awaitsTurn({ status }),
   )
@@ -206,8 +217,11 @@ function findFailure(
     if (watch.hasHeld(`${slot} waiting`, limits.waitingMaxMs + (startPeriodNs ?? 0) / 1e6))
       return failure({ kind: state === TaskState.pending ? 'unscheduled' : 'blocked' }, waiting)
   }
-  const withheld = findWithheld(wanted)
-  if (withheld && watch.hasHeld(`${slot} withheld`, limits.waitingMaxMs)) return failedWith(withheld)
+  const withheld = wanted.map((task) => (mayCatchUp(tx, task, watch) ? undefined : failureOfChecks(task))).find(Boolean)
+  if (withheld && watch.hasHeld(`${slot} withheld`, limits.waitingMaxMs)) {
+    const isBehind = wanted.some(({ status }) => status.traffic?.away === 'behind')
+    return failedWith(isBehind && lacksPrimary(listCandidates(tx, service.id)) ? { kind: 'no-primary' } : withheld)
+  }
   // A job with a limit of attempts comes to an end by itself.
   const { maxAttempts = 0, windowNs = 0 } = service.spec.task.restart ?? {}
   if (isJob(service) && maxAttempts > 0 && windowNs === 0) return undefined

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { callController } from '#agent/data/csi/controller.js'
 import { DriverWatch } from '#agent/data/csi/driver-watch.js'
 import { Dependencies } from '#agent/dependencies.js'
+import { runAskedCheck } from '#agent/executor/asked-check.js'
 import { ContainerExecutor } from '#agent/executor/container-executor.js'
 import { TemporaryError } from '#agent/executor/controller.js'
 import { ChallengeServer, listOuterAddresses } from '#agent/http/name-server/challenge-server.js'
@@ -157,6 +158,10 @@ export class LocalAgent implements AgentSide, Disposable {
     this.puller = new TaskPuller({ images: this.images, ...imageDeps })
     const wake = async (serviceId: string): Promise<void> => this.swarm?.wakeService(serviceId)
     this.answers.set(questions.taskIdle, ({ taskId, ports }) => this.answerIdleness(taskId, ports))
+    this.answers.set(questions.trafficCheck, ({ taskId, check }) => {
+      const task = this.worker?.task(taskId)
+      return runAskedCheck((...request) => deps.parts.engine.probeTraffic(...request), task, check)
+    })
     this.cluster = new ClusterNetworking({
       wake,
       holders: deps.holders,

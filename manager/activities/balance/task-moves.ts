@@ -5,7 +5,7 @@ import { TaskMoveDecision, type TaskMove } from '#model/services/rebalance.js'
 import type { Service, TaskSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
-import { isBack, whyNoTraffic } from '#model/services/traffic.js'
+import { isBack, whyAway, whyNoTraffic } from '#model/services/traffic.js'
 import { publicErrorOf } from '#model/monitoring/failure-of.js'
 import { findLastingObstacle, isUpdating, restMsAfter } from './obstacles.js'
 import { raiseDesired } from '../../orchestrator/plan.js'
@@ -98,7 +98,8 @@ export function judgeTaskMove(
     return runningMs >= monitorMs ? { kind: 'completed' } : { kind: 'waiting', forMs: monitorMs - runningMs }
   const limitMs = isUnplaced(task) ? placeTimeoutMs : startLimitMsOf(task.spec)
   if (watchedMs < limitMs) return { kind: 'waiting', forMs: limitMs - watchedMs }
-  const withheld = whyNoTraffic(task)
+  const [away, withheld] = [whyAway(task), whyNoTraffic(task)]
+  if (away !== undefined) return { kind: 'failed', why: `the new task runs, but ${away}` }
   if (withheld !== undefined) return { kind: 'failed', why: `the new task fails its traffic check (${withheld})` }
   return {
     kind: 'failed',

@@ -6,7 +6,7 @@ import { TaskState, taskStateName, isFailure } from '#model/task-state.js'
 import { describeFailure, describeRemedy } from '#model/monitoring/failure-text.js'
 import { hasCrashed, restartOf } from '../../orchestrator/rules/restart-count.js'
 import { isCrashLoop } from '#model/monitoring/crash-loop.js'
-import { getsTraffic, isBack, lacksPrimary, whyNoTraffic } from '#model/services/traffic.js'
+import { failureOfChecks, getsTraffic, isBack, lacksPrimary, whyNoTraffic } from '#model/services/traffic.js'
 import { hasKind, isUnschedulable, type Failure } from '#model/monitoring/failure.js'
 import { failureOfRestart, failureOfStatus, failureOfTask } from '#model/monitoring/failure-of.js'
 import { rivalPrimaryFaults } from './traffic-faults.js'
@@ -15,6 +15,8 @@ import { rivalPrimaryFaults } from './traffic-faults.js'
 const startMaxMs = 45_000
 /** The limit while other tasks serve and nothing has failed, as in the rolling update of a program that starts slowly. */
 const slowWorkMaxMs = 10 * 60_000
+/** Replicas fall behind in a burst of writes. The limit is above the minute for which a check that flaps is held. */
+const lagMaxMs = 90_000
 
 /** The problem of one slot. */
 interface Trouble {
@@ -103,6 +105,7 @@ export function taskFaults(facts: ServiceFacts, tasks: readonly Task[]): Service
     if (running === 0) return 'is down'
     if (!isServing) return lacksPrimary(up) ? 'has no primary' : 'gets no traffic'
     if (running < wanted) return `runs ${running} of ${wanted} tasks`
+    if (trouble.failure?.kind === 'away') return 'has a member that is away'
     return trouble.kind === 'withheld' ? 'has tasks that get no traffic' : 'cannot replace a task'
   }
   return [fault(describeState(), trouble), ...others]
@@ -122,14 +125,14 @@ function primaryTroubles(
 }
 
 function trafficTrouble(facts: ServiceFacts, task: Task, isServing: boolean): Trouble {
-  const failure: Failure = {
-    kind: 'no-traffic',
-    taskId: task.id,
-    nodeId: task.nodeId,
-    detail: whyNoTraffic(task) ?? '',
-  }
-  const isPassing = (isServing || !facts.wasDown) && facts.nowMs - reportedAtMs(task) < startMaxMs
-  return { kind: 'withheld', ...explain(facts, task, failure), remedy: logsRemedy(facts.service.spec.name), isPassing }
+  const { name } = facts.service.spec
+  const { id: taskId, nodeId, slot, status } = task
+  const failure = failureOfChecks(task) ?? { kind: 'no-traffic', taskId, nodeId, detail: whyNoTraffic(task) ?? '' }
+  const limitMs = isServing && status.traffic?.away === 'behind' ? lagMaxMs : startMaxMs
+  const isPassing = (isServing || !facts.wasDown) && facts.nowMs - (status.awaySinceMs ?? reportedAtMs(task)) < limitMs
+  const who = failure.kind === 'away' && slot > 0 ? `${name}.${slot}${placeOf(facts, nodeId)}` : describe(facts, task)
+  const reason = describeFailure(failure, who)
+  return { kind: 'withheld', reason, failure, taskNodeId: nodeId, remedy: logsRemedy(name), isPassing }
 }
 
 const reportedAtMs = ({ status }: Task): number => status.appliedAtMs ?? status.timestampMs

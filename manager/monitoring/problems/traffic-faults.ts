@@ -1,27 +1,31 @@
 import { listSome } from '#base/list-some.js'
-import { isPrimary, newestPrimary } from '#model/services/traffic.js'
+import { switchMaxMs } from '#model/services/start-limits.js'
+import { choosePrimary, isPrimary } from '#model/services/traffic.js'
 import type { Task } from '#model/task.js'
 import type { ServiceFacts, ServiceFault } from './task-faults.js'
-
-/** In a switchover, the new primary may pass before the old one has failed. */
-const switchMaxMs = 45_000
 
 /** `running` are the service's tasks and their peers, if they run on nodes that are not down. */
 export function rivalPrimaryFaults({ service, nowMs }: ServiceFacts, running: readonly Task[]): ServiceFault[] {
   const primaries = running.filter(isPrimary)
-  const newest = newestPrimary(primaries)
-  if (newest?.serviceId !== service.id || primaries.length === 1) return []
+  const chosen = choosePrimary(primaries)
+  const rival = primaries.find((task) => task !== chosen)
+  if (chosen?.serviceId !== service.id || !rival) return []
   const { name } = service.spec
   const nameOf = ({ serviceId, serviceAnnotations, slot, nodeId }: Task): string =>
     `${serviceId === service.id ? name : serviceAnnotations.name}.${slot || nodeId}`
   const names = listSome(primaries.map(nameOf).sort())
+  const [, secondMs] = primaries.map(({ status }) => status.appliedAtMs ?? 0).sort((a, b) => a - b)
+  // In a switchover, the new primary may pass before the old one has failed.
+  const isPassing = nowMs - (secondMs ?? 0) < switchMaxMs
   return [
     {
       code: 'several-primaries',
-      level: 'warning',
-      message: `Several tasks of ${name} pass the check for the primary: ${names}. Only ${nameOf(newest)} gets traffic.`,
-      remedy: `See "skep service logs ${name}", or use a traffic check that only the primary passes.`,
-      isPassing: nowMs - (newest.status.appliedAtMs ?? 0) < switchMaxMs,
+      level: isPassing ? 'warning' : 'problem',
+      message: `Several tasks of ${name} pass the check for the primary: ${names}. Only ${nameOf(chosen)} gets traffic.`,
+      remedy:
+        `Restart the one that should be a replica, as with "skep restart ${nameOf(rival)}". ` +
+        "If it claims the role again, demote it with the program's own tools, or use a check that only the primary passes.",
+      isPassing,
     },
   ]
 }

@@ -1,3 +1,4 @@
+import type { AskDeps } from '#model/questions/question.js'
 import { Availability } from '#model/node.js'
 import { TaskState } from '#model/task-state.js'
 import type { LoopDeps, StoreLoop } from '../../store/store-loop.js'
@@ -24,6 +25,6 @@ const globalKind: ServiceKind = {
 }
 
 /** The loop for global services. Start it while leading. */
-export function globalLoop(deps: LoopDeps): StoreLoop {
+export function globalLoop(deps: LoopDeps & AskDeps): StoreLoop {
   return orchestratorLoop(deps, globalKind)
 }

@@ -1,3 +1,4 @@
+import type { AskDeps } from '#model/questions/question.js'
 import { Availability } from '#model/node.js'
 import { isOneOff } from '#model/jobs/one-off.js'
 import { isAbandoned } from '#model/service.js'
@@ -42,6 +43,6 @@ const globalJobKind: ServiceKind = {
 }
 
 /** The loops for jobs. Start them while leading. */
-export function jobLoops(deps: LoopDeps): StoreLoop[] {
+export function jobLoops(deps: LoopDeps & AskDeps): StoreLoop[] {
   return [orchestratorLoop(deps, replicatedJobKind), orchestratorLoop(deps, globalJobKind)]
 }

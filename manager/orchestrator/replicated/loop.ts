@@ -1,3 +1,4 @@
+import type { AskDeps } from '#model/questions/question.js'
 import { TaskState } from '#model/task-state.js'
 import type { LoopDeps, StoreLoop } from '../../store/store-loop.js'
 import { orchestratorLoop } from '../orchestrator-loop.js'
@@ -25,6 +26,6 @@ const replicatedKind: ServiceKind = {
 }
 
 /** The loop for replicated services. Start it while leading. */
-export function replicatedLoop(deps: LoopDeps): StoreLoop {
+export function replicatedLoop(deps: LoopDeps & AskDeps): StoreLoop {
   return orchestratorLoop(deps, replicatedKind)
 }

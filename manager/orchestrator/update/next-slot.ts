@@ -34,7 +34,12 @@ export function chooseNextSlot(
   const slots = Array.from(waiting, (key) => ({ key, olds: view.slot(key).filter(isOld) }))
   const away = cluster && slots.find(({ olds }) => olds.every((task) => cluster.isAway(task)))
   if (away || !hasRoom) return away?.key
-  const replicas = slots.filter(({ olds }) => !olds.some(isPrimary))
+  // The others would wait for a primary that is away, so it cannot wait for them.
+  const replicas = slots.filter(({ olds }) => !olds.some((task) => isPrimary(task) && isBack(task)))
   replicas.sort((a, b) => Number(a.olds.some(isBack)) - Number(b.olds.some(isBack)))
+  // Among several primaries, the one with the clients goes last.
+  if (replicas.length === 0) slots.sort((a, b) => claimOf(a.olds) - claimOf(b.olds))
   return (replicas.length > 0 || !isIdle ? replicas : slots).find(({ olds }) => mayStop(olds))?.key
 }
+
+const claimOf = (olds: Slot): number => Math.max(0, ...olds.map(({ status }) => status.primaryClaim ?? 0))

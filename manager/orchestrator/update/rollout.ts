@@ -4,15 +4,17 @@ import { FailureAction, UpdateState, type Service, type UpdateConfig } from '#mo
 import { monitorMsOf } from '#model/services/lasting.js'
 import { mayEnd } from '#model/services/restart-policy.js'
 import { waitingMaxMs } from '#model/services/start-limits.js'
-import { isBack, trafficCheckOf } from '#model/services/traffic.js'
+import { failureOfChecks, isBack, trafficCheckOf } from '#model/services/traffic.js'
 import { isFailure, TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import type { Failure } from '#model/monitoring/failure.js'
 import { awaitsTurn, failureOfTask } from '#model/monitoring/failure-of.js'
+import { catchUpMaxMs } from '../rules/catching-up.js'
 import { isWanted, newestOf, type Slot, type SlotKey } from '../slots.js'
 import type { NewTask } from '../task-factory.js'
 import { chooseNextSlot, hasOwnOrder, type ClusterView } from './next-slot.js'
 import { hadTraffic, isOnItsWay, reasonToStopOld, rolloutConfigOf } from './order.js'
+import { PrimaryGuard, type PrimaryView } from './primary-guard.js'
 
 /** The newest state of the service's tasks, as a rollout sees it. */
 export interface RolloutView {
@@ -32,6 +34,8 @@ export interface RolloutView {
   make(key: SlotKey, like: Task): NewTask
   /** Absent unless the service is part of a cluster. */
   cluster?: ClusterView
+  /** Absent unless the service's traffic check selects a primary. */
+  primary?: PrimaryView
 }
 
 /** The changes that a rollout asks for, in order. */
@@ -56,8 +60,8 @@ interface Starting {
   taskId: TaskId
   /** The slot is done only when the new task passes its traffic check, as the old one did. */
   needsTraffic: boolean
-  /** When the task, which runs, has failed unless it passes that check. */
-  trafficDueMs?: number
+  /** Since when the task runs without passing that check, and when it has failed unless it does. */
+  withheld?: { sinceMs: number; dueMs: number }
   /** The new task has come as far as it can, and the cluster's budget does not let the old one stop. */
   isHeld?: boolean
 }
@@ -91,6 +95,7 @@ export class Rollout {
   private readonly rollingBack: boolean
   private readonly isOver: boolean
   private readonly hasOwnOrder: boolean
+  private readonly guard: PrimaryGuard
   private readonly all: Set<SlotKey>
   private readonly waiting: Set<SlotKey>
   private readonly active = new Map<SlotKey, SlotWork>()
@@ -130,6 +135,7 @@ export class Rollout {
     this.isOver = state === UpdateState.completed || state === UpdateState.rollbackCompleted
     this.config = this.isOver ? { ...config, failureAction: FailureAction.continue } : config
     this.hasOwnOrder = hasOwnOrder(service)
+    this.guard = new PrimaryGuard(service, this.config)
     this.waiting = new Set(slots)
     this.failedSlots = new Set(this.inProgress() ? service.updateStatus?.tolerated?.slots : [])
     this.all = new Set([...slots, ...passed])
@@ -148,11 +154,11 @@ export class Rollout {
   /** When to call `step` if nothing changes before, by the clock given to `step`. */
   get wakeAtMs(): number | undefined {
     if (this.ended) return undefined
-    let atMs = this.monitorUntilMs ?? Infinity
+    let atMs = Math.min(this.monitorUntilMs ?? Infinity, this.guard.wakeAtMs)
     for (const key of this.watched) {
       const work = this.active.get(key)
       if (work?.phase === 'resting') atMs = Math.min(atMs, work.untilMs)
-      else atMs = Math.min(atMs, work?.trafficDueMs ?? Infinity)
+      else atMs = Math.min(atMs, work?.withheld?.dueMs ?? Infinity)
       for (const { unplacedSinceMs = Infinity } of this.made.get(key) ?? [])
         atMs = Math.min(atMs, unplacedSinceMs + unplacedMaxMs)
     }
@@ -196,7 +202,8 @@ export class Rollout {
       if (this.service.updateStatus === undefined) actions.push({ kind: 'begin', message: 'update in progress' })
     }
     if (view.mustWait()) return this.holdBack(view, actions)
-    const verdict = this.watchFailures(view, nowMs)
+    const guarded = view.primary ? this.guard.judge(view.primary, nowMs) : 'go'
+    const verdict = this.watchFailures(view, nowMs) ?? (typeof guarded === 'string' ? undefined : this.giveUp(guarded))
     if (verdict) {
       if (verdict.kind === 'pause') this.settle(view, actions)
       return this.end([...actions, verdict])
@@ -217,7 +224,7 @@ export class Rollout {
         break
       }
       const [first] = this.waiting
-      const state = { hasRoom: this.active.size < parallelism, isIdle: this.active.size === 0 }
+      const state = { hasRoom: guarded === 'go' && this.active.size < parallelism, isIdle: this.active.size === 0 }
       const key = this.hasOwnOrder
         ? chooseNextSlot(this.waiting, view, state, (olds) => this.mayStop(olds, view, actions))
         : first
@@ -225,7 +232,8 @@ export class Rollout {
       this.waiting.delete(key)
       this.enter(key, view, nowMs, actions)
     }
-    if (this.unheard.size > 0 || this.active.size > 0 || this.waiting.size > 0) this.monitorUntilMs = undefined
+    const isBusy = this.unheard.size > 0 || this.active.size > 0 || this.waiting.size > 0
+    if (isBusy || guarded === 'wait') this.monitorUntilMs = undefined
     else {
       this.monitorUntilMs ??= nowMs + this.monitorMs
       if (nowMs >= this.monitorUntilMs && !this.unfinished) return this.end([...actions, this.lastAction()])
@@ -281,7 +289,7 @@ export class Rollout {
       }
       if (task.status.state === TaskState.running) {
         this.noteRunning(task, made, view, nowMs)
-        const failure = this.watchTraffic(task, made, nowMs)
+        const failure = this.watchTraffic(task, made, view, nowMs)
         if (failure) return failure
         continue
       }
@@ -306,7 +314,7 @@ export class Rollout {
   /** The monitoring period counts only while the task's node reports, and begins when the task gets its traffic. */
   private noteRunning(task: Task, made: MadeTask, view: RolloutView, nowMs: number): void {
     const work = this.active.get(made.slot)
-    if (work?.phase === 'starting' && work.needsTraffic && !isBack(task)) return
+    if (work?.phase === 'starting' && work.needsTraffic && !this.isReady(task)) return
     if (this.hasPassed(made, nowMs) || !isWanted(task)) return
     if (view.isHeard(task)) {
       made.startedAtMs ??= nowMs
@@ -334,18 +342,28 @@ export class Rollout {
     this.enter(key, view, nowMs, actions)
   }
 
-  /** Counts a new task as failed if it runs, but does not pass its traffic check for too long. */
-  private watchTraffic(task: Task, { slot }: MadeTask, nowMs: number): RolloutAction | undefined {
+  /** Whether a new task is back, or lacks only a primary to catch up with, which a later slot may bring. */
+  private isReady(task: Task): boolean {
+    return isBack(task) || (this.guard.isMending && task.status.traffic?.away === 'behind')
+  }
+
+  /** Counts a new task as failed if it runs, but does not pass its checks for too long. */
+  private watchTraffic(task: Task, { slot }: MadeTask, view: RolloutView, nowMs: number): RolloutAction | undefined {
     const work = this.active.get(slot)
     if (work?.phase !== 'starting' || work.taskId !== task.id || !work.needsTraffic) return undefined
-    if (isBack(task) || !isWanted(task)) {
-      delete work.trafficDueMs
+    const failure = this.isReady(task) ? undefined : failureOfChecks(task)
+    if (!failure) {
+      delete work.withheld
       return undefined
     }
-    work.trafficDueMs ??= nowMs + Math.max(waitingMaxMs, this.monitorMs)
-    if (nowMs < work.trafficDueMs) return undefined
-    const detail = task.status.traffic?.reason ?? ''
-    return this.countFailure(task.id, slot, { kind: 'no-traffic', taskId: task.id, nodeId: task.nodeId, detail })
+    const sinceMs = work.withheld?.sinceMs ?? nowMs
+    const catchUpMs = catchUpMaxMs(task, () => view.primary?.candidates() ?? [])
+    // A replica that has been catching up may restart its program, and give no answer for a moment.
+    const dueMs = Math.max(work.withheld?.dueMs ?? 0, sinceMs + Math.max(waitingMaxMs, this.monitorMs, catchUpMs))
+    work.withheld = { sinceMs, dueMs }
+    if (nowMs < dueMs) return undefined
+    const lacksPrimary = this.guard.isHeld && task.status.traffic?.away === 'behind'
+    return this.countFailure(task.id, slot, lacksPrimary ? { kind: 'no-primary' } : failure)
   }
 
   /** Counts a new task as failed if there was no node for it for too long. */
@@ -387,9 +405,13 @@ export class Rollout {
     const isTolerated =
       failureAction === FailureAction.continue || this.failedSlots.size / this.all.size <= maxFailureRatio
     // A canary is there to show failures, so none is tolerated.
-    if (isTolerated && !this.service.canary) return undefined
+    return isTolerated && !this.service.canary ? undefined : this.giveUp(cause)
+  }
+
+  private giveUp(cause: Failure): RolloutAction {
     if (this.rollingBack) return { kind: 'pause', failure: { kind: 'rollback-paused', cause } }
-    if (failureAction !== FailureAction.rollback) return { kind: 'pause', failure: { kind: 'update-paused', cause } }
+    if (this.config.failureAction !== FailureAction.rollback)
+      return { kind: 'pause', failure: { kind: 'update-paused', cause } }
     return { kind: 'rollback', cause }
   }
 
@@ -423,7 +445,7 @@ export class Rollout {
         return task !== undefined && isUnplaced(task)
       }
       const work = this.active.get(key)
-      const awaitsOthers = work?.phase === 'resting' || work?.isHeld || work?.trafficDueMs !== undefined
+      const awaitsOthers = work?.phase === 'resting' || work?.isHeld || work?.withheld !== undefined
       if (!awaitsOthers && !this.made.get(key)?.some(lacksNode)) this.watched.delete(key)
     }
   }
@@ -440,7 +462,7 @@ export class Rollout {
       if (isOnItsWay(task)) return
       const olds = view.slot(key).filter((other) => other.id !== task.id && isWanted(other))
       work.isHeld = this.stopOlds(task, olds, view, actions) === 'held'
-      if (work.isHeld || (task.status.state === TaskState.running && work.needsTraffic && !isBack(task))) return
+      if (work.isHeld || (task.status.state === TaskState.running && work.needsTraffic && !this.isReady(task))) return
       if (task.status.state < TaskState.running && (!isUnplaced(task) || this.lacksNode(task, key, view))) return
     }
     const delayMs = this.config.delayNs / 1e6
@@ -517,6 +539,7 @@ export class Rollout {
 
   /** The view does not have the stops of this step yet, so they are asked for together. */
   private mayStop(olds: Slot, { cluster }: RolloutView, actions: readonly RolloutAction[]): boolean {
+    if (this.guard.isHeld && olds.some(isBack)) return false
     return (
       !cluster || cluster.mayStop([...olds, ...actions.flatMap((one) => (one.kind === 'shutdown' ? one.task : []))])
     )

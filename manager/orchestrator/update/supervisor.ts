@@ -8,6 +8,8 @@ import type { ServiceId } from '#model/ids.js'
 import { NodeState } from '#model/node.js'
 import { FailureAction, isUpdateOver, mayStart, UpdateState, type Service, type UpdateStatus } from '#model/service.js'
 import { clusterOf } from '#model/services/service-cluster.js'
+import { trafficCheckOf } from '#model/services/traffic.js'
+import type { AskDeps } from '#model/questions/question.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { recordWorked } from '../../specs/worked.js'
@@ -18,6 +20,9 @@ import { deepEqual } from '#model/schema/equality.js'
 import type { Failure } from '#model/monitoring/failure.js'
 import { failureMessage, messageFields, rollbackCompletedMessage } from '#model/monitoring/failure-message.js'
 import { failureOfUpdate } from '#model/monitoring/failure-of.js'
+import { listCandidates } from '../rules/primary-peers.js'
+import { CheckTrials } from './check-trial.js'
+import type { PrimaryView } from './primary-guard.js'
 import type { ClusterView } from './next-slot.js'
 import { findUpdateWait } from './turns.js'
 import { mayBeAtWork, stateOfTask } from '../rules/members.js'
@@ -51,15 +56,21 @@ const isSameSpec = (old: Service, next: Service): boolean =>
 export class UpdateSupervisor {
   private readonly rollouts = new Map<ServiceId, Rollout>()
   private readonly ready = new Set<ServiceId>()
+  private readonly clock: Clock
+  private readonly log: Logger
+  private readonly trials: CheckTrials
 
   constructor(
-    private readonly clock: Clock,
+    deps: AskDeps & { log: Logger },
     private readonly factory: TaskFactory,
     private readonly restarts: RestartSupervisor,
-    private readonly log: Logger,
     private readonly loop: Loop,
     private readonly gate: StopGate,
-  ) {}
+  ) {
+    this.clock = deps.clock
+    this.log = deps.log
+    this.trials = new CheckTrials(deps, loop, ({ id }) => this.ready.add(id))
+  }
 
   reset(): void {
     for (const id of [...this.rollouts.keys()]) this.cancel(id)
@@ -144,6 +155,7 @@ export class UpdateSupervisor {
   cancel(serviceId: ServiceId): void {
     if (this.rollouts.delete(serviceId)) this.loop.cancelTimer(`rollout ${serviceId}`)
     this.ready.delete(serviceId)
+    this.trials.forget(serviceId)
   }
 
   /** A task of the service changed. */
@@ -258,6 +270,16 @@ export class UpdateSupervisor {
           TaskState.ready,
         ),
       ...(clusterOf(service.spec) && { cluster: this.clusterView(tx, service.id) }),
+      ...(trafficCheckOf({ spec: service.spec.task })?.selectsPrimary && { primary: this.primaryView(tx, service) }),
+    }
+  }
+
+  private primaryView(tx: WriteTx, service: Service): PrimaryView {
+    return {
+      candidates: () => listCandidates(tx, service.id),
+      isOnDownNode: (task) => tx.get('node', task.nodeId)?.status.state === NodeState.down,
+      isDirty: (task) => this.isDirty(tx, service, task),
+      trial: () => this.trials.resultOf(tx, service),
     }
   }
 

@@ -2,7 +2,7 @@ import { monitorMsOf } from '#model/services/lasting.js'
 import { Availability } from '#model/node.js'
 import { UpdateState, type Service } from '#model/service.js'
 import { hasActivity } from '#model/services/activity.js'
-import { isPrimary } from '#model/services/traffic.js'
+import { isBack, isPrimary } from '#model/services/traffic.js'
 import type { Task } from '#model/task.js'
 import { rolloutConfigOf } from './order.js'
 import type { ReadTx } from '../../store/store.js'
@@ -57,7 +57,7 @@ function leftMs(task: Task, durationMs: number, nowMs: number): number {
  * A service that has a primary too is not waited for, because the two would wait for each other.
  */
 function findWaitOfPrimary(tx: ReadTx, tasks: readonly Task[]): UpdateWait | undefined {
-  const primary = tasks.find(isPrimary)
+  const primary = tasks.find((task) => isPrimary(task) && isBack(task))
   const service = primary && tx.get('service', primary.serviceId)
   const others = (service && budgetOf(tx, service)?.services.filter(({ id }) => id !== service.id)) ?? []
   const [next] = others.flatMap((other) => {

@@ -1,5 +1,5 @@
 import type { SwarmTask, TaskExtensions } from '#model/engine-api/extensions.js'
-import { getsTraffic, isBack, newestPrimary, trafficCheckOf, whyAway, whyNoTraffic } from '#model/services/traffic.js'
+import { getsTraffic, isBack, choosePrimary, trafficCheckOf, whyAway, whyNoTraffic } from '#model/services/traffic.js'
 import type { Task } from '#model/task.js'
 
 /** A task that passes the check for the primary is shown as a replica if one of `others` has that role. */
@@ -15,6 +15,6 @@ function trafficOf(task: Task, others: readonly Task[]): TaskExtensions['Traffic
   if (reason !== undefined) return { State: isBack(task) ? 'replica' : 'off', Reason: reason }
   if (!getsTraffic(task)) return undefined
   if (!check.selectsPrimary) return { State: 'on' }
-  const primary = newestPrimary([task, ...others.filter(({ serviceId }) => serviceId === task.serviceId)])
+  const primary = choosePrimary([task, ...others.filter(({ serviceId }) => serviceId === task.serviceId)])
   return primary?.id === task.id ? { State: 'primary' } : { State: 'replica', Reason: 'another task is the primary' }
 }

@@ -65,7 +65,7 @@ export function failureMessage(failure: Failure): string {
     case 'away':
       return `a task runs, but ${detail}`
     case 'no-primary':
-      return 'no task passes the traffic check for the primary'
+      return `no task passes the traffic check for the primary${detail && ` (${detail})`}`
     case 'no-node':
       return 'no ready and active node meets its constraints. It will start when one does'
     case 'unscheduled':

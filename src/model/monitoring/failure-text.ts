@@ -52,7 +52,7 @@ export function describeFailure(failure: Failure, who: string, task?: string): s
     case 'away':
       return `${subject} runs, but ${detail}.`
     case 'no-primary':
-      return `No task of ${who} passes the traffic check for the primary.`
+      return `No task of ${who} passes the traffic check for the primary${detail && `: ${detail}`}.`
     case 'no-node':
       return `No ready and active node meets the constraints of ${who}.`
     case 'unscheduled':

@@ -52,6 +52,7 @@ export const failureKinds = [
   'no-traffic',
   /** A member runs, but does not do its part. `detail` says why. */
   'away',
+  /** `detail` is the result of a new check in the present primary, if it was tried there. */
   'no-primary',
   /** A global service has no node. */
   'no-node',

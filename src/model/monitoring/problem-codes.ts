@@ -111,7 +111,7 @@ export const problemCodes = {
   'service-down': {
     section: 'services',
     check: 'tasks',
-    meaning: 'A service runs fewer healthy tasks than it should, or they get no traffic.',
+    meaning: 'A service runs fewer healthy tasks than it should, or they get no traffic or are away.',
     remedy: 'See "skep service ps --no-trunc SERVICE".',
   },
   'service-restarting': {
@@ -124,7 +124,7 @@ export const problemCodes = {
     section: 'services',
     check: 'tasks',
     meaning: 'Several tasks pass a traffic check that selects one primary.',
-    remedy: 'See "skep service logs SERVICE".',
+    remedy: 'Restart or demote the one that should be a replica.',
   },
   'job-failed': {
     section: 'services',

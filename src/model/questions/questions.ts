@@ -12,6 +12,8 @@ import * as data from './data-shapes.js'
 import * as host from './host-shapes.js'
 import { json, nothing, plainText, type Question } from './question.js'
 
+export const trafficCheckQuestionSince = '0.5.0'
+
 const question = <Body, Answer>(declaration: Question<Body, Answer>): Question<Body, Answer> => declaration
 
 /**
@@ -66,6 +68,14 @@ export const questions = {
     timeoutMs: 5_000,
     body: json(complete<{ taskId: string; ports: number[] }>({ taskId: text, ports: listOf(count) })),
     answer: json(orNull(fraction, 0)),
+  }),
+  /** Runs a traffic check in a task now: its own, or the one with this label. Null if the result says nothing. */
+  trafficCheck: question({
+    kind: 'traffic-check',
+    since: trafficCheckQuestionSince,
+    timeoutMs: 15_000,
+    body: json(complete<{ taskId: string; check?: string | undefined }>({ taskId: text, check: maybe(text) })),
+    answer: json(orNull(complete<{ passes: boolean; reason: string }>({ passes: flag, reason: text }), null), 512),
   }),
   /** Whether the node's proxy serves this state. The answer comes when it does, or after 10 s. */
   maintenance: question({

@@ -9,3 +9,5 @@ export const restartWaitMaxMs = 60_000
 export const waitingMaxMs = 120_000
 /** How long the managers may take to create a task that is missing. */
 export const missingMaxMs = 20_000
+/** How long a cluster may take to choose another primary. */
+export const switchMaxMs = 45_000

@@ -19,7 +19,7 @@ export function passesTrafficCheck(task: Checked): boolean {
   return task.status.traffic?.passes ?? trafficCheckOf(task) === undefined
 }
 
-/** Whether the task runs, is not to stop, and passes its check. Of several primaries, only `newestPrimary` gets any. */
+/** Whether the task runs, is not to stop, and passes its check. Of several primaries, only `choosePrimary` gets any. */
 export function getsTraffic(task: Checked): boolean {
   return isUp(task) && passesTrafficCheck(task)
 }
@@ -60,10 +60,13 @@ export function failureOfChecks(task: Checked & Pick<Task, 'id' | 'nodeId'>): Fa
   return { kind: away === undefined ? 'no-traffic' : 'away', taskId: task.id, nodeId: task.nodeId, detail }
 }
 
-/** The one of a service's tasks that counts as its primary: the last to have claimed it, and rather one that stays. */
-export function newestPrimary<T extends Checked>(tasks: readonly T[]): T | undefined {
+/** The one of a service's tasks that counts as its primary: rather one that stays, then the highest claim, then the earliest. */
+export function choosePrimary<T extends Checked>(tasks: readonly T[]): T | undefined {
   const claimOf = ({ status }: T): number => status.primaryClaim ?? 0
-  return tasks.filter(isPrimary).sort((a, b) => Number(isUp(b)) - Number(isUp(a)) || claimOf(b) - claimOf(a))[0]
+  const sinceMsOf = ({ status }: T): number => status.appliedAtMs ?? 0
+  return tasks
+    .filter(isPrimary)
+    .sort((a, b) => Number(isUp(b)) - Number(isUp(a)) || claimOf(b) - claimOf(a) || sinceMsOf(a) - sinceMsOf(b))[0]
 }
 
 /** Whether these tasks of a service wait for one of them to become the primary. */

@@ -12,6 +12,7 @@ import { RequestFigures } from '#manager/monitoring/usage/request-figures.js'
 import { recordDeployments } from '#manager/stacks/record-reports.js'
 import type { MemoryStore } from '#manager/store/memory-store.js'
 import type { Node } from '#model/node.js'
+import type { AskNode } from '#model/questions/question.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
@@ -31,6 +32,8 @@ export class TestManager implements AsyncDisposable {
   agent: FakeAgent
   /** The nodes that have an image, by its digest. */
   readonly imageHolders = new Map<string, string[]>()
+  /** By default, no node answers. */
+  askNode: AskNode = (_nodeId, _kind, _body, signal) => unlessAborted(new Promise(() => undefined), signal)
   /** Every manager has it, whether it leads or not. */
   private readonly released: ReleasedAddresses
   private loops: LeaderLoop[] = []
@@ -85,7 +88,7 @@ export class TestManager implements AsyncDisposable {
     this.loops = this.loops.filter(({ name }) => !this.leftOut.has(name))
   }
 
-  /** This is the only manager, and its nodes neither answer questions nor report figures. */
+  /** This is the only manager, and its nodes report no figures. */
   private surroundings(): Pick<LeaderLoopDeps, 'identity' | 'raft' | 'dispatcher' | 'logBroker' | 'usage'> {
     const done = (): Promise<void> => Promise.resolve()
     const current = new CurrentUsage(this.deps)
@@ -110,7 +113,7 @@ export class TestManager implements AsyncDisposable {
         stop: done,
         waitForTables: done,
         findingsDigestOf: () => undefined,
-        ask: (_nodeId, _kind, _body, signal) => unlessAborted(new Promise(() => undefined), signal),
+        ask: (...question) => this.askNode(...question),
         images: {
           isComplete: false,
           holdersOf: (digest) => this.imageHolders.get(digest) ?? [],

@@ -40,6 +40,7 @@ const released: Record<keyof typeof questions, [kind: string, body: string, answ
   tunnel: ['tunnel', 'manager1', ''],
   peer: ['peer', '{"managerId":"m","ticket":"t"}', ''],
   taskIdle: ['task-idle', '{"taskId":"t","ports":[80]}', '3000'],
+  trafficCheck: ['traffic-check', '{"taskId":"t","check":"tcp=80"}', '{"passes":false,"reason":"r"}'],
   buildLog: ['build-log', '{"id":"b","offset":0}', '{"output":"a\\n","offset":2,"message":""}'],
   maintenance: ['maintenance', `{"stack":"shop","digest":"${id}"}`, '"served"'],
   namedImage: [

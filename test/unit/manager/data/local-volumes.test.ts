@@ -387,7 +387,7 @@ describe('a service with a local volume', () => {
 
   it('warns of a job that lacks its constraints and may be placed before it', async () => {
     await manager.stop()
-    const loop = jobLoops(manager.deps)
+    const loop = jobLoops({ ...manager.deps, askNode: manager.askNode })
     for (const one of loop) one.start()
     await deploy('init', job)
     await deploy('db', { on: 'n2' })

@@ -86,9 +86,9 @@ describe('the managers, with tasks that have a traffic check', () => {
     assert.equal(await backends('web'), 'web1,web2')
   })
 
-  it('send it to the newest primary that lives', async () => {
+  it('send it to the first primary as long as it lives and passes', async () => {
     await create('db', 'tcp=80,primary')
-    await report('db', true, 3, 2)
+    await report('db', true, 2, 3)
     assert.equal(await backends('db'), 'db2')
     const tasks = view()
       .tasksByService('db')
@@ -100,15 +100,16 @@ describe('the managers, with tasks that have a traffic check', () => {
     const { version } = must(view().get('task', 'db3'), 'the task exists').meta
     await report('db', true, 3)
     assert.deepEqual([await backends('db'), view().get('task', 'db3')?.meta.version], ['db2', version])
-    await setNode('n2', 'down')
-    assert.equal(await backends('db'), 'db3')
-    await setNode('n2', 'ready')
-    assert.equal(await backends('db'), 'db2')
     await report('db', false, 2)
     assert.equal(await backends('db'), 'db3')
+    await fixture.clock.advance(1)
+    await report('db', true, 2)
+    assert.equal(await backends('db'), 'db3')
+    await setNode('n3', 'down')
+    assert.equal(await backends('db'), 'db2')
   })
 
-  it('find a problem in no primary, a warning in two, and nothing in replicas', async () => {
+  it('find a problem in no primary and in two, and nothing in replicas', async () => {
     await create('db', 'tcp=80,primary')
     await report('db', false, 1, 2, 3)
     assert.match(
@@ -120,7 +121,7 @@ describe('the managers, with tasks that have a traffic check', () => {
     assert.deepEqual([problemsOf('db'), verdictOf('db')], [[], 'completed'])
     await report('db', true, 2)
     assert.deepEqual(problemsOf('db'), [
-      'warning: Several tasks of db pass the check for the primary: db.1, db.2. Only db.2 gets traffic.',
+      'problem: Several tasks of db pass the check for the primary: db.1, db.2. Only db.1 gets traffic.',
     ])
   })
 
@@ -136,10 +137,10 @@ describe('the managers, with tasks that have a traffic check', () => {
     const web = service('web', { spec: serviceSpec('web', needing('bb', 'service_healthy')) }) as Service
     assert.deepEqual(findUnmet(view(), web), [])
     await report('bb', true, 1)
-    assert.deepEqual([await backends('a'), await backends('bb')], ['', 'bb1'])
-    assert.match(problemsOf('bb').join(), /^warning: Several tasks/)
-    await report('bb', false, 1)
-    assert.equal(await backends('a'), 'a1')
+    assert.deepEqual([await backends('a'), await backends('bb')], ['a1', ''])
+    assert.match(problemsOf('a').join(), /^problem: Several tasks/)
+    await report('a', false, 1)
+    assert.equal(await backends('bb'), 'bb1')
   })
 
   it('complete no change while a task fails, and name a node that does not run the check', async () => {

@@ -27,7 +27,7 @@ const kindWith = (over: Partial<ServiceKind>): ServiceKind => ({
 })
 
 const handlerOf = (deps: LoopDeps, kind: ServiceKind): ServiceLoop =>
-  new ServiceLoop({ ...deps, kind }, new LoopScope(deps))
+  new ServiceLoop({ ...deps, kind, askNode: () => Promise.reject(new Error('no node is asked')) }, new LoopScope(deps))
 
 describe('a service with very many replicas', () => {
   it('is looked at in parts by a new leader', async () => {

@@ -1,0 +1,73 @@
+import { anySignal } from '#base/abort.js'
+import { kindOf } from '#base/errors.js'
+import { probeRepeatedly } from '#base/repeated-probe.js'
+import type { ProbeHost } from '#model/hosts/unreachable-host.js'
+import type { Node } from '#model/node.js'
+import { ask, type AskDeps } from '#model/questions/question.js'
+import { questions, trafficCheckQuestionSince } from '#model/questions/questions.js'
+import { runsAtLeast } from '#model/release.js'
+import { portsOf } from './silent-hosts.js'
+
+export interface PrimaryQuestionDeps extends AskDeps {
+  probeHost?: ProbeHost | undefined
+}
+
+/** A host without any sign of life gets 0.8 s, because its clients wait for the failover. */
+const probesOfSilentHost = 4
+/** A host that lives gets 10 s. Its node may be busy, or may be looking for a new leader. */
+const probesOfLivingHost = 50
+
+/**
+ * Whether the task still passes its check, as its node says now. Undefined if the node gives no answer. An older node
+ * cannot run the check on request, so its last report holds as long as it answers at all.
+ */
+export async function askWhetherPrimary(
+  deps: PrimaryQuestionDeps,
+  node: Node,
+  taskId: string,
+  signal: AbortSignal,
+): Promise<boolean | undefined> {
+  try {
+    if (runsAtLeast(node, trafficCheckQuestionSince))
+      return (await ask(deps, node.id, questions.trafficCheck, { taskId }, signal))?.passes ?? true
+    await ask(deps, node.id, questions.clock, undefined, signal)
+    return true
+  } catch (thrown) {
+    return kindOf(thrown) === 'notFound' ? false : undefined
+  }
+}
+
+/** Whether the primary is reachable and still passes. A node that does not answer in time has lost the role. */
+export async function confirmPrimary(
+  deps: PrimaryQuestionDeps,
+  node: Node,
+  taskId: string,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const ended = new AbortController()
+  using until = anySignal(signal, ended.signal)
+  const known = { isAlive: false, isAsked: false, passes: undefined as boolean | undefined }
+  const noteLife = (sign: Promise<boolean> | undefined): void =>
+    void sign?.then(
+      (isAlive) => (known.isAlive ||= isAlive),
+      () => undefined,
+    )
+  const probe = async (): Promise<boolean> => {
+    if (!known.isAlive) {
+      noteLife(ask(deps, node.id, questions.clock, undefined, until).then(() => true))
+      noteLife(deps.probeHost?.(portsOf(node), until))
+    }
+    if (known.isAsked) return false
+    known.isAsked = true
+    known.passes = await askWhetherPrimary(deps, node, taskId, until)
+    known.isAsked = known.passes !== undefined
+    return known.isAsked
+  }
+  const goesOn = (sent: number): boolean => sent < (known.isAlive ? probesOfLivingHost : probesOfSilentHost)
+  try {
+    await probeRepeatedly(probe, goesOn, deps.clock, signal)
+    return known.passes === true
+  } finally {
+    ended.abort()
+  }
+}

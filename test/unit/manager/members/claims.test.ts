@@ -1,0 +1,102 @@
+import { strict as assert } from 'node:assert'
+import { ofEarlierBoot } from '#model/task.js'
+import { Database } from './fixture.js'
+
+describe('a task that claims to be the primary beside another', () => {
+  let db: Database
+  let first: string
+
+  beforeEach(async () => {
+    db = await Database.start({})
+    first = db.task(1).nodeId
+  })
+  afterEach(() => db[Symbol.asyncDispose]())
+
+  /** Only the claimant reports. */
+  const claim = async (slot: number): Promise<void> => {
+    db.primaries.add(slot)
+    await db.check(db.task(slot))
+    await db.manager.quiet()
+  }
+
+  it('gets no client while that one passes, also under a new leader, and is a problem if it lasts', async () => {
+    await claim(2)
+    assert.deepEqual([db.served, db.problems], [1, []])
+    await db.changeLeader()
+    await claim(3)
+    await db.pass(50, 10)
+    assert.equal(db.served, 1)
+    assert.match(db.problems.join(), /^Several tasks of db pass .*: db.1, db.2, db.3. Only db.1 gets traffic.$/)
+  })
+
+  it('takes over before that one has reported its failure', async () => {
+    db.primaries.clear()
+    await claim(2)
+    assert.deepEqual([db.served, db.task(1).status.traffic?.passes], [2, true])
+    await claim(3)
+    db.primaries.delete(2)
+    await db.manager.pass(300)
+    assert.equal(db.served, 3)
+  })
+
+  it('takes over within a second from a host that is dead, but not yet down, and keeps the role', async () => {
+    db.silent.add(first)
+    await claim(2)
+    await db.manager.pass(1_000)
+    assert.equal(db.served, 2)
+    db.silent.clear()
+    await db.changeLeader()
+    await db.pass(20)
+    assert.equal(db.served, 2)
+  })
+
+  it('takes over in the same write from a host that is known to be unreachable', async () => {
+    await db.setStatus(first, { state: 'unknown', cause: 'unreachable' })
+    db.manager.leaveOut('primaries')
+    await claim(2)
+    assert.equal(db.served, 2)
+  })
+
+  it('takes over in the same write from a task of an earlier boot, and is not displaced by the next one back', async () => {
+    const task = db.task(1)
+    await db.manager.store.update((tx) =>
+      tx.update('task', { ...task, status: { ...task.status, appliedBy: ofEarlierBoot } }),
+    )
+    await claim(2)
+    assert.equal(db.served, 2)
+    await claim(3)
+    await db.manager.pass(15_000, 1_000)
+    assert.equal(db.served, 2)
+  })
+
+  it('waits for the answer of a host that is only slow', async () => {
+    db.answerMs = 5_000
+    await claim(2)
+    await db.manager.pass(12_000, 200)
+    assert.equal(db.served, 1)
+  })
+
+  it('gains nothing from a short silence of a primary that has answered, but does when its node is down', async () => {
+    await claim(2)
+    db.silent.add(first)
+    await db.manager.pass(4_000, 200)
+    assert.equal(db.served, 1)
+    await db.setStatus(first, { state: 'down' })
+    assert.deepEqual([db.served, db.task(2).status.primaryClaim], [2, 2])
+  })
+
+  it('goes by the last report of a node of 0.4.0, as long as that node answers', async () => {
+    await db.manager.setNode(first, (node) => ({
+      ...node,
+      description: { ...node.description!, engineVersion: '0.4.0' },
+    }))
+    db.answerMs = 3_600_000
+    await claim(2)
+    await db.manager.pass(12_000, 200)
+    assert.equal(db.served, 1)
+    db.silent.add(first)
+    await claim(3)
+    await db.manager.pass(1_000)
+    assert.equal(db.served, 3)
+  })
+})
