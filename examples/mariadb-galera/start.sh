@@ -2,7 +2,8 @@
 cd /var/lib/mysql
 trap exit TERM
 set -- --wsrep-on --wsrep-provider=/usr/lib/galera/libgalera_smm.so --binlog-format=row --innodb-autoinc-lock-mode=2 \
-  --wsrep-cluster-address=gcomm://mariadb-1,mariadb-2,mariadb-3 --wsrep-node-address="$(hostname -i)" --wsrep-sst-method=rsync
+  --wsrep-cluster-address=gcomm://mariadb-1,mariadb-2,mariadb-3 --wsrep-node-address="$(hostname -i)" --wsrep-sst-method=rsync \
+  --wsrep-provider-options=pc.wait_prim_timeout=P30D # By default, a member gives up after 30 s without a quorum.
 
 if [ ! -e grastate.dat ]; then
   # An empty member founds a cluster only when it is told to, because the others would copy its empty database.

@@ -8,6 +8,7 @@ import type { LabHost } from '../../lab/lab-host.js'
 import { programsFolder } from '../../lab/lab-paths.js'
 import { skepScript, SshHosts } from '../../lab/ssh-hosts.js'
 import { joinSwarm, nodes, tasks, updateState } from '../../lab/swarm.js'
+import type { Program } from '../../support/clusters/program.js'
 import { assertSuccess, deployStack, runSkep, settling } from '../../support/clusters/stacks.js'
 import { backupToolOrSkip } from '../../support/data/backup-tools.js'
 import { eventually } from '../../support/eventually.js'
@@ -128,31 +129,37 @@ async function boot({ lab, power }: ClusterSwarm, hosts: readonly LabHost[]): Pr
   await allWell(lab.host(1), settling.timeoutMs)
 }
 
+const listServices = ({ stack, services }: Program): string[] => services.map((name) => `${stack}_${name}`)
+
 async function killHostDuringUpdate(swarm: ClusterSwarm): Promise<void> {
-  const { lab, clusters } = swarm
+  const { lab } = swarm
   await forEachCluster(swarm, async ({ program }) =>
     assertSuccess(await deployStack(lab, program, ['--detach'], newVersion())),
   )
   await forEachCluster(swarm, waitForFirstStop)
   const { host: dead } = await chooseHost(swarm, -1)
   const survivor = await killHost(swarm, dead)
-  const services = clusters.flatMap(({ program }) => program.services.map((name) => `${program.stack}_${name}`))
 
   // The host may have died while another member was away, and skep may have chosen a stop before it knew.
   const deadId = await survivor.skep('node', 'inspect', '--format={{.ID}}', dead.name)
-  for (const service of services) {
-    const haveStopped = async (): Promise<boolean> =>
-      (await tasks(survivor, service, { 'desired-state': ['shutdown'] })).every(
-        ({ NodeID, Status }) => NodeID === deadId || Status.State !== 'running',
-      )
-    await eventually(`the chosen stops of ${service} are done`, haveStopped, settling)
-  }
-  await forEachCluster(swarm, ({ writer }) => writer.waitForWrites(3))
-  for (const record of clusters.flatMap(({ records }) => records)) record.clear()
+  await forEachCluster(swarm, async ({ program, records, writer }) => {
+    for (const service of listServices(program)) {
+      const haveStopped = async (): Promise<boolean> =>
+        (await tasks(survivor, service, { 'desired-state': ['shutdown'] })).every(
+          ({ NodeID, Status }) => NodeID === deadId || Status.State !== 'running',
+        )
+      await eventually(`the chosen stops of ${service} are done`, haveStopped, settling)
+    }
+    const takesWrites = !program.shrinksQuorum
+    if (takesWrites) await writer.waitForWrites(3)
+    for (const record of records) record.clear()
+    if (takesWrites) await writer.waitForWrites(writesToObserve)
+  })
 
-  await waitForWrites(swarm)
   await boot(swarm, [dead])
-  for (const service of services) await updateState(survivor, service, 'completed', settling.timeoutMs)
+  await forEachCluster(swarm, async ({ program }) => {
+    for (const service of listServices(program)) await updateState(survivor, service, 'completed', settling.timeoutMs)
+  })
 }
 
 async function cutAllPower(swarm: ClusterSwarm): Promise<void> {

@@ -46,6 +46,8 @@ export interface Program {
   catchUpLimit?: CatchUpLimit
   /** The volume of its first member, if that member rejoins by itself after it was emptied. */
   firstVolume?: string
+  /** A member that stops gives up its vote. If one of the other two dies then, writes wait until that one is back. */
+  shrinksQuorum?: true
   /** It acknowledges writes that are on no disk yet. */
   losesWritesInPowerCut?: true
 }

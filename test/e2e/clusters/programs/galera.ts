@@ -84,5 +84,6 @@ export const galera: Program = {
     },
     evidence: [/not found from cache, falling back to SST/, /SST received/],
   },
+  shrinksQuorum: true,
   firstVolume: 'sql_mariadb-1',
 }
