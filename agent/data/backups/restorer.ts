@@ -11,6 +11,7 @@ import { moveToDataFolder } from '#engine/volume/tree-clone.js'
 import { isCapture } from '#engine/volume/volume-moments.js'
 import { incomingFolder } from '#engine/volume/volume-renames.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
+import { withoutServiceSchedule } from '#model/data/backup-labels.js'
 import { asideName, describeRestored } from '#model/data/kept-volume.js'
 import { generalStopCommand, type RestoreRequest, type RestoreResult } from '#model/data/volume-backup.js'
 import { memberStopMaxMs, type MemberStop } from '#model/data/volume-restore.js'
@@ -217,7 +218,7 @@ export class Restorer {
     for (const { name, labels, from = join(incomingFolder, id, name) } of record.volumes) {
       if (!existsSync(join(volumes.root, from, '_data'))) continue
       if (volumes.has(name)) await volumes.setAside(name, asideName(name, id))
-      await volumes.adopt(name, from, labels)
+      await volumes.adopt(name, from, withoutServiceSchedule(labels))
     }
     await this.deps.onRestored?.(record.volumes.map(({ name }) => name))
   }

@@ -13,7 +13,14 @@ import {
   type RepositoryFault,
   type ScheduleState,
 } from '#model/data/backup-record.js'
-import { afterRun, applySettings, newerBackup, nextRunMs, overdueAtMs } from '#model/data/backup-schedule.js'
+import {
+  afterManualBackup,
+  afterRun,
+  applySettings,
+  newerBackup,
+  nextRunMs,
+  overdueAtMs,
+} from '#model/data/backup-schedule.js'
 import { parseBackupLabels, type BackupSettings } from '#model/data/backup-settings.js'
 import { backupEventsOf, backupStatusOf, type BackupStatus } from '#model/data/backup-status.js'
 import { describeRepositoryFault, hasRepositoryFault } from '#model/data/repository-faults.js'
@@ -116,6 +123,18 @@ export class BackupScheduler implements AsyncDisposable {
     })
     void this.check()
     return answer
+  }
+
+  /** Repeats a failed schedule of the volume's own labels. The leader does that for the schedules of services. */
+  async noteManualBackup(volume: string, made: Pick<LastBackup, 'repository' | 'timeMs'>): Promise<void> {
+    const { entries } = this.deps
+    await this.changes.run(async () => {
+      const entry = entries.get(volume)
+      if (!entry || entry.isOfService) return
+      const schedule = afterManualBackup(entry.schedule, made)
+      if (schedule !== entry.schedule) await entries.put(volume, { ...entry, schedule })
+    })
+    await this.check()
   }
 
   /** The names of the volumes that have a schedule. */

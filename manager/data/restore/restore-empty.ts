@@ -1,4 +1,6 @@
 import { conflict, notFound, unavailable } from '#base/errors.js'
+import { withoutBackupLabels } from '#model/data/backup-labels.js'
+import { withoutCopyLabels } from '#model/data/copy-labels.js'
 import type { RestoredVolumes } from '#model/data/volume-backup.js'
 import type { EmptyRestoreRequest, EmptyRestoreResult } from '#model/data/volume-copy.js'
 import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
@@ -60,8 +62,9 @@ function findLocation(tx: ReadTx, volume: string, nodeId: string): VolumeLocatio
   return tx.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity).find((one) => one.nodeId === nodeId)
 }
 
-/** The labels that a task would have created the volume with, such as its stack's. */
+/** The labels that a task would have created the volume with, such as its stack's. Schedules stay the service's. */
 function labelsOf(tx: ReadTx, volume: string, nodeId: string): Record<string, string> {
   const location = findLocation(tx, volume, nodeId)
-  return Object.fromEntries((location ? listMountLabels(tx, location) : []).flatMap((labels) => Object.entries(labels)))
+  const entries = (location ? listMountLabels(tx, location) : []).flatMap((labels) => Object.entries(labels))
+  return withoutCopyLabels(withoutBackupLabels(Object.fromEntries(entries)))
 }

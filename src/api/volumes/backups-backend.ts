@@ -41,6 +41,8 @@ export interface VolumeNode {
 export interface BackupSchedules {
   /** Undefined unless this host has a schedule for the volume. */
   statusOf(volume: string): BackupStatus | undefined
+  /** Has the volume's own schedule try again at once, if it has failed and a user's backup has reached its repository. */
+  noteManualBackup(volume: string, made: { repository: string; timeMs: number }): Promise<void>
   /** The schedules of this host, and on a manager those of all services. */
   list(): VolumeBackupStatus[]
   /** Throws `invalid` unless these labels of a volume of this host, and the credentials that they name, can be used. */

@@ -79,6 +79,8 @@ class BackupExchange {
       []
     await this.stream(async (onProgress) => {
       const made = await this.backupsOn(node).backUp({ ...call, forceInit, beside, onProgress })
+      const reached = { repository: parseRepository(call.repository).text, timeMs: Date.parse(made.Time) }
+      await this.deps.backups.schedules.noteManualBackup(this.volume, reached)
       if (!this.cluster) return made
       const nodeId = node?.id ?? this.cluster.ownNodeId
       const saved = made.Volumes.map(({ Name }) => Name)

@@ -10,13 +10,15 @@ import {
   backupLabelsOf,
   asksForBackups,
   withoutBackupLabels,
+  withoutServiceSchedule,
   type Labels,
 } from '#model/data/backup-labels.js'
-import type { BackupOrder, BackupReports } from '#model/data/backup-record.js'
+import type { BackupOrder, BackupReports, LastBackup } from '#model/data/backup-record.js'
 import { credentialsBytesMax, parseCredentials, parseRepository } from '#model/data/backup-repository.js'
 import { parseBackupLabels } from '#model/data/backup-settings.js'
 import type { BackupStatus, VolumeBackupStatus } from '#model/data/backup-status.js'
 import type { RepositoryAccess } from '#model/data/volume-backup.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import type { AgentHost } from '#node/agent-host.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 
@@ -35,7 +37,7 @@ export class DaemonBackupSchedules implements BackupSchedules, AsyncDisposable {
     this.scheduler = new BackupScheduler({
       ...deps,
       entries: db.bucket('backup-schedules'),
-      listLabels: () => volumes.listLabels(),
+      listLabels: () => new Map([...volumes.listLabels()].map(([name, labels]) => [name, ownLabelsOf(labels)])),
       isInSwarm: () => deps.swarm.isInSwarm(),
       readCredentials: readCredentialsFile,
       publishEvent: (volume, attributes) => events.publish('volume', 'backup', volume, attributes),
@@ -51,6 +53,10 @@ export class DaemonBackupSchedules implements BackupSchedules, AsyncDisposable {
   /** Takes the leader's orders. */
   follow(orders: readonly BackupOrder[]): Promise<BackupReports> {
     return this.scheduler.follow(orders)
+  }
+
+  noteManualBackup(volume: string, made: Pick<LastBackup, 'repository' | 'timeMs'>): Promise<void> {
+    return this.scheduler.noteManualBackup(volume, made)
   }
 
   statusOf(volume: string): BackupStatus | undefined {
@@ -96,7 +102,9 @@ export class DaemonBackupSchedules implements BackupSchedules, AsyncDisposable {
 
   async findAccess(volume: string): Promise<RepositoryAccess | undefined> {
     const { volumes } = this.deps.parts
-    const settings = volumes.has(volume) ? parseBackupLabels(volume, volumes.labelsOf(volume), 'host') : undefined
+    const settings = volumes.has(volume)
+      ? parseBackupLabels(volume, ownLabelsOf(volumes.labelsOf(volume)), 'host')
+      : undefined
     return (
       settings && { repository: settings.repository, credentials: await readCredentialsFile(settings.credentialsFrom) }
     )
@@ -111,6 +119,11 @@ export class DaemonBackupSchedules implements BackupSchedules, AsyncDisposable {
     do await this.scheduler.check()
     while (await this.creations.takeAll())
   }
+}
+
+/** Outside a stack, a label that names a secret may be a user's mistake, which has to be reported. */
+function ownLabelsOf(labels: Labels): Labels {
+  return stackLabel in labels ? withoutServiceSchedule(labels) : labels
 }
 
 async function readCredentialsFile(path: string): Promise<string> {

@@ -39,6 +39,14 @@ export function asksForBackups(labels: Labels = {}): boolean {
   return Object.keys(labels).some(isBackupLabel) && labels[BackupLabel.schedule] !== scheduleOff
 }
 
+/**
+ * The labels of a volume without the schedule of a service, which only 0.4.0 has put there, with `restore --empty`. Its
+ * backups and copies have kept them. Only a service's schedule names a secret.
+ */
+export function withoutServiceSchedule(labels: Labels): Record<string, string> {
+  return BackupLabel.secret in labels ? withoutBackupLabels(labels) : { ...labels }
+}
+
 export function mountsWithBackups({ container }: TaskSpec): MountSpec[] {
   return (container?.mounts ?? []).filter(({ volume }) => asksForBackups(volume?.labels))
 }

@@ -53,6 +53,19 @@ export function afterRun(
   return { ...state, endedMs, tries: isRetry ? state.tries + 1 : 1, error }
 }
 
+/**
+ * The state after a user's backup. If that has reached the repository of a schedule that has failed, the cause may be gone,
+ * so the schedule is due at once. Only its own run, with the check and the removal of old backups, ends the error.
+ */
+export function afterManualBackup(
+  state: ScheduleState,
+  { repository, timeMs }: Pick<LastBackup, 'repository' | 'timeMs'>,
+): ScheduleState {
+  if (state.error === '' || state.tries === 0 || state.settings.repository !== repository) return state
+  // The error has to stay older than the new backup, which would otherwise count as gone with its repository.
+  return { ...state, tries: 0, endedMs: Math.max(state.endedMs + 1, timeMs - 1) }
+}
+
 /** A backup may be late by the schedule's period, from a minute to an hour, and by twice the time that the last took. */
 export function overdueAtMs({ settings, goodMs, tookMs }: ScheduleState): number {
   const dueMs = nextTimeMs(settings, goodMs)

@@ -576,6 +576,7 @@ export function fakeDeps(): FakeDeps {
         checkLabels: noRestic,
         applyLabels: noRestic,
         findAccess: async () => undefined,
+        noteManualBackup: async () => undefined,
       },
       cluster: () => undefined,
     },

@@ -59,6 +59,20 @@ describe("the scheduler of a host's backups", () => {
     assert.equal(stateOf(), 'ok')
   })
 
+  it("tries again at once after a user's backup has reached the same repository", async () => {
+    host.error = 'no route'
+    await clock.advance(6 * hourMs)
+    host.error = undefined
+    for (const [repository, state] of [
+      ['/other', 'failed'],
+      ['/backups', 'ok'],
+    ] as const) {
+      await host.scheduler.noteManualBackup('data', { repository, timeMs: clock.nowMs() })
+      await clock.advance(minuteMs)
+      assert.equal(stateOf(), state)
+    }
+  })
+
   it('does not retry a backup whose freeze ran into the limit', async () => {
     host.error = new StatusError('conflict', 'too slow', { errorCode: 'pause-limit' })
     await clock.advance(6 * hourMs)
