@@ -1,10 +1,9 @@
 import { invalid } from '#base/errors.js'
-import { autoscaleOf } from '#model/services/autoscale.js'
 import type { BackupRecord, ManualBackup } from '#model/data/backup-record.js'
+import { afterManualBackup } from '#model/data/backup-schedule.js'
 import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { nodeName } from '#model/node.js'
-import type { ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { mention } from '#model/access/mention.js'
 import { scheduledMountsOf } from '../data/rules/backup-plans.js'
@@ -23,20 +22,6 @@ export function checkUnusedByBackups(tx: ReadTx, name: string): void {
         )
 }
 
-/** The command that stops a service's tasks. `service scale` refuses a service with autoscaling or scale to zero. */
-function stopCommandOf(spec: ServiceSpec): string {
-  return autoscaleOf(spec)
-    ? `skep service update --autoscale none --replicas 0 ${spec.name}`
-    : `skep service scale ${spec.name}=0`
-}
-
-/** The command that stops all services with a volume of this name. Undefined if there are none. */
-export function findStopCommand(tx: ReadTx, volume: string): string | undefined {
-  const ids = new Set(tx.tasksWithLocalVolume(volume).map(({ serviceId }) => serviceId))
-  const services = [...ids].flatMap((id) => tx.get('service', id) ?? [])
-  return services.map(({ spec }) => stopCommandOf(spec)).join('; ') || undefined
-}
-
 /** Records a backup that a user has made, once for each service that uses the volume on that node. */
 export function recordBackup(tx: WriteTx, { nodeId, volume, last }: ManualBackup, nowMs: number): void {
   const place = { volume, nodeId, nodeName: nodeName(resolve(tx, 'node', nodeId)) }
@@ -52,6 +37,10 @@ export function recordBackup(tx: WriteTx, { nodeId, volume, last }: ManualBackup
   }
   repeatBackupsBeforeLoss(tx, last, nodeId)
   repeatBackupsBeforeCreation(tx, last)
+  for (const record of ids.flatMap((id) => tx.get('volumeBackup', id) ?? [])) {
+    const schedule = record.schedule && afterManualBackup(record.schedule, last)
+    if (schedule && schedule !== record.schedule) tx.update('volumeBackup', { ...record, schedule })
+  }
 }
 
 /**

@@ -8,11 +8,12 @@ import { NodeState, nodeName, type Node } from '#model/node.js'
 import { taskName } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { mention } from '#model/access/mention.js'
-import { findStopCommand } from './backups.js'
 import { groupsOn, groupWith } from '../data/moves/groups.js'
 import { findUncleanTarget } from '../data/moves/takeovers.js'
 import { relocateVolumes, type MoveDeps } from '../data/moves/transitions.js'
 import { checkMembersMayStop, findMemberTasks } from '../data/rules/member-restores.js'
+import { describeMountRemoval } from '../data/rules/mount-removal.js'
+import { findStopCommand } from '../data/rules/stop-command.js'
 import { hasVanished } from '../data/rules/vanished-volumes.js'
 import { VolumeHomes } from '../data/rules/volume-homes.js'
 import { resolve } from '../store/resolve.js'
@@ -129,7 +130,7 @@ function checkServices(tx: ReadTx, sourceId: string, names: string[], target: No
     const left = volumes.filter((volume) => !names.includes(volume))
     if (left.length > 0)
       throw conflict(
-        `${mention.service(name)} also needs ${left.join(', ')}, which would stay on the other node: restore a backup with all its volumes, or first remove that mount with "skep service update --mount-rm"`,
+        `${mention.service(name)} also needs ${left.join(', ')}, which would stay on the other node: restore a backup with all its volumes, or ${describeMountRemoval([{ service, slot }], left)}`,
       )
   }
 }

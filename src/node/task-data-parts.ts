@@ -42,6 +42,7 @@ export class TaskDataParts implements Disposable {
     answers.set(questions.volumeMove, (step) => this.transfers.moves.runStep(step))
     answers.set(questions.volumeStandby, (step) => this.transfers.standbys.runStep(step))
     answers.set(questions.volumeContents, (queries) => this.guard.report(queries))
+    answers.set(questions.volumeRebuilt, (volume) => volumes.contents.endLosses(volume))
     const isInUse = (volume: string): boolean =>
       engine
         .all()

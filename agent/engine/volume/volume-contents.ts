@@ -5,7 +5,7 @@ import { conflict, unavailable } from '#base/errors.js'
 import type { Bucket } from '#base/key-value.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import { backupSeriesLabel } from '#model/data/volume-backup.js'
-import type { VolumeData } from '#model/data/volume-location.js'
+import type { VolumeData, VolumeQuery } from '#model/data/volume-location.js'
 import {
   addSample,
   describeLoss,
@@ -161,6 +161,13 @@ export class VolumeContents {
       return { driver: record.driver, options: record.options, labels: others, createdMs, stamps }
     })
     return confirmed
+  }
+
+  /** Ends the losses of a member that its cluster has filled again. A later loss has changed the identity, and stays. */
+  async endLosses({ name, createdMs }: Pick<VolumeQuery, 'name' | 'createdMs'>): Promise<void> {
+    await this.deps.change(name, async (record) =>
+      record?.createdMs === createdMs ? { ...record, labels: withLosses(record.labels, []) } : undefined,
+    )
   }
 
   /** The swarm knows the volume, and this host has lost even its record. Unless it was removed, it gets one again. */

@@ -9,7 +9,9 @@ import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange, type Stuc
 import type { ReadTx } from '../../store/store.js'
 import type { JudgedFault } from './causes.js'
 import { judgeSwarm, withIds } from './judge.js'
+import { reviewLosses } from './loss-review.js'
 import { NodeSurvey, type NodeSurveyDeps } from './node-answers.js'
+import { RebuiltMembers } from './rebuilt-members.js'
 import type { RouteJudge } from './request-faults.js'
 import { planEnds, planFaults, writeRow } from './rows.js'
 
@@ -32,6 +34,7 @@ export interface ProblemLoopDeps extends LoopDeps, NodeSurveyDeps {
 class ProblemKeeper implements LoopHandler {
   readonly name = 'problems'
   private readonly survey: NodeSurvey
+  private readonly rebuiltMembers: RebuiltMembers
   /** The services that have changed or had a fault. The others need no look, because time alone breaks none. */
   private suspects = new Set<string>()
   /** When each present fault was first seen, by the monotonic clock. */
@@ -45,6 +48,7 @@ class ProblemKeeper implements LoopHandler {
     private readonly loop: Loop,
   ) {
     this.survey = new NodeSurvey(deps, loop, () => this.lookWithin(afterChangeMs))
+    this.rebuiltMembers = new RebuiltMembers(deps, loop)
   }
 
   reset(tx: ReadTx): void {
@@ -88,7 +92,8 @@ class ProblemKeeper implements LoopHandler {
     const { store, clock, requests } = this.deps
     const [tx, nowMs, startMs] = [store.view(), Math.floor(clock.nowMs()), clock.monotonicMs()]
     // Answers keep coming while the judge pauses.
-    const answers = new Map(this.survey.answers)
+    const { answers, rebuilt } = reviewLosses(tx, this.survey.answers, nowMs)
+    this.rebuiltMembers.tellNodes(tx, rebuilt)
     const serviceIds = [...this.suspects]
     this.suspects.clear()
     const services = serviceIds.flatMap((id) => tx.get('service', id) ?? [])

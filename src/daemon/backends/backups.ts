@@ -7,13 +7,8 @@ import type { Clock } from '#base/clock.js'
 import { invalid, kindOf, notFound, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { VolumeMoments } from '#engine/volume/volume-moments.js'
-import {
-  findRepositories,
-  findStackHomes,
-  findStopCommand,
-  findVolumesBeside,
-  hasSeries,
-} from '#manager/control/backups.js'
+import { findRepositories, findStackHomes, findVolumesBeside, hasSeries } from '#manager/control/backups.js'
+import { findStopCommand } from '#manager/data/rules/stop-command.js'
 import { findNodesWithVolume } from '#manager/control/present-volumes.js'
 import { findVolumeHomes, planTakeOver } from '#manager/control/restored-volumes.js'
 import { resolve } from '#manager/store/resolve.js'

@@ -15,6 +15,7 @@ import { refreshPrograms } from '#engine/containers/life/installed-programs.js'
 import { holdMsOf } from '#manager/monitoring/alerts/lifecycle.js'
 import { judgeSwarm } from '#manager/monitoring/problems/judge.js'
 import { listProblems } from '#manager/monitoring/problems/list.js'
+import { reviewLosses } from '#manager/monitoring/problems/loss-review.js'
 import {
   examineNode,
   explainSilence,
@@ -22,6 +23,7 @@ import {
   type NodeAnswers,
 } from '#manager/monitoring/problems/node-answers.js'
 import { runSteps } from '#manager/store/steps.js'
+import { findRunningUsers } from '#node/volume-users.js'
 import { hostPorts } from '#node/beside-docker/docker-swarm.js'
 import type { DiskHealth } from '#node/disk-health.js'
 import type { SwarmNode } from '#node/swarm-node.js'
@@ -151,6 +153,7 @@ export class Doctor {
       return { Hosts: [own], Between: [noLeaderFinding(manager, thrown, remedyByAddress(swarm.missingAddresses))] }
     }
     const tx = store.view()
+    answers = reviewLosses(tx, answers, clock.nowMs()).answers
     const services = tx.list('service').toSorted((a, b) => (a.spec.name < b.spec.name ? -1 : 1))
     const faults = await runSteps(judgeSwarm({ tx, nowMs: clock.nowMs(), answers, requests, services }), clock, () =>
       store.nextTurn(),
@@ -225,7 +228,9 @@ export class Doctor {
       ...startFindings('plugin', parts.managedPlugins.startFailures()),
       ...containerFindings(parts.engine.all(), clock.monotonicMs()),
       ...memoryFindings(parts.engine.all(), clock.nowMs()),
-      ...(await lossFindings(parts.volumes)),
+      ...(await lossFindings(parts.volumes, (name) =>
+        findRunningUsers(parts, name, () => true).some(({ isTask }) => !isTask),
+      )),
       ...(await this.deps.migration.listFindings()),
       ...(await this.deps.writerGuard.listFindings()),
       // A host without volumes or without btrfs-progs has nothing to report.

@@ -1,17 +1,21 @@
 import { asSentence } from '#base/sentence.js'
 import { vanishedRemedy } from '#engine/volume/volume-contents.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
-import { describeLoss, lossesMax, lossesOf } from '#model/data/volume-loss.js'
+import { describeLoss, lossesMax, lossesOf, usedByContainerKey } from '#model/data/volume-loss.js'
 import { describeSetback, setbackOf } from '#model/data/volume-stamp.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 
 /** The volumes of this host that have vanished, have gone back in time, or have lost most of their content. */
-export async function lossFindings(volumes: Pick<VolumeStore, 'contents' | 'listLabels'>): Promise<Finding[]> {
+export async function lossFindings(
+  volumes: Pick<VolumeStore, 'contents' | 'listLabels'>,
+  isUsedByContainer: (volume: string) => boolean = () => false,
+): Promise<Finding[]> {
   const about = (name: string): Pick<Finding, 'Check' | 'Level' | 'Subject'> => ({
     Check: 'volume data',
     Level: 'problem',
     Subject: { Kind: 'volume', ID: name, Name: name },
   })
+  const keyOf = (name: string): Pick<Finding, 'Key'> => (isUsedByContainer(name) ? { Key: usedByContainerKey } : {})
   const findings = (await volumes.contents.listVanished()).map(
     (name): Finding => ({
       ...about(name),
@@ -25,6 +29,7 @@ export async function lossFindings(volumes: Pick<VolumeStore, 'contents' | 'list
     if (setback)
       findings.push({
         ...about(name),
+        ...keyOf(name),
         Code: 'volume-went-back',
         Message: `Volume ${name} has gone back in time, as after a boot from a disk snapshot. ${asSentence(describeSetback(setback))} Its copies from that time are kept.`,
         Remedy: `To get those writes back, choose the last copy of that time in "skep volume copies ${name}", and run "skep volume restore --id ID ${name}". To go on without them, run "skep volume confirm ${name}".`,
@@ -34,6 +39,7 @@ export async function lossFindings(volumes: Pick<VolumeStore, 'contents' | 'list
     const limit = losses.length >= lossesMax ? ' No copies are kept for further losses.' : ''
     findings.push({
       ...about(name),
+      ...keyOf(name),
       Code: 'volume-shrunk',
       Message: `Volume ${name} has lost most of its content. ${asSentence(losses.map(describeLoss).join('. Then '))}${limit}`,
       Remedy: `Restore an earlier copy from "skep volume copies ${name}" with "skep volume restore --id ID ${name}". If the loss was intended, run "skep volume confirm ${name}".`,

@@ -9,6 +9,9 @@ export const lostContentLabel = 'skep.lost-content'
 /** Each loss keeps a backup and a standby copy, and some volumes fill and drain all day. Further ones are not noted. */
 export const lossesMax = 3
 
+/** The `Key` of a node's finding about a loss, if a container that is no task uses the volume. The managers cannot see that. */
+export const usedByContainerKey = 'container'
+
 /** A volume has lost most of its content at some time between two measurements. */
 export interface VolumeLoss {
   beforeMs: number

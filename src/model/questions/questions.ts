@@ -209,6 +209,8 @@ export const questions = {
     body: json(listOf(data.volumeQuery)),
     answer: json(listOf(data.volumeReport)),
   }),
+  /** Has the node forget that a member's volume has shrunk, because its cluster has filled it again. */
+  volumeRebuilt: question({ kind: 'volume-rebuilt', since: '0.5.0', body: json(data.volumeQuery), answer: nothing }),
   volumeMove: question({
     kind: 'volume-move',
     body: json(data.moveStep),

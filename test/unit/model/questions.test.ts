@@ -71,6 +71,7 @@ const released: Record<keyof typeof questions, [kind: string, body: string, answ
   removeStackVolume: ['remove-stack-volume', '{"name":"shop_a","stacks":["shop"]}', '[{"name":"shop_a","error":""}]'],
   filledVolumes: ['filled-volumes', '', '["a","b"]'],
   volumeDriver: ['volume-driver', 'data', 'null'],
+  volumeRebuilt: ['volume-rebuilt', '{"name":"data","createdMs":1}', ''],
   volumeContents: [
     'volume-contents',
     '[{"name":"a","createdMs":1}]',

@@ -147,6 +147,16 @@ describe("the guard of a task's volumes", () => {
     assert.deepEqual(await listProblems(), ['volume-shrunk'])
   })
 
+  it('forgets the loss of a rebuilt member, unless there was another since the leader has looked', async () => {
+    const createdMs = volumes.createdMsOf(name)
+    rmSync(join(volumes.folder(name), 'rows'))
+    await findObstacle()
+    await volumes.contents.endLosses({ name, createdMs })
+    assert.deepEqual(await listProblems(), ['volume-shrunk'])
+    await volumes.contents.endLosses({ name, createdMs: volumes.createdMsOf(name) })
+    assert.deepEqual(await listProblems(), [])
+  })
+
   it('makes no old copy of a volume that has vanished', async () => {
     takeAway(`volumes/${name}/_data`)
     await volumes.setAside(name, 'old')

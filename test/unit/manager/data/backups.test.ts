@@ -68,6 +68,24 @@ describe("the scheduled backups of a service's volume", () => {
     await swarm[Symbol.asyncDispose]()
   })
 
+  it("are tried again at once after a user's backup, when their own retries are used up", async () => {
+    host('n1').error = 'no route'
+    await swarm.deploy('db', mounting({ ...labels, 'skep.backup.schedule': '@every 24h' }))
+    await swarm.manager.pass(26 * 60 * periodMs, 10 * periodMs)
+    assert.match(record()?.schedule?.error ?? '', /no route/)
+    host('n1').error = undefined
+    const last = {
+      repository: '/backups',
+      secret: 'restic',
+      series: 's',
+      id: 'b1',
+      timeMs: swarm.manager.clock.nowMs(),
+    }
+    await swarm.control.recordBackup({ nodeId: 'n1', volume: 'data', last })
+    await pass(2)
+    assert.equal(record()?.schedule?.error, '')
+  })
+
   it("are limited to the stack's volumes if a deployer has asked for them, until an admin grants the volume", async () => {
     const { store } = swarm.manager
     const ofStack = { [stackLabel]: 'app' }
