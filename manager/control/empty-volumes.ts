@@ -151,7 +151,7 @@ function describeUse(view: ReadTx, use: Use, found: VolumesByNode): string | und
     return `${subject} starts empty${unasked.length > 0 ? `. It was not looked for on ${listNodes(unasked)}` : ''}`
   if (lacking.length === 0) return undefined
   const where = lacking.length === nodes.length ? '' : ` if its task goes to ${listNodes(lacking)}`
-  return `${subject} starts empty${where}, though there is one of that name on ${listNodes(holders)}: constrain the service to the node with the data, or use "skep volume move"`
+  return `${subject} starts empty${where}, though there is one of that name on ${listNodes(holders)}: to use that data, constrain the service to its node`
 }
 
 function listNodes(nodes: readonly Node[]): string {

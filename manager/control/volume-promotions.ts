@@ -1,5 +1,6 @@
 import { must } from '#base/assert.js'
 import { conflict, notFound } from '#base/errors.js'
+import { commandToRestoreElsewhere } from '#model/data/volume-copy.js'
 import type { PlannedPromotion, PromotionRequest, VolumeMove } from '#model/data/volume-move.js'
 import { hasFailedDisk } from '#model/node.js'
 import type { ControlDeps } from './deps.js'
@@ -37,6 +38,6 @@ function findStandbyId(tx: ReadTx, { volume, source }: PromotionRequest): string
   const standby = lost[0] ?? standbys[0]
   if (standby) return standby.id
   throw notFound(
-    `volume ${volume} has no standby copy, which "--copies 2" asks for: check the name, or use a backup with "skep volume restore --node"`,
+    `volume ${volume} has no standby copy, which "--copies 2" asks for: check the name, or use a backup with ${commandToRestoreElsewhere(volume)}`,
   )
 }

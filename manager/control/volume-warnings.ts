@@ -11,16 +11,10 @@ import { TaskState } from '#model/task-state.js'
 import { failureMessage } from '#model/monitoring/failure-message.js'
 import { mention } from '#model/access/mention.js'
 import { describeDirectory, directoryHomeOf } from '../data/rules/directory-homes.js'
+import { homeProblem, waitForHome } from '../data/rules/home-advice.js'
 import { movesConcerning } from '../data/rules/moving-volumes.js'
 import { warnOfRivals } from '../data/rules/rival-writers.js'
-import {
-  boundVolumes,
-  homeProblem,
-  ownLocation,
-  VolumeHomes,
-  waitForHome,
-  type VolumeHome,
-} from '../data/rules/volume-homes.js'
+import { boundVolumes, ownLocation, VolumeHomes, type VolumeHome } from '../data/rules/volume-homes.js'
 import { hasVolumeEach } from '../orchestrator/rules/stop-budget.js'
 import type { ReadTx } from '../store/store.js'
 
@@ -185,10 +179,10 @@ function describeWaits(tx: ReadTx, tasks: readonly VolumeUser[], onlyNodeId?: st
     if (!moves.every(hasEnded)) return []
     if (onlyNodeId !== undefined && homes.some((one) => one.outlastsDrain)) return describeStay(task, homes)
     const problem =
-      homeProblem(homes, tx.get('node', home.nodeId), task) ??
+      homeProblem(tx, homes, tx.get('node', home.nodeId), task) ??
       (volumeHomes.allows(task, home.nodeId)
         ? undefined
-        : waitForHome(task, home, 'does not meet its constraints', 'Change the service or that node'))
+        : waitForHome(tx, task, home, 'does not meet its constraints', 'Change the service or that node'))
     return problem === undefined
       ? []
       : `new tasks of ${task.serviceAnnotations.name}.${task.slot} wait: ${failureMessage(problem)}`

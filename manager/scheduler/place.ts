@@ -15,7 +15,9 @@ import { failuresMax, type NodeInfo } from './node-info.js'
 import { Pipeline } from './pipeline.js'
 import { placeOnTree, spreadTree, type SpreadTree } from './spread.js'
 import type { VolumeSet } from './volume-set.js'
-import { homeProblem, waitForHome, type VolumeHome, type VolumeHomes } from '../data/rules/volume-homes.js'
+import { homeProblem, waitForHome } from '../data/rules/home-advice.js'
+import type { VolumeHome, VolumeHomes } from '../data/rules/volume-homes.js'
+import type { ReadTx } from '../store/store.js'
 
 /** The node for a task, or why there is none. */
 export type Decision =
@@ -56,12 +58,12 @@ export function place(
   for (const task of tasks) {
     const required = homes?.requiredBy(task) ?? []
     const directory = required.length === 0 ? homes?.directoryOf(task) : undefined
-    if (required.length > 0 || directory) {
+    if (homes && (required.length > 0 || directory)) {
       byId ??= new Map(nodes.map((info) => [info.node.id, info]))
       if (!directory || isWorthWaitingFor(task, byId.get(directory.nodeId))) {
-        const decision = placeAtHome(task, directory ? [directory] : required, byId, filters, volumes)
+        const decision = placeAtHome(homes.view, task, directory ? [directory] : required, byId, filters, volumes)
         decisions.push(decision)
-        if (decision.nodeId !== undefined) homes?.notePlaced(task, decision.nodeId)
+        if (decision.nodeId !== undefined) homes.notePlaced(task, decision.nodeId)
         continue
       }
     }
@@ -88,6 +90,7 @@ export function place(
 
 /** Gives a task to the node that holds its local volumes, or says why it has to wait for that node. */
 function placeAtHome(
+  view: ReadTx,
   task: Task,
   homes: readonly VolumeHome[],
   nodes: ReadonlyMap<string, NodeInfo>,
@@ -96,14 +99,14 @@ function placeAtHome(
 ): Decision {
   const home = must(homes[0], 'the task has a home')
   const node = nodes.get(home.nodeId)
-  const why = homeProblem(homes, node?.node, task)
+  const why = homeProblem(view, homes, node?.node, task)
   if (why || !node) return { task, nodeId: undefined, why: why ?? { kind: 'unschedulable' } }
   // `homeProblem` has judged the node's state, and knows when a drain does not count.
   const others = filters.filter((filter) => filter !== readyFilter)
   const refusal = new Pipeline(task, others).refusal(node)
   if (!refusal) return settle(task, node, volumes)
   const problem = `cannot take it: ${refusal(1)}`
-  return { task, nodeId: undefined, why: waitForHome(task, home, problem, 'Change the service or that node') }
+  return { task, nodeId: undefined, why: waitForHome(view, task, home, problem, 'Change the service or that node') }
 }
 
 /**

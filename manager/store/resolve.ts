@@ -1,5 +1,6 @@
 import { invalid, notFound } from '#base/errors.js'
 import type { Network } from '#model/network.js'
+import { nodeName } from '#model/node.js'
 import type { ServiceSpec } from '#model/service.js'
 import type { ReadTx, TableName, Tables } from './store.js'
 
@@ -20,6 +21,13 @@ export function resolve<K extends TableName>(tx: ReadTx, table: K, ref: string):
   const [one] = found
   if (!one) throw notFound(`${table} ${ref} not found`)
   return one
+}
+
+/** What a command must call a node: its name, or its id if another node has that name. A removed one has `formerName`. */
+export function nodeReference(tx: ReadTx, nodeId: string, formerName: string): string {
+  const node = tx.get('node', nodeId)
+  if (!node) return formerName
+  return tx.allByName('node', nodeName(node)).some(({ id }) => id !== nodeId) ? nodeId : nodeName(node)
 }
 
 /** Finds a network as `resolve` does. Also throws `notFound` for one that only waits for its last tasks to end. */

@@ -17,6 +17,13 @@ export function humanDuration(ms: number): string {
   return `${Math.floor(hours / 24 / 365)} years`
 }
 
+/** An upper bound of a time: `95 s`, `17 minutes`, `30 hours`, `100 days`. It is rounded up, so it never understates a loss. */
+export function durationAtMost(seconds: number): string {
+  if (seconds < 600) return `${Math.ceil(seconds)} s`
+  if (seconds < 3 * 3600) return `${Math.ceil(seconds / 60)} minutes`
+  return seconds < 72 * 3600 ? `${Math.ceil(seconds / 3600)} hours` : `${Math.ceil(seconds / 86_400)} days`
+}
+
 /** Nanoseconds as Go prints a duration: `1m30s`, `500ms`. */
 export function goDuration(ns: number): string {
   if (ns === 0) return '0s'

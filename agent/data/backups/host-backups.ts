@@ -307,7 +307,7 @@ export class HostBackups implements VolumeBackups {
         throw repositoryError(
           'repository-gone',
           repository.name,
-          ', though this host has backed up to it: mount its disk, or create a new one with "skep volume backup --init"',
+          `, though this host has backed up to it: mount its disk, or create a new one with "skep volume backup --init ${request.volume}"`,
         )
       const mayRace = request.isScheduled === true && repository.isOnServer
       if (mayRace) await delay(clock, Number.parseInt(ids.hexId().slice(0, 8), 16) % creationSpreadMs, request.signal)

@@ -207,7 +207,7 @@ async function checkNewFolder(path: string, isForced: boolean): Promise<void> {
   if (entries.some((name) => name !== 'lost+found'))
     throw conflict(`${path} has files, but is no repository or has lost its file "config": use an empty directory`)
   if (isForced) return
-  const remedy = 'mount its disk, or create the repository all the same with "skep volume backup --init"'
+  const remedy = 'mount its disk, or create the repository all the same with "skep volume backup --init VOLUME"'
   if (!existsSync(dirname(path))) throw notFound(`there is no directory ${dirname(path)}: ${remedy}`)
   const real = existsSync(path) ? await realpath(path) : join(await realpath(dirname(path)), basename(path))
   const point = findUnmountedDisk(await readFile('/etc/fstab', 'utf8').catch(() => ''), real)

@@ -149,7 +149,7 @@ export class MoveTarget {
     const isUnused = this.deps.runningUsers(name).length === 0 && volumes.holdersOf(name).length === 0
     if (isUnused && volumes.isPlainFolder(name) && (await isEmptyFolder(volumes.folder(name)))) return
     throw conflict(
-      `the target already has a volume ${name}: if its data is not needed, remove it with "skep volume rm" on that node`,
+      `the target already has a volume ${name}: if its data is not needed, remove it with "skep volume rm ${name}" on that node`,
     )
   }
 

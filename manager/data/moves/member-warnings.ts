@@ -2,6 +2,7 @@ import { listSome } from '#base/list-some.js'
 import type { PlannedMove } from '#model/data/volume-move.js'
 import type { NodeMembersJson } from '#model/hosts/node-members.js'
 import { nodeName, type Node } from '#model/node.js'
+import { keepInFile } from '#model/stacks/file-advice.js'
 import { foreseeDrain } from './drained-tasks.js'
 import { groupsOn, groupWith } from './groups.js'
 import { MemberHosts, slotName, type ServiceSlot } from '../../orchestrator/rules/member-hosts.js'
@@ -65,6 +66,6 @@ function warnOfSharedHost(tx: ReadTx, hosts: MemberHosts, slot: ServiceSlot, tar
   if (!target || !budget || others.length === 0) return []
   const remedy = budget.isDeclared
     ? '"skep swarm rebalance" separates them once another node is free'
-    : `If they form a quorum, keep them apart with "skep service update --cluster true ${budget.name}"`
+    : `If they form a quorum, keep them apart with "skep service update --cluster true ${budget.name}".${keepInFile(slot.service.spec.labels, 'x-cluster')}`
   return [`${slotName(slot)} will share the host ${nodeName(target)} with ${listSome(others)}. ${remedy}`]
 }

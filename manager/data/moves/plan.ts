@@ -85,7 +85,8 @@ export class MovePlanner {
       (node) => exclude(node) ?? (hasVolumes && lacksRsync(this.tx, node.id) ? withoutRsync : undefined),
     )
     if (typeof target === 'string') {
-      const remedy = purpose === 'copy' ? noTargetRemedy : `${noTargetRemedy}, then run "skep volume move"`
+      const remedy =
+        purpose === 'copy' ? noTargetRemedy : `${noTargetRemedy}, then run "skep volume move ${group.volumes[0]} NODE"`
       return this.describe(group, undefined, hasVolumes ? `${target}. ${remedy}` : target)
     }
     if (purpose === 'drain' && this.staysAway(group, target))

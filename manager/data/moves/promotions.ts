@@ -3,6 +3,8 @@ import { TimeLimit } from '#base/clock.js'
 import { conflict, kindOf, messageOf, notFound, unavailable } from '#base/errors.js'
 import { volumeUserOf } from '#model/data/local-volumes.js'
 import { hasEnded, type PlannedPromotion, type VolumeMove } from '#model/data/volume-move.js'
+import { generalStopCommand } from '#model/data/volume-backup.js'
+import { commandToRestoreElsewhere } from '#model/data/volume-copy.js'
 import { copyOverdueAtMs, goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
 import type { StandbyReport, StandbyStep } from '#model/data/volume-standby-steps.js'
 import { Availability, hasFailedDisk, NodeState, nodeName } from '#model/node.js'
@@ -14,9 +16,12 @@ import { groupsOn, groupWith, isNameInUse } from './groups.js'
 import type { StepDeps } from './steps.js'
 import { findUncleanTarget } from './takeovers.js'
 import { relocateVolumes, type MoveDeps } from './transitions.js'
+import { nodeReference } from '../../store/resolve.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { tasksUsingVolumes } from '../rules/moving-tasks.js'
+import { findStopCommand } from '../rules/stop-command.js'
 import { hasVanished } from '../rules/vanished-volumes.js'
+import { describeMountRemoval } from '../rules/mount-removal.js'
 import { VolumeHomes } from '../rules/volume-homes.js'
 
 /* A promotion is a move that begins at its switch, with the standby copy in place of the last pass. */
@@ -38,7 +43,7 @@ export function planPromotion(tx: ReadTx, standbyId: string, nowMs: number): Pla
   if (!standby) throw notFound('the volume no longer has a standby copy')
   const source = tx.get('node', standby.primaryId)
   const sourceName = source ? nodeName(source) : standby.primaryName
-  const [first] = standby.volumes
+  const [first = ''] = standby.volumes
   const refuse = (problem: string): Error => conflict(`cannot promote ${standby.volumes.join(', ')}: ${problem}`)
   const isReady = source?.status.state === NodeState.ready
   const isGone = isReady && standby.volumes.some((name) => hasVanished(tx, source.id, name))
@@ -51,7 +56,7 @@ export function planPromotion(tx: ReadTx, standbyId: string, nowMs: number): Pla
     throw refuse(`its node ${sourceName} may be about to connect. Wait until "skep node ls" shows it as ready or down`)
   const otherwise = isReady
     ? `See "skep volume copies ${first}"`
-    : `Bring ${sourceName} back, or use a backup with "skep volume restore --node"`
+    : `Bring ${sourceName} back, or use a backup with ${commandToRestoreElsewhere(first)}`
   const copy = goodCopyOf(standby)
   if (!copy)
     throw refuse(`no standby copy was complete before ${sourceName} ${isReady ? 'lost it' : 'went down'}. ${otherwise}`)
@@ -64,7 +69,7 @@ export function planPromotion(tx: ReadTx, standbyId: string, nowMs: number): Pla
     throw refuse(`its standby copy is on ${targetName}, whose disk has failed. ${otherwise}`)
   if (target.spec.availability !== Availability.active)
     throw refuse(
-      `its standby copy is on ${targetName}, which takes no tasks. Run "skep node update --availability active ${targetName}"`,
+      `its standby copy is on ${targetName}, which takes no tasks. Run "skep node update --availability active ${nodeReference(tx, target.id, targetName)}"`,
     )
   const { volumes, slots } = groupWith(groupsOn(tx, standby.primaryId), copy.volumes)
   const running = volumes.flatMap((name) => tx.movesOfVolume(name)).find((move) => !hasEnded(move))
@@ -74,12 +79,12 @@ export function planPromotion(tx: ReadTx, standbyId: string, nowMs: number): Pla
     isGone && tasksUsingVolumes(tx, source.id, volumes).find(({ status }) => status.state > TaskState.preparing)
   if (writer)
     throw refuse(
-      `task ${taskName(writer)} still runs on ${sourceName}. Run "skep service update --force -d ${writer.serviceAnnotations.name}" first`,
+      `task ${taskName(writer)} still runs on ${sourceName}. Stop it with "${findStopCommand(tx, first) ?? generalStopCommand}", and start it again after the promotion`,
     )
   const lacking = volumes.filter((name) => !copy.volumes.includes(name))
   if (lacking.length > 0)
     throw refuse(
-      `its tasks also need ${lacking.join(', ')}, which the standby copy lacks. Bring ${sourceName} back, or remove that mount with "skep service update --mount-rm"`,
+      `its tasks also need ${lacking.join(', ')}, which the standby copy lacks. Bring ${sourceName} back, or ${describeMountRemoval(slots, lacking)}`,
     )
   const homes = new VolumeHomes(tx)
   const excluded = slots.find(({ service, slot }) => !homes.allows(volumeUserOf(service, slot), target.id))
@@ -133,7 +138,11 @@ export async function confirmStandbyPromotion(
   }
   const { copy } = report
   if (!copy || !volumes.every((name) => copy.volumes.includes(name)))
-    throw conflict(refuse('no longer has the standby copy. Bring the first node back, or use "skep volume restore"'))
+    throw conflict(
+      refuse(
+        `no longer has the standby copy. Bring the first node back, or use a backup with ${commandToRestoreElsewhere(volumes[0] ?? '')}`,
+      ),
+    )
   const nowMs = clock.nowMs()
   const planned = planPromotion(store.view(), standbyId, nowMs)
   if (planned.targetId !== targetId) throw conflict(refuse('has an outdated copy. Try again'))
@@ -147,11 +156,11 @@ export function checkAutomaticPromotion(tx: ReadTx, standbyId: string, nowMs: nu
   const overdueAtMs = copyOverdueAtMs(must(tx.get('volumeStandby', standbyId), 'it was planned'))
   if (nowMs - downForMs > overdueAtMs + automaticOverdueMaxMs)
     throw conflict(
-      `the standby copy of ${volumes.join(', ')} had been overdue for more than an hour when ${sourceName} went down. Bring that node back, or run "skep volume promote"`,
+      `the standby copy of ${volumes.join(', ')} had been overdue for more than an hour when ${sourceName} went down. Bring that node back, or accept the loss of the later writes with "skep volume promote ${volumes[0]}"`,
     )
   if (tx.get('volumeStandby', standbyId)?.last?.isBeforeRestore)
     throw conflict(
-      `the standby copy of ${volumes.join(', ')} has the data that a restore has replaced. Bring ${sourceName} back, or run "skep volume restore --node"`,
+      `the standby copy of ${volumes.join(', ')} has the data that a restore has replaced. Bring ${sourceName} back, or use a backup with ${commandToRestoreElsewhere(volumes[0] ?? '')}`,
     )
 }
 

@@ -8,6 +8,7 @@ import { involves, groupsOn, groupWith } from './groups.js'
 import { outlastsOutage } from './interrupted-failovers.js'
 import { MovePlanner, planDrain } from './plan.js'
 import { awaitsWriters, followRejoinedSource } from './takeovers.js'
+import { nodeReference } from '../../store/resolve.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { findMoveWait, tasksUsingVolumes } from '../rules/moving-tasks.js'
 import { ownLocation } from '../rules/volume-homes.js'
@@ -189,7 +190,7 @@ function awaitTarget(tx: WriteTx, deps: MoveDeps, move: VolumeMove): void {
   const target = tx.get('node', move.targetId)
   const remedy = move.takeover ? `Bring ${sourceName} back, or restore a backup` : 'Move the volume to another node'
   if (!target) return undoSwitch(tx, deps, move, `${name} was removed from the swarm. ${remedy}`)
-  const error = `${name} is down. Bring it back, or go on with the data on ${sourceName} by "skep node rm ${name}"`
+  const error = `${name} is down. Bring it back, or go on with the data on ${sourceName} by "skep node rm ${nodeReference(tx, target.id, name)}"`
   const ofWriters = `a task on ${sourceName} has yet to stop. If it does not, turn that host off`
   const otherwise = awaitsWriters(tx, move) ? ofWriters : move.error === ofWriters ? '' : move.error
   const current = target.status.state === NodeState.down ? error : otherwise

@@ -9,7 +9,7 @@ import type { ReadTx, WriteTx } from '../../store/store.js'
 import { groupsOfSlots, type VolumeGroup } from '../moves/groups.js'
 import { endMove, type MoveDeps } from '../moves/transitions.js'
 import { findBackupSecret } from '../rules/backup-plans.js'
-import { commandToGiveUp } from '../rules/volume-homes.js'
+import { commandToGiveUp } from '../rules/home-advice.js'
 
 /** Volumes that tasks of a restored swarm use together, and that no node is known to have yet. */
 export interface LostGroup extends VolumeGroup {

@@ -1,6 +1,7 @@
 import { conflict, messageOf, notFound } from '#base/errors.js'
 import type { RestoredVolumes } from '#model/data/volume-backup.js'
 import {
+  commandForCopy,
   describeUnasked,
   momentMsOf,
   type CopyRestoreRequest,
@@ -8,11 +9,13 @@ import {
   type VolumeCopies,
   type VolumeCopy,
 } from '#model/data/volume-copy.js'
+import { NodeState } from '#model/node.js'
 import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { askUntilAnswered } from './ask-again.js'
 import { planTakeOver } from '../../control/restored-volumes.js'
 import { resolve } from '../../store/resolve.js'
+import type { ReadTx } from '../../store/store.js'
 import { listNodeCopies, type CopiesDeps } from '../copies/list-copies.js'
 import { groupsOn, groupWith } from '../moves/groups.js'
 
@@ -37,6 +40,12 @@ export function findNamedCopy(
   )
 }
 
+/** A host that has joined again shares its name with its former node, which is down and so has no copy in reach. */
+function findHolderId(tx: ReadTx, reference: string): string {
+  const [only, second] = tx.allByName('node', reference).filter(({ status }) => status.state !== NodeState.down)
+  return (only && !second ? only : resolve(tx, 'node', reference)).id
+}
+
 /** Makes a kept or unused volume the live one, and has the leader `record` that its tasks follow it. */
 export async function restoreCopy(
   deps: CopiesDeps,
@@ -47,7 +56,7 @@ export async function restoreCopy(
   const { volume, id, node, isAlone } = request
   const list = await listNodeCopies(deps, volume, signal)
   const { tx, answers, homeIds } = list.lineage
-  const copy = findNamedCopy(list, request, node === undefined ? undefined : resolve(tx, 'node', node).id)
+  const copy = findNamedCopy(list, request, node === undefined ? undefined : findHolderId(tx, node))
   const homeId = copy.HomeID || (homeIds[0] ?? '')
   const beside = isAlone ? [] : groupWith(groupsOn(tx, homeId), [volume]).volumes
   const order = { volume, id, beside, labels: answers.get(homeId)?.labels ?? {} }
@@ -60,9 +69,9 @@ export async function restoreCopy(
   try {
     if (changesNode) await record(restored)
   } catch (thrown) {
-    const again = `skep volume restore ${volume} --id ${volume} --node ${copy.NodeName}`
+    const again = commandForCopy({ ...copy, ID: volume })
     throw conflict(
-      `${volume} was restored, but its tasks were not led to it, so run "${again}": ${messageOf(thrown)}`,
+      `${volume} was restored, but its tasks were not led to it, so run ${again}: ${messageOf(thrown)}`,
       thrown,
     )
   }

@@ -1,7 +1,9 @@
+import { durationAtMost } from '#base/human-duration.js'
 import type { BackupRecord } from '#model/data/backup-record.js'
+import { commandToRestoreElsewhere } from '#model/data/volume-copy.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { goodCopyOf } from '#model/data/volume-standby.js'
-import { NodeState, nodeName } from '#model/node.js'
+import { hasFailedDisk, NodeState, nodeName } from '#model/node.js'
 import { findLostBackups } from './lost-backups.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -30,8 +32,10 @@ export function backupRecordsOf(tx: ReadTx, nodeId: string, volume: string): Bac
 function suggestRestore(tx: ReadTx, nodeId: string, volume: string): string {
   const last = backupRecordsOf(tx, nodeId, volume)[0]?.last
   if (!last || findLostBackups(tx)(last)) return ''
-  const elsewhere = tx.get('node', nodeId)?.status.state === NodeState.ready ? '' : ' --node NODE'
-  return `"skep volume restore ${volume}${elsewhere}" to use the backup of ${new Date(last.timeMs).toISOString()}`
+  const node = tx.get('node', nodeId)
+  const isUsable = node?.status.state === NodeState.ready && !hasFailedDisk(node)
+  const command = isUsable ? `"skep volume restore ${volume}"` : commandToRestoreElsewhere(volume)
+  return `${command} to use the backup of ${new Date(last.timeMs).toISOString()}, which loses the later writes`
 }
 
 function suggestStandbyPromotion(tx: ReadTx, nodeId: string, volume: string): string {
@@ -41,6 +45,6 @@ function suggestStandbyPromotion(tx: ReadTx, nodeId: string, volume: string): st
   const node = tx.get('node', nodeId)
   // A node's record changes when it is found down, and perhaps later.
   const seconds = node?.status.state === NodeState.down ? Math.ceil((node.meta.updatedAtMs - copy.momentMs) / 1000) : 0
-  const loss = node && seconds > 0 ? ` (${seconds} s, or more if ${nodeName(node)} is only cut off)` : ''
+  const loss = node && seconds > 0 ? ` (${durationAtMost(seconds)}, or more if ${nodeName(node)} is only cut off)` : ''
   return `"skep volume promote ${volume}" to fail over to the standby copy on ${copy.nodeName}, which loses the writes after ${new Date(copy.momentMs).toISOString()}${loss}`
 }

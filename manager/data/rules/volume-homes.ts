@@ -6,20 +6,18 @@ import {
   type LocalVolume,
   type VolumeUser,
 } from '#model/data/local-volumes.js'
-import { dataOf } from '#model/data/task-data.js'
 import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
 import { byCreation, keepsSourceInUse, type VolumeMove } from '#model/data/volume-move.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
 import type { PendingRestore } from '#model/data/volume-restore.js'
 import type { NodeId } from '#model/ids.js'
-import { Availability, hasFailedDisk, NodeState, nodeName, type Node } from '#model/node.js'
+import { Availability, NodeState, type Node } from '#model/node.js'
 import { oneOffServiceId } from '#model/jobs/one-off.js'
 import type { Service } from '#model/service.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
-import type { Failure } from '#model/monitoring/failure.js'
-import { listCopyWays } from './promotion-hint.js'
 import { directoryHomeOf } from './directory-homes.js'
+import { nodeReference } from '../../store/resolve.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** The node that holds a task's local volume. */
@@ -27,10 +25,6 @@ export interface VolumeHome {
   volume: string
   nodeId: NodeId
   nodeName: string
-  /** Set if the node is down or removed, and a newer node has its hostname. */
-  rejoinedHostname?: string
-  /** Set if the node is down or removed: see `listCopyWays`. */
-  copyWays?: string[]
   /** Set if the node is drained, and the volume could not move away from it. */
   moveError?: string
   /** Set if the node is drained, and still runs the volume's tasks: see `keepsSourceInUse`. */
@@ -62,7 +56,7 @@ export class VolumeHomes {
 
   /** `planned` is a service, or a new spec of one, that is not in the view yet. */
   constructor(
-    private readonly view: ReadTx,
+    readonly view: ReadTx,
     private readonly planned?: Pick<Service, 'id' | 'spec'>,
   ) {}
 
@@ -185,18 +179,10 @@ export class VolumeHomes {
     return node !== undefined && matches(parseConstraints(constraints), node)
   }
 
-  /** Commands take a name only if no other node has it. */
   private withCurrentName({ volume, nodeId, nodeName: recorded, restore }: VolumeHome): VolumeHome {
     const node = this.view.get('node', nodeId)
-    const name = node ? nodeName(node) : recorded
-    const namesakes = this.view.allByName('node', name).filter(({ id }) => id !== nodeId)
-    const home = { volume, nodeId, nodeName: node && namesakes.length > 0 ? nodeId : name, ...(restore && { restore }) }
-    if (node && node.status.state !== NodeState.down) return { ...home, ...this.describeDrain(volume, node) }
-    const [only, second] = namesakes.filter(({ status }) => status.state !== NodeState.down)
-    const isNewer = only && !second && only.meta.createdAtMs >= (node?.meta.createdAtMs ?? 0)
-    const copyWays = listCopyWays(this.view, nodeId, volume)
-    const lost = { ...home, ...(copyWays.length > 0 && { copyWays }) }
-    return isNewer && only.description ? { ...lost, rejoinedHostname: only.description.hostname } : lost
+    const home = { volume, nodeId, nodeName: nodeReference(this.view, nodeId, recorded), ...(restore && { restore }) }
+    return node && node.status.state !== NodeState.down ? { ...home, ...this.describeDrain(volume, node) } : home
   }
 
   private describeDrain(volume: string, { id, spec }: Node): Pick<VolumeHome, 'moveError' | 'outlastsDrain'> {
@@ -265,78 +251,6 @@ export function lastStarted(tasks: readonly Task[]): Task | undefined {
 /** Whether the task's container is known to have been started. */
 export function hasStarted({ status: { state } }: Task): boolean {
   return state === TaskState.running || state === TaskState.complete || state === TaskState.failed
-}
-
-/** Why a task cannot start on the node with its volumes, as far as their state tells. Undefined if it may. */
-export function homeProblem(
-  homes: readonly VolumeHome[],
-  node: Node | undefined,
-  task: VolumeUser,
-): Failure | undefined {
-  const [home] = homes
-  if (!home) return undefined
-  const pending = homes.find(({ restore }) => restore)?.restore
-  if (pending) return { kind: 'waiting', detail: pending.status, ...(pending.remedy && { remedy: pending.remedy }) }
-  const name = home.nodeName
-  const other = homes.find(({ nodeId }) => nodeId !== home.nodeId)
-  if (other)
-    return {
-      ...waitForHome(task, home, `${other.nodeName} holds ${other.volume}`, 'Use the volumes of one node'),
-      kind: 'data-obstacle',
-    }
-  const explain = (state: string, remedy: string): Failure => waitForHome(task, home, state, remedy, home.copyWays)
-  const moveTo = (hostname: string): string =>
-    hasVolumeOfSlot(task, home)
-      ? `run "skep volume restore ${home.volume} --id ${home.volume}"`
-      : `run "skep service update --volume-policy fresh --constraint-add node.hostname==${hostname} ${task.serviceAnnotations.name}", and set --volume-policy stay once it runs`
-  const { rejoinedHostname: hostname } = home
-  const rejoined = hostname && `If the new node ${hostname} is the same host, ${moveTo(hostname)}`
-  if (!node) return explain('was removed from the swarm', rejoined ?? `Restore the data on a node, ${moveTo('NODE')}`)
-  if (node.status.state === NodeState.down) return explain('is down', rejoined ?? `Bring ${name} back`)
-  if (node.status.state !== NodeState.ready) return explain('is not connected', `Wait until skepd runs on ${name}`)
-  if (hasFailedDisk(node) && node.spec.availability !== Availability.drain)
-    return {
-      ...explain('its disk has failed', `Run "skep node update --availability drain ${name}"`),
-      kind: 'data-obstacle',
-    }
-  if (node.spec.availability === Availability.active || homes.some((one) => one.outlastsDrain)) return undefined
-  const state = node.spec.availability === Availability.drain ? 'is drained' : 'is paused'
-  const wait = explain(state, `Run "skep node update --availability active ${name}"`)
-  return home.moveError === undefined ? wait : { ...wait, cause: { kind: 'error', detail: home.moveError } }
-}
-
-/** The failure of a task that waits for the node with its volume. `state` is what keeps that node from taking it. */
-export function waitForHome(
-  task: VolumeUser,
-  home: VolumeHome,
-  state: string,
-  remedy: string,
-  [newestCopy, ...otherCopies]: readonly string[] = [],
-): Failure {
-  const { nodeName: holder, volume } = home
-  const giveUp = `"${commandToGiveUp(task, home)}" lets the task start on another node, without the data of ${holder}`
-  return {
-    kind: 'data-node',
-    nodeName: holder,
-    name: volume,
-    detail: state,
-    remedy: newestCopy === undefined ? remedy : `${remedy}. ${newestCopy}`,
-    alternatives: [...otherCopies, giveUp].join('. '),
-  }
-}
-
-/** The command after which the task starts without its data. The policy fresh would untie the service's other slots too. */
-export function commandToGiveUp(task: VolumeUser, home: Pick<VolumeHome, 'volume'>): string {
-  const { name } = task.serviceAnnotations
-  if (hasVolumeOfSlot(task, home)) return `skep volume restore ${home.volume} --empty --node NODE`
-  // Without a policy, the other slots still prefer the nodes with their directories.
-  const hasDataOfSlot = dataOf(task).some(({ isPerSlot }) => isPerSlot)
-  return `skep service update ${hasDataOfSlot ? '--label-rm skep.volume-policy' : '--volume-policy fresh'} ${name}`
-}
-
-/** Whether the home is that of a named volume, in a service whose slots have data of their own. */
-function hasVolumeOfSlot(task: VolumeUser, { volume }: Pick<VolumeHome, 'volume'>): boolean {
-  return !volume.startsWith('/') && dataOf(task).some(({ isPerSlot }) => isPerSlot)
 }
 
 function usesVolume(task: Task, name: string): boolean {

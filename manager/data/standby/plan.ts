@@ -5,10 +5,12 @@ import type { VolumeStandby } from '#model/data/volume-standby.js'
 import type { NodeId } from '#model/ids.js'
 import { Availability, diskObstacleOf, hasFailedDisk, NodeState, nodeName, type Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
+import { nodeReference } from '../../store/resolve.js'
 import type { ReadTx } from '../../store/store.js'
 import { involves, groupsOn, groupWith, isNameInUse, type VolumeGroup } from '../moves/groups.js'
 import { MovePlanner } from '../moves/plan.js'
 import { volumeOfMount } from '../rules/backup-plans.js'
+import { findRejoinedNode } from '../rules/home-advice.js'
 import { VolumeHomes } from '../rules/volume-homes.js'
 
 /** Volumes of one node for which a label asks for a standby copy, with those that their tasks use beside them. */
@@ -69,13 +71,15 @@ function findOtherHome(tx: ReadTx, nodeId: string, volume: string): string | und
 function isLeftBehind(tx: ReadTx, node: Node, volume: string): boolean {
   const records = tx.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity)
   if (records.length === 0 || records.some(({ nodeId }) => nodeId === node.id)) return false
+  // A host that has joined again has the very volume for which its former node's tasks wait.
+  if (records.some((record) => findRejoinedNode(tx, record)?.id === node.id)) return true
   return node.status.state !== NodeState.ready || tx.movesOfVolume(volume).some((move) => involves(move, node.id))
 }
 
 function findProblem(tx: ReadTx, node: Node, volume: string): string {
   const home = findOtherHome(tx, node.id, volume)
   if (home === undefined) return ''
-  return `services use the volume ${volume} of ${home}, not this one. Label that one instead: "skep --node ${home} volume update --copies 2 ${volume}"`
+  return `services use the volume ${volume} of ${home}, not this one. Run "skep --node ${nodeReference(tx, node.id, '')} volume update --copies 1 ${volume}" and "skep --node ${home} volume update --copies 2 ${volume}"`
 }
 
 export type Target = Pick<VolumeStandby, 'targetId' | 'targetName'>

@@ -18,7 +18,10 @@ export function directoryFaults(tx: ReadTx): Fault[] {
     const data = users.flatMap((user) => singleWriterDataOf(service, user)).find((one) => one.source === source)
     if (!data) return []
     // For a moment, the policy fresh would untie the other slots too.
-    const keep = data.isPerSlot ? '' : ' To keep it there instead, set --volume-policy to fresh and then back to stay.'
+    const keep = data.isPerSlot ? '' : ' To keep the task there, set --volume-policy to fresh and then back to stay.'
+    const wayBack = tx.get('node', home.nodeId)
+      ? `Once ${home.nodeName} is available and has the named volumes, move it back with "skep service update --force ${name}". What it wrote on ${away.nodeName} stays there.`
+      : `The node ${home.nodeName} was removed. If that host still has the data, copy it to ${away.nodeName}.`
     return [
       {
         code: 'data-left-behind',
@@ -26,7 +29,7 @@ export function directoryFaults(tx: ReadTx): Fault[] {
         key: source,
         level: 'problem',
         message: `${name} has started on ${away.nodeName} without its data. The data is in ${describeDirectory(home)} on ${home.nodeName}.`,
-        remedy: `Once ${home.nodeName} is available and has the named volumes, move it back with "skep service update --force ${name}". What it wrote on ${away.nodeName} stays there.${keep}`,
+        remedy: `${wayBack}${keep}`,
       },
     ]
   })

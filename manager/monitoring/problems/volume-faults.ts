@@ -12,14 +12,16 @@ import {
   type VolumeMoveJson,
 } from '#model/data/volume-move-json.js'
 import { isDeadHost } from '#model/hosts/outages.js'
-import { diskObstacleOf } from '#model/node.js'
+import { diskObstacleOf, NodeState } from '#model/node.js'
 import { swarmSubject, type Fault } from '#model/monitoring/problem.js'
 import { problemCodes } from '#model/monitoring/problem-codes.js'
 import { receivedErrorCode } from '#model/monitoring/stored-text.js'
 import { holdsSchedules, scheduleHoldText } from '../../activities/rules/schedule-hold.js'
 import { listBackupStatuses } from '../../data/rules/backup-statuses.js'
+import { findRejoinedNode, suggestForLostVolume } from '../../data/rules/home-advice.js'
 import { findMoveWait } from '../../data/rules/moving-tasks.js'
 import { listProtectionGaps } from '../../data/rules/protection-gaps.js'
+import { nodeReference } from '../../store/resolve.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** A task that waits for a move is a fault of its own, and so is a stop that waits for members of a cluster. */
@@ -48,9 +50,8 @@ export function backupFaults(tx: ReadTx, nowMs: number): Fault[] {
     const message = describeBackupFault(one)
     if (message === undefined) return []
     const place = placeOf(tx, [one.volume], one.node.id ?? '')
-    return [
-      { ...place, code: 'backup-late', level: 'problem', message: asSentence(message), remedy: backupRemedy(one) },
-    ]
+    const remedy = one.node.isDown ? lostNodeRemedy(tx, one.volume, one.node) : backupRemedy(one)
+    return [{ ...place, code: 'backup-late', level: 'problem', message: asSentence(message), remedy }]
   })
 }
 
@@ -67,7 +68,7 @@ export function standbyFaults(tx: ReadTx, nowMs: number): Fault[] {
         code: 'standby-late',
         level: 'problem',
         message: asSentence(message),
-        remedy: standbyRemedy(status, record.errorCode),
+        remedy: standbyRemedy(tx, status, record.errorCode),
       })
     if (notice !== '')
       faults.push({ ...place, nodeId: '', code: 'standby-kept-aside', level: 'warning', message: asSentence(notice) })
@@ -100,24 +101,36 @@ function placeOf(
 }
 
 function moveRemedy(tx: ReadTx, move: VolumeMoveJson): string {
-  const { Volumes, Services, Phase, SourceName, TargetName, Takeover } = move
+  const { Volumes, Services, Phase, TargetName, Takeover } = move
   const [volume = ''] = Volumes
   if (hasTooManyMembers(tx, move))
     return `Risk the quorum with "skep service proceed ${Services[0] ?? ''}", or run "skep volume move --cancel ${volume}".`
-  if (Phase === 'done')
-    return `Bring ${SourceName} back if you need those writes. Otherwise run "skep node rm ${SourceName}".`
+  if (Phase === 'done') return formerSourceRemedy(tx, move)
   if (Takeover) return 'See "skep volume moves".'
   if (Phase === 'failed')
     return `Fix the cause, then run "skep volume move ${volume} ${TargetName === '' ? 'NODE' : TargetName}".`
   return `Wait for it, or cancel it with "skep volume move --cancel ${volume}".`
 }
 
+function formerSourceRemedy(tx: ReadTx, { SourceID: nodeId, SourceName: name }: VolumeMoveJson): string {
+  // The message names the obstacle of a node that is up, and removing that node would be refused.
+  if (tx.get('node', nodeId)?.status.state === NodeState.ready) return 'Fix the cause. The node tries again by itself.'
+  const removal = `"skep node rm ${nodeReference(tx, nodeId, name)}"`
+  return findRejoinedNode(tx, { nodeId, nodeName: name })
+    ? `If the new node ${name} is the same host, remove its former node with ${removal}.`
+    : `Bring ${name} back if you need those writes. Otherwise run ${removal}.`
+}
+
+function lostNodeRemedy(tx: ReadTx, volume: string, { id = '', name }: { id?: string; name: string }): string {
+  return asSentence(suggestForLostVolume(tx, { volume, nodeId: id, nodeName: name }))
+}
+
 function standbyRemedy(
-  { volumes: [volume], primary, status }: VolumeStandbyStatus,
+  tx: ReadTx,
+  { volumes: [volume = ''], primary, status }: VolumeStandbyStatus,
   errorCode: string | undefined,
 ): string {
-  if (primary.isDown)
-    return `Bring ${primary.name} back${status.LastNode === undefined ? '' : `, or fail over with "skep volume promote ${volume}"`}.`
+  if (primary.isDown) return lostNodeRemedy(tx, volume, primary)
   if (status.State === 'overdue') return 'A copy may still be running. If copies take this long, raise --copy-every.'
   if (receivedErrorCode(errorCode, status.Error ?? '') === 'pause-limit')
     return `Run "skep --node ${primary.name} volume create --label skep.max-pause-seconds=SECONDS ${volume}". Otherwise the next attempt is in an hour or more.`

@@ -1,3 +1,4 @@
+import { durationAtMost } from '#base/human-duration.js'
 import { onAbort } from '#base/abort.js'
 import { delay, withTimeout } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
@@ -137,7 +138,7 @@ function describeBreak(move: VolumeMoveJson): string {
 function outcomeOfDone(move: VolumeMoveDetails, waitedMs: number): MoveOutcome | undefined {
   const { Takeover: takeover } = move
   const moved = takeover
-    ? `Promoted ${move.Volumes.join(', ')} on ${move.TargetName}, as of ${takeover.AsOf}, with up to ${takeover.LostSeconds} s of writes lost`
+    ? `Promoted ${move.Volumes.join(', ')} on ${move.TargetName}, as of ${takeover.AsOf}, with up to ${durationAtMost(takeover.LostSeconds)} of writes lost`
     : `Moved ${move.Volumes.join(', ')} from ${move.SourceName} to ${move.TargetName}`
   const tasks = [...new Map(move.Tasks.map((task) => [task.Name, task])).values()]
   const stopped = tasks.find(({ State }) => State !== 'running')

@@ -83,9 +83,8 @@ export function backupEventsOf(
   return events
 }
 
-/** The remedy for the fault that `describeBackupFault` names. */
-export function backupRemedy({ volume, node, status }: VolumeBackupStatus): string {
-  if (node.isDown) return `Bring ${node.name} back, or run "skep volume restore ${volume} --node NODE".`
+/** The remedy for the fault that `describeBackupFault` names, while the volume's node is up. */
+export function backupRemedy({ volume, status }: VolumeBackupStatus): string {
   if (status.Damaged) return 'Back up to a new repository, or repair this one as "restic check --read-data" advises.'
   if (status.State === 'overdue')
     return 'It may still be running, or be queued behind other backups. In a swarm, check that there is a leader.'

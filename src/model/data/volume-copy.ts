@@ -166,6 +166,11 @@ export function commandForCopy(copy: VolumeCopy): string {
   return `"skep volume restore ${copy.Volume} --id ${shortCopyId(copy)}${node}"`
 }
 
+/** The command that restores the last backup of a volume whose node is lost, in quotes. */
+export function commandToRestoreElsewhere(volume: string): string {
+  return `"skep volume restore ${volume} --node NODE"`
+}
+
 export function describeUnasked({ Place, Reason }: UnaskedPlace): string {
   return `${Place} could not be checked for copies: ${Reason}`
 }

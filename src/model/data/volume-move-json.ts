@@ -1,3 +1,4 @@
+import { durationAtMost } from '#base/human-duration.js'
 import { humanSize } from '#base/byte-size.js'
 import { rfc3339 } from '#base/clock.js'
 import { shortDuration } from '#base/human-duration.js'
@@ -191,7 +192,7 @@ export const describeMove = (move: VolumeMoveJson): string => describeMoveInPart
 export function describeMoveInParts(move: VolumeMoveJson): string[] {
   if (move.Phase === 'done' && move.Takeover) {
     const { AsOf, LostSeconds } = move.Takeover
-    const text = `${moveName(move)} has lost up to ${LostSeconds} s of writes, those after ${AsOf}. ${move.SourceName} has not yet turned its data into an old copy`
+    const text = `${moveName(move)} has lost up to ${durationAtMost(LostSeconds)} of writes, those after ${AsOf}. ${move.SourceName} has not yet turned its data into an old copy`
     return move.Error === '' ? [text] : [text, move.Error]
   }
   if (move.Phase === 'failed')

@@ -30,10 +30,27 @@ export async function startManagerDaemon(
   const { store, raft, clock, ids } = manager
   const images = { isComplete: true, holdersOf: (id: string) => manager.imageHolders.get(id) ?? [] }
   const { control } = controlFixture({ store, cluster: raft, clock, ids }, { images })
+  const served = await serveManager(manager, around(control), reviewer)
+  return {
+    ...served,
+    control,
+    async [Symbol.asyncDispose]() {
+      await served[Symbol.asyncDispose]()
+      await manager[Symbol.asyncDispose]()
+    },
+  }
+}
+
+/** Serves the API of a manager that the caller has started, and goes on using afterwards. */
+export async function serveManager(
+  manager: TestManager,
+  reached: Control,
+  reviewer?: Reviewer,
+): Promise<ManagerDaemon> {
+  const { store } = manager
   const deps = fakeDeps()
   const version = { ...(await deps.system.version()), Version: currentRelease }
   deps.system.version = () => Promise.resolve(version)
-  const reached = around(control)
   Object.assign(deps.swarm, { state: 'manager', control: () => reached })
   const member = { manager: { store, raft: { confirmRead: async () => undefined } }, identity: { nodeId: '' } }
   deps.access = accessBackend({ control: () => reached, membership: member as never }, systemClock)
@@ -46,12 +63,11 @@ export async function startManagerDaemon(
   return {
     host: daemon.host,
     manager,
-    control,
+    control: reached,
     backends: deps,
     async [Symbol.asyncDispose]() {
       swarmsByHost.delete(daemon.host)
       await daemon[Symbol.asyncDispose]()
-      await manager[Symbol.asyncDispose]()
     },
   }
 }

@@ -1,5 +1,6 @@
 import { notFound } from '#base/errors.js'
 import { flag } from '#base/flags.js'
+import { durationAtMost } from '#base/human-duration.js'
 import { findNewerCopies } from '#model/data/volume-copy.js'
 import type { PromotionPlanJson } from '#model/data/volume-move-json.js'
 import { listCopies, warnOfNewer } from './choose-copy.js'
@@ -55,13 +56,16 @@ export const promote = verb({
 
 function describePlan(plan: PromotionPlanJson): string {
   const { SourceName: source, LostSeconds: lost, LostSecondsIfOff: ifOff } = plan
-  const less = ifOff < lost ? ` (${ifOff} s if ${source} has been off since it was found down)` : ''
+  const less =
+    durationAtMost(ifOff) === durationAtMost(lost)
+      ? ''
+      : ` (${durationAtMost(ifOff)} if ${source} has been off since it was found down)`
   const more = plan.HasFailedDisk ? ', and whatever its tasks write until they have stopped' : ''
   const state = plan.HasFailedDisk ? 'has a failed disk' : plan.HasVanished ? 'has lost the volume' : 'is down'
   const move = `If the disk can still be read, "skep volume move ${plan.Volumes[0]} ${plan.TargetName}" loses none.`
   return [
     `${source} ${state}. The standby copy of ${plan.Volumes.join(', ')} on ${plan.TargetName} is as of ${plan.AsOf}.`,
-    `Up to ${lost} s of writes will be lost${less}${more}.`,
+    `Up to ${durationAtMost(lost)} of writes will be lost${less}${more}.`,
     ...(plan.HasFailedDisk ? [move] : []),
     '',
   ].join('\n')

@@ -138,7 +138,7 @@ describe('a service with a local volume', () => {
     const home = nodeOf('db')
     await setAvailability(home, 'drain')
     assert.deepEqual(nodesOf('db'), [])
-    const error = `no suitable node (${home} holds its volume data, but is drained). Run "skep node update --availability active ${home}". "skep service update --volume-policy fresh db" lets the task start on another node, without the data of ${home}`
+    const error = `no suitable node (${home} holds its volume data, but is drained). Run "skep node update --availability active ${home}". Or move the volume with "skep volume move data NODE"`
     assert.equal(errorOf('db'), error)
     assert.deepEqual(await control.volumeWarnings({ nodeId: home }), [`new tasks of db.1 wait: ${error}`])
     await setAvailability(home, 'active')
@@ -223,12 +223,12 @@ describe('a service with a local volume', () => {
     assert.match(changes[0]?.warnings.join() ?? '', /^db starts without the data of the volume data, which is on n1/)
   })
 
-  it('names the commands that take it to a host that has joined again', async () => {
+  it('names the command that takes it to a host that has joined again', async () => {
     await deploy('db', { on: 'n1' })
     await setState('n1', 'down')
     await manager.store.update((tx) => tx.create('node', { ...testNode('n1'), id: testNode('again').id }))
     await settle()
-    const remedy = /If the new node n1 is the same host, run ".* fresh --constraint-add node.hostname==n1 db"/
+    const remedy = /If the new node n1 is the same host, run "skep volume restore data --id data --node n1"/
     assert.match(errorOf('db') ?? '', remedy)
     await control.removeNode(testNode('n1').id, true)
     await settle()

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
-import { proceedWithoutMembers } from '#manager/activities/clusters/requests.js'
+import { messageOf } from '#base/errors.js'
 import { listProtection } from '#manager/data/copies/list-protection.js'
 import { restoreEmpty } from '#manager/data/restore/restore-empty.js'
 import { stopMembers } from '#manager/data/rules/member-restores.js'
@@ -10,9 +10,11 @@ import { describeRemedy } from '#model/monitoring/failure-text.js'
 import { questions } from '#model/questions/questions.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
+import { followAdvice } from '#test/support/advice.js'
 import { nodesAnswering } from '#test/support/cluster/asked-nodes.js'
 import { TestManager } from '#test/support/cluster/manager-loops.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
+import { terminalOf } from '#test/support/data/manager-terminal.js'
 import type { Control } from '#model/control.js'
 import { parseTaskError } from '#model/monitoring/stored-failure.js'
 import { controlFixture } from '../control/fixture.js'
@@ -98,8 +100,9 @@ describe('one member with volumes of its own', () => {
   it('is restored beyond the budget after the steps that the refusal names', async () => {
     await lose(member(3).nodeId)
     const second = member(2)
-    await assert.rejects(stop(second, 'data-2'), /first stop all members with "skep service scale db=0"/)
-    await deploy('db', 0, ['data-{{.Task.Slot}}', 'log-{{.Task.Slot}}'])
+    const refusal = await stop(second, 'data-2').then(String, messageOf)
+    await followAdvice(terminalOf(manager, control), refusal, 'member-restores.ts: service scale', { add: ['-d'] })
+    await settle()
     assert.deepEqual(await stop(second, 'data-2'), [])
     await giveUp('data-2')
   })
@@ -113,9 +116,10 @@ describe('one member with volumes of its own', () => {
       running('kv').find(({ nodeId }) => nodeId === 'n2'),
       'it runs on n2',
     )
-    await assert.rejects(stop(second, 'kv'), /"skep node update --availability drain n2" and "skep service proceed kv"/)
-    await manager.setNode('n2', (node) => ({ ...node, spec: { ...node.spec, availability: 'drain' } }))
-    await manager.store.update((tx) => proceedWithoutMembers(tx, manager.service('kv'), manager.clock.nowMs()))
+    const refusal = await stop(second, 'kv').then(String, messageOf)
+    const terminal = terminalOf(manager, control)
+    await followAdvice(terminal, refusal, 'member-restores.ts: node update --availability', { add: ['--detach'] })
+    await followAdvice(terminal, refusal, 'member-restores.ts: service proceed')
     await settle()
     assert.deepEqual(await stop(second, 'kv'), [])
     assert.equal(running('kv').length, 1)

@@ -10,7 +10,9 @@ import { describeLeftData } from '#model/data/node-data-json.js'
 import type { Node } from '#model/node.js'
 import type { ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
-import { TestManager } from '#test/support/cluster/manager-loops.js'
+import { followAdvice } from '#test/support/advice.js'
+import { terminalOf } from '#test/support/data/manager-terminal.js'
+import { TestManager, testNode } from '#test/support/cluster/manager-loops.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
 import { controlFixture } from '../control/fixture.js'
 
@@ -30,6 +32,7 @@ function specOf(name: string, mounts: MountSpec[], { container, on, ...over }: S
 
 const replicas = (count: number): Settings => ({ mode: { kind: 'replicated', replicas: count } })
 const policy = (value: string): Settings => ({ labels: { 'skep.volume-policy': value } })
+const detach = { add: ['--detach'] }
 const newImage: Settings = { container: { image: 'db:2' } }
 const inStack: Settings = { labels: { 'com.docker.stack.namespace': 'shop' } }
 const fileOf = (...services: ServiceSpec[]): ChangeRequest => ({
@@ -127,8 +130,11 @@ describe("a task's data", () => {
         /^db has started on n[23] without its data\. The data is in the directory \/srv\/db on n1\.$/,
       )
       await setAvailability('active')
-      await put(specOf('db', [bind], newImage))
+      const remedy = directoryFaults(manager.store.view())[0]?.remedy ?? ''
+      await followAdvice(terminalOf(manager, control), remedy, 'data-faults.ts: service update --force', detach)
+      await settle()
       assert.deepEqual([nodesOf('db'), problems()], [['n1'], []])
+      await put(specOf('db', [bind], newImage))
       await setAvailability('drain')
       const elsewhere = nodesOf('db')
       await put(specOf('db', [bind], { ...newImage, ...policy('fresh') }))
@@ -149,7 +155,46 @@ describe("a task's data", () => {
     it('is named by a move of the volume beside it, which an explicit policy forbids', async () => {
       await start(policy('stay'), [bind, volume])
       assert.deepEqual(describeDataBeside(manager.store.view(), 'n1', ['orders']), ['the directory /srv/db of db'])
-      assert.match((await control.planDrain('n1'))[0]?.problem ?? '', /^db stays with the directory \/srv\/db/)
+      const findProblem = async (): Promise<string> => (await control.planDrain('n1'))[0]?.problem ?? ''
+      const problem = await findProblem()
+      assert.match(problem, /^db stays with the directory \/srv\/db/)
+      await followAdvice(terminalOf(manager, control), problem, 'directory-homes.ts: service update --label-rm', detach)
+      assert.equal(await findProblem(), '')
+    })
+
+    it('is given up by the command that the waiting task names', async () => {
+      await start(policy('stay'))
+      await setAvailability('drain')
+      const terminal = terminalOf(manager, control)
+      await followAdvice(terminal, waitOf('db'), 'home-advice.ts: service update --volume-policy', detach)
+      await settle()
+      assert.deepEqual([nodesOf('db').length, problems()], [1, []])
+    })
+
+    it('is given up without untying the other data, if each slot has its own', async () => {
+      await start(policy('stay'), [{ ...bind, source: '/srv/db-{{.Task.Slot}}' }])
+      await setAvailability('drain')
+      const terminal = terminalOf(manager, control)
+      await followAdvice(terminal, waitOf('db'), 'home-advice.ts: service update --label-rm', detach)
+      await settle()
+      assert.equal(nodesOf('db').length, 1)
+    })
+
+    it('is used again on a host that has joined again', async () => {
+      await start(policy('stay'))
+      manager.agent.silent.add('n1')
+      await manager.setNode('n1', (node) => ({ ...node, status: { ...node.status, state: 'down' } }))
+      await manager.store.update((tx) => tx.create('node', { ...testNode('n1'), id: testNode('again').id }))
+      await settle()
+      const terminal = terminalOf(manager, control)
+      await followAdvice(
+        terminal,
+        waitOf('db'),
+        'home-advice.ts: service update --volume-policy --constraint-add',
+        detach,
+      )
+      await settle()
+      assert.deepEqual([nodesOf('db'), problems()], [['again'], []])
     })
 
     it('is listed for a node that does not answer, also after its service is removed', async () => {

@@ -1,6 +1,4 @@
 import { strict as assert } from 'node:assert'
-import { waitForHome, type VolumeHome } from '#manager/data/rules/volume-homes.js'
-import type { VolumeUser } from '#model/data/local-volumes.js'
 import { outputOf, shortened, taskIdOf, withoutOutput, type Failure } from '#model/monitoring/failure.js'
 import { decodeFailure, encodeFailure } from '#model/monitoring/failure-json.js'
 import { failureMessage, revisionMessage } from '#model/monitoring/failure-message.js'
@@ -103,23 +101,30 @@ describe('a failure', () => {
   })
 
   it('names the node with the volume, and offers no start without the data', () => {
-    const task = { serviceAnnotations: { name: 'db' }, spec: {} } as VolumeUser
-    const home = { nodeName: 'host2', volume: 'data' } as VolumeHome
+    const giveUp = '"skep volume restore data --empty --node NODE" lets the task start on another node'
+    const wait = (detail: string, remedy: string, alternatives = giveUp): Failure => ({
+      kind: 'data-node',
+      nodeName: 'host2',
+      name: 'data',
+      detail,
+      remedy,
+      alternatives,
+    })
     const explain = (failure: Failure): unknown[] => {
       assert.deepEqual(parseTaskError(failureMessage(failure)), failure)
       return [describeFailure(failure, 'A task'), describeRemedy(failure)]
     }
-    const ways = ['Or run "a"', 'Or run "b"', '"skep volume copies data" lists']
-    assert.deepEqual(explain(waitForHome(task, home, 'is down', 'Bring host2 back', ways)), [
+    const ways = `Or run "b". "skep volume copies data" lists. ${giveUp}`
+    assert.deepEqual(explain(wait('is down', 'Bring host2 back. Or run "a"', ways)), [
       'Its volume data is on host2, which is down.',
       'Bring host2 back. Or run "a".',
     ])
     const cause = { kind: 'error', detail: 'no room' } as const
-    assert.deepEqual(explain({ ...waitForHome(task, home, 'is drained', 'Run "a"'), cause }), [
+    assert.deepEqual(explain({ ...wait('is drained', 'Run "a"'), cause }), [
       'Its volume data is on host2, which is drained. The volume cannot move: no room.',
       'Run "a".',
     ])
-    assert.deepEqual(explain({ ...waitForHome(task, home, 'its disk has failed', 'Run "a"'), kind: 'data-obstacle' }), [
+    assert.deepEqual(explain({ ...wait('its disk has failed', 'Run "a"'), kind: 'data-obstacle' }), [
       'Its volume data is on host2, but its disk has failed.',
       'Run "a".',
     ])

@@ -14,9 +14,11 @@ import type { Node, NodeState } from '#model/node.js'
 import { questions } from '#model/questions/questions.js'
 import type { ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
+import { followAdvice } from '#test/support/advice.js'
 import { inJson, nodesAnswering } from '#test/support/cluster/asked-nodes.js'
 import { TestManager } from '#test/support/cluster/manager-loops.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
+import { terminalOf } from '#test/support/data/manager-terminal.js'
 import { controlFixture } from '../../control/fixture.js'
 
 describe('the volumes of a swarm that was restored', () => {
@@ -195,7 +197,7 @@ describe('the volumes of a swarm that was restored', () => {
       ['was kept aside', holding('kept', 200)],
       ['may be unrelated', holding('volume', 200, 'other')],
     ] as const)
-      it(`wait for the user if the newest copy ${what}`, async () => {
+      it(`wait for the user's choice if the newest copy ${what}`, async () => {
         held = { n3: copies }
         await restoreSwarm()
         assert.match(
@@ -203,6 +205,18 @@ describe('the volumes of a swarm that was restored', () => {
           /newest copy in reach is the volume .* "skep volume restore data --id data\S* --node n3"/,
         )
         assert.deepEqual(orders, [])
+        const askNode = nodesAnswering(
+          questions.copyRestore,
+          () => [{ Name: 'data' }],
+          nodesAnswering(questions.volumeCopies, (nodeId) => held[nodeId] ?? { copies: [] }),
+        )
+        const terminal = terminalOf(manager, control, askNode)
+        const fill = { ID: copies.copies[0]?.id ?? '', NODE: 'n3' }
+        await (what === 'was kept aside'
+          ? followAdvice(terminal, stateOf('db'), 'volume-copy.ts: volume restore --id --node', { naming: 'n3' })
+          : followAdvice(terminal, stateOf('db'), 'choose-copy.ts: volume restore --id --node', { naming: 'ID', fill }))
+        await settle()
+        assert.equal(stateOf('db'), 'n3')
       })
 
     it('have their newer data set aside on a node that returns too late', async () => {
@@ -245,13 +259,16 @@ describe('the volumes of a swarm that was restored', () => {
     answer = () => ({ isDone: true, lacking: ['extra'] })
     const notes = await restoreSwarm()
     assert.match(notes.join('\n'), /^Without a backup: unsaved of db/m)
-    assert.match(stateOf('db'), /knows no backup\. Bring .* back .*--volume-policy fresh db/)
+    assert.match(stateOf('db'), /knows no backup\. Bring .* back .*restore unsaved --empty --node NODE/)
     assert.match(stateOf('app'), /volume extra, which \S+ neither has nor finds a backup of: .* volume create extra/)
     assert.equal(targets().length, 1)
-    const { id, meta, spec } = await control.getService('db')
-    await control.updateService(id, meta.version, { ...spec, labels: { 'skep.volume-policy': 'fresh' } }, false)
+    const askNode = nodesAnswering(questions.emptyRestore, () => [{ Name: 'unsaved' }])
+    const terminal = terminalOf(manager, control, askNode)
+    await followAdvice(terminal, stateOf('db'), 'home-advice.ts: volume restore --empty --node', {
+      fill: { NODE: 'n3' },
+    })
     await settle()
-    assert.match(stateOf('db'), /^n[23]$/)
+    assert.equal(stateOf('db'), 'n3')
     assert.equal(manager.store.view().get('volumeLocation', 'unsaved/db')?.restore, undefined)
   })
 
