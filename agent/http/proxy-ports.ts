@@ -2,7 +2,7 @@ import { closeSync } from 'node:fs'
 import { errnoOf } from '#base/errors.js'
 import { openSocket } from '#engine/kernel/socket.js'
 import { claimsOfPort, describeHolding, type PortHolders } from '#model/hosts/port-holder.js'
-import { proxyPortFlag, proxyPortRemedy } from '#model/http/own-proxy.js'
+import { otherPortRemedy, proxyPortRemedy } from '#model/http/own-proxy.js'
 import { ProxyError } from './proxy-error.js'
 
 /** The TCP ports on which the proxy listens, at all addresses of the host. */
@@ -37,7 +37,7 @@ export function requireFreePorts(wanted: WantedPorts, own: ProxyPorts | undefine
   if (port === undefined) return
   throw new ProxyError('conflict', {
     cause: `port ${port} is in use`,
-    remedy: `stop the program or container that has it (\`ss -tlnp sport = :${port}\`, \`skep ps\`), or choose another port with \`skep swarm update ${proxyPortFlag(port, wanted)}\``,
+    remedy: `stop the program or container that has it (\`ss -tlnp sport = :${port}\`, \`skep ps\`), or ${otherPortRemedy(port, wanted)}`,
     takenPort: port,
   })
 }

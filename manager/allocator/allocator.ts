@@ -251,7 +251,7 @@ class Allocator implements LoopHandler {
     try {
       if (publishesIngress(spec) && !ingress) {
         throw new Error(
-          'there is no ingress network: create one with "network create --ingress", or publish the ports in host mode',
+          'there is no ingress network: create one with "skep network create --driver overlay --ingress NAME", or publish the ports in host mode',
         )
       }
       const networks = virtualIpNetworks(service, (target) => findNetwork(tx, target), ingress)

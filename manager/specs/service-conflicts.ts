@@ -98,7 +98,7 @@ export const checkPorts: Check = listing(function* ({ endpoint }, context) {
 export const checkIngress: Check = once(({ endpoint }, { tx }) => {
   if (!endpoint?.ports.some(({ publishMode }) => publishMode === PublishMode.ingress) || tx.ingressNetwork()) return
   throw invalid(
-    'service needs ingress network, but no ingress network is present: make one with "network create --driver overlay --ingress NAME", or publish with mode=host',
+    'service needs ingress network, but no ingress network is present: make one with "skep network create --driver overlay --ingress NAME", or publish with mode=host',
   )
 })
 

@@ -78,8 +78,9 @@ function recordHead(tx: Transaction, stack: string): void {
     createReport(tx, { stack, commit: head.commit, subject: head.subject, actor, reason: '' })
   }
   if (head.state === 'deploying') return
-  const command = head.state === 'failed' ? `build-log ${stack} ${shortCommit(head.commit)}` : `source ${stack}`
-  const explanation = `${publicText(explainHead(tx, source))} See "skep stack ${command}".`
+  const command =
+    head.state === 'failed' ? `skep stack build-log ${stack} ${shortCommit(head.commit)}` : `skep stack source ${stack}`
+  const explanation = `${publicText(explainHead(tx, source))} See "${command}".`
   const reasons: Partial<Record<SourceHead['state'], string>> = {
     applied: 'It changes no service.',
     held: `The stack is on hold. "skep stack resume ${stack}" deploys its newest commit.`,

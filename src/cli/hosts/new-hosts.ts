@@ -21,6 +21,13 @@ export interface NewHost extends ExaminedHost {
 
 export const isInSwarm = ({ info }: HostFacts): boolean => (info?.Swarm?.LocalNodeState ?? 'inactive') !== 'inactive'
 
+/** The advice for a host that has to leave its swarm. A manager refuses that without `--force`. */
+export function describeLeaving({ info }: HostFacts): string {
+  return info?.Swarm?.ControlAvailable
+    ? 'run "skep swarm leave --force" there, which deletes its copy of that swarm\'s state'
+    : 'run "skep swarm leave" there'
+}
+
 /** Logs in to the hosts, and adds what keeps skepd from running there. Those that cannot be reached are left out. */
 export async function examineNewHosts(
   context: Context,

@@ -21,17 +21,21 @@ async function describeHost(host: Member): Promise<string[]> {
     const { Missing: missing, ConfigFile: file, Notes: notes } = answer
     const json = JSON.stringify(missing)
     const hidden = json.includes('xxxxx') ? ", with dockerd's secrets in place of xxxxx," : ''
-    const lacking = (dockers ?? []).filter(({ Name, Enabled }) => Enabled && !own.some((one) => one.Name === Name))
     return [
       ...(json === '{}'
         ? []
         : [`skepd lacks settings of dockerd. Add them to ${file}${hidden} and restart skepd: ${json}`]),
       ...notes,
-      ...lacking.map(describePlugin),
+      ...describeLackingPlugins(dockers ?? [], own),
     ]
   } catch (thrown) {
     return [`the settings of dockerd and skepd were not compared. If skepd is older, upgrade it (${messageOf(thrown)})`]
   }
+}
+
+/** A note for each enabled plugin of Docker that skep does not have. */
+export function describeLackingPlugins(dockers: readonly Plugin[], own: readonly Plugin[]): string[] {
+  return dockers.filter(({ Name, Enabled }) => Enabled && !own.some((one) => one.Name === Name)).map(describePlugin)
 }
 
 /** The values of its variables may be passwords. */

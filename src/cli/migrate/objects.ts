@@ -68,7 +68,9 @@ async function findRefusals({ skep }: Swarms, request: Changes): Promise<string[
   const overwritten = changes.filter(({ Kind, Action }) => Action === 'update' && Kind !== 'service')
   return [
     ...errors,
-    ...overwritten.map(({ Kind, Name }) => `skep has another ${Kind} named ${Name}: remove it with "skep ${Kind} rm"`),
+    ...overwritten.map(
+      ({ Kind, Name }) => `skep has another ${Kind} named ${Name}: remove it with "skep ${Kind} rm ${Name}"`,
+    ),
   ]
 }
 

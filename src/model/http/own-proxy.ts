@@ -15,6 +15,9 @@ export const isWebPort = (port: number | undefined): boolean => port === 80 || p
 export const proxyPortFlag = (port: number, { httpPort }: Pick<Settings, 'httpPort'>): string =>
   port === httpPort ? '--http-port' : '--https-port'
 
+export const otherPortRemedy = (port: number, settings: Pick<Settings, 'httpPort'>): string =>
+  `choose another port with "skep swarm update ${proxyPortFlag(port, settings)} PORT"`
+
 /** The flag replaces the list, so the command repeats the proxies that are trusted already. */
 function moveCommand({ hop }: PortHolder, { trustedProxies }: Settings): string {
   const trusted = [...new Set([...trustedProxies, ...hop.from])].join()
@@ -26,7 +29,7 @@ export function proxyPortRemedy(port: number, holder: PortHolder, settings: Sett
   if (holder.state === 'gone') return 'wait until skep takes it'
   const keep = isWebPort(port)
     ? `run "${moveCommand(holder, settings)}", and follow ${ownProxyGuide}`
-    : `choose another port with "skep swarm update ${proxyPortFlag(port, settings)} PORT"`
+    : otherPortRemedy(port, settings)
   return `to give skep the port, ${describeRelease(holder)}. To keep it there, ${keep}`
 }
 

@@ -29,6 +29,6 @@ export function effectiveMtu(interfaceMtu: number, setting: number | undefined):
 /** The remedy for hosts that can exchange packets of at most `mtu` bytes. */
 export function pathMtuRemedy(mtu: number): string {
   return mtu >= pathMtuMin
-    ? `Run "skep swarm update ${pathMtuFeature.name} ${mtu}" on a manager.`
+    ? `Run "skep swarm update --data-path-mtu ${mtu}" on a manager.`
     : `Make the network between the hosts carry packets of at least ${pathMtuMin} bytes.`
 }

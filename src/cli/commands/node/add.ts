@@ -11,6 +11,7 @@ import {
   ensureInstalled,
   examineNewHosts,
   finishNode,
+  describeLeaving,
   isInSwarm,
   resolveAddress,
   splitPort,
@@ -142,8 +143,7 @@ async function checkHost(
   if (state === 'locked') throw invalid(`it manages a locked swarm: run "skep -H ${host.url} swarm unlock"`)
   if (isInSwarm(facts)) {
     const node = swarm.nodes.find(({ ID }) => ID === id)
-    if (!node)
-      throw invalid('it is a node of another swarm, or was removed from this one: run "skep swarm leave" there')
+    if (!node) throw invalid(`it is a node of another swarm, or was removed from this one: ${describeLeaving(facts)}`)
     if (node.Spec?.Role !== swarm.role)
       throw invalid(
         `it is a ${node.Spec?.Role} of this swarm: change that with "skep node ${common.isManager ? 'promote' : 'demote'} ${nameOf(node)}"`,

@@ -12,6 +12,7 @@ import {
   ensureInstalled,
   examineNewHosts,
   finishNode,
+  describeLeaving,
   isInSwarm,
   resolveAddress,
   splitPort,
@@ -61,7 +62,7 @@ async function checkFounder(
   faults: Faults,
 ): Promise<void> {
   if (isInSwarm(facts)) {
-    const leave = 'run "skep swarm leave" there'
+    const leave = describeLeaving(facts)
     if (facts.info?.Swarm?.LocalNodeState === 'locked')
       faults.add(name, `it manages a locked swarm: run "skep -H ${host.url} swarm unlock"`)
     else if (!facts.info?.Swarm?.ControlAvailable) faults.add(name, `it is a node of another swarm: ${leave}`)

@@ -65,7 +65,7 @@ const init = verb({
     if (url === undefined && given.has('package')) throw invalid('--package needs a host: add ssh://HOST')
     const recovery = ['from', 'force-new-cluster'].find((name) => given.has(name))
     if (url !== undefined && recovery !== undefined)
-      throw invalid(`--${recovery} is for a host that has skep: run "skep -H ${url} swarm init --${recovery} ..."`)
+      throw invalid(`--${recovery} is for a host that has skep: run "skep -H ${url} swarm init" with the same flags`)
     const { stdout } = context
     if (flags.from !== undefined) {
       const other = flagsOfNewSwarms.find((name) => given.has(name))

@@ -127,8 +127,9 @@ export class DocumentRepository {
       return error('unavailable', thrown.message)
     if (!(thrown instanceof RegistryError)) return thrown
     const { code, status, message } = thrown
-    if (code === noCredentials) return error('forbidden', 'the registry wants credentials: run skep login')
-    if (status === 401) return error('forbidden', `${message}: run skep login`)
+    const login = `run "skep login ${this.host}"`
+    if (code === noCredentials) return error('forbidden', `the registry wants credentials: ${login}`)
+    if (status === 401) return error('forbidden', `${message}: ${login}`)
     return error(status === 404 ? 'notFound' : 'unavailable', `the registry answered ${status} ${message}`)
   }
 }
