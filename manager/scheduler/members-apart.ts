@@ -1,6 +1,6 @@
 import { groupBy } from '#base/group.js'
 import { isRebooting } from '#model/hosts/reboot.js'
-import { Availability, nodeName } from '#model/node.js'
+import { Availability, nodeName, referenceTo } from '#model/node.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import type { Task } from '#model/task.js'
 import { isWorthWaitingFor } from './directory-preference.js'
@@ -51,7 +51,9 @@ export function placeMember(
   if (decision?.nodeId !== undefined) hosts.assume(slot, decision.nodeId)
   if (decision || !waits) return decision ?? placeAmong(nodes.all())
   const name = nodeName(last)
-  const remedy = isDrained ? `Run "skep node update --availability active ${name}"` : `Wait for ${name}`
+  const remedy = isDrained
+    ? `Run "skep node update --availability active ${referenceTo(last, tx.list('node'))}"`
+    : `Wait for ${name}`
   const state = isDrained ? 'is drained' : 'cannot take it yet'
   const detail = `${name} ${state}, and no other node without a member of ${cluster.name} can take it`
   return { task, nodeId: undefined, why: { kind: 'unschedulable', detail, remedy: `${remedy}, or add a node` } }

@@ -246,3 +246,9 @@ export const CertificateState = {
   failed: 'failed',
 } as const
 export type CertificateState = (typeof CertificateState)[keyof typeof CertificateState]
+
+/** How a command names the node. A host that has joined again shares its name with its former node. */
+export function referenceTo(node: Node, nodes: readonly Node[]): string {
+  const name = nodeName(node)
+  return nodes.some((other) => other.id !== node.id && nodeName(other) === name) ? node.id : name
+}

@@ -4,7 +4,7 @@ import { explainDiskProblem } from '#model/monitoring/disk-problem.js'
 import { isOpenProblem, nodeSubject, type Fault } from '#model/monitoring/problem.js'
 import type { ProblemCode } from '#model/monitoring/problem-codes.js'
 import { describeTime } from '#model/monitoring/problem-text.js'
-import { diskFaultOf, diskObstacleOf, nodeName, type Node } from '#model/node.js'
+import { diskFaultOf, diskObstacleOf, nodeName, referenceTo, type Node } from '#model/node.js'
 import { isWanted } from '#model/task.js'
 import { hasKind, outputOf } from '#model/monitoring/failure.js'
 import { splitHostProblem } from '#model/monitoring/stored-failure.js'
@@ -61,12 +61,12 @@ export function halfBrokenFaults(nodes: readonly Node[], answers: NodeAnswers, n
     const answer = answers.get(node.id)
     const isReported = typeof answer === 'object' && answer.report.Findings.some(({ Code }) => Code === 'disk-failed')
     if (diskProblem !== undefined && !isReported) {
-      const { message, remedy } = explainDiskProblem(diskProblem, name)
+      const { message, remedy } = explainDiskProblem(diskProblem, referenceTo(node, nodes))
       faults.push({ ...place, code: 'disk-failed', message: `${name}: ${message}`, remedy })
     }
     if (timesMs && isNodeFlapping(node, nowMs) && node.spec.availability !== 'drain') {
       const message = `${name} keeps dropping out. It was lost at least three times since ${describeTime(timesMs.at(-3) ?? 0)}.`
-      const remedy = `Check its network link and power, or run "skep node update --availability drain ${name}".`
+      const remedy = `Check its network link and power, or run "skep node update --availability drain ${referenceTo(node, nodes)}".`
       faults.push({ ...place, code: 'node-flapping', message, remedy })
     }
   }

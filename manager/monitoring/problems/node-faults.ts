@@ -2,7 +2,7 @@ import { humanDuration } from '#base/human-duration.js'
 import { listSome } from '#base/list-some.js'
 import { asSentence } from '#base/sentence.js'
 import { defaults } from '#model/defaults.js'
-import { nodeName, restartEffect, statusCauseOf, type Node } from '#model/node.js'
+import { nodeName, referenceTo, restartEffect, statusCauseOf, type Node } from '#model/node.js'
 import { nodeSubject, swarmSubject, type Fault } from '#model/monitoring/problem.js'
 import { isRebooting, rebootLabel, rebootMarkOf } from '#model/hosts/reboot.js'
 import { isDeadHost } from '#model/hosts/outages.js'
@@ -92,12 +92,6 @@ function describeSilence(node: Node, error: string): string {
   return `${name} cannot be checked. ${asSentence(error.replaceAll(`node ${node.id}`, name))}`
 }
 
-/** How a command names the node. A host that has joined again shares its name with its former node. */
-function referenceTo(node: Node, nodes: readonly Node[]): string {
-  const name = nodeName(node)
-  return nodes.some((other) => other !== node && nodeName(other) === name) ? node.id : name
-}
-
 /** The command silences a node while it works on it, so an alert means that it has ended too early. */
 function rebootFaults(node: Node, nodes: readonly Node[]): Fault[] {
   const mark = rebootMarkOf(node.spec.labels)
@@ -137,7 +131,7 @@ function quorumFaults(nodes: readonly Node[]): Fault[] {
   if (!blamed || left - 1 > managers.length / 2) return []
   const names = listSome(missing.map(nodeName))
   const message = `The swarm loses its quorum if one more manager fails. Without ${names}, ${left} of ${managers.length} are left.`
-  const remedy = `Bring ${names} back. Replace a manager that is gone with "skep node demote" and "skep node promote".`
+  const remedy = `Bring ${names} back. If ${nodeName(blamed)} is gone for good, replace it with "skep node demote ${referenceTo(blamed, nodes)}" and "skep node promote NODE".`
   return [{ ...risk, level: 'problem', message, remedy, nodeId: blamed.id }]
 }
 

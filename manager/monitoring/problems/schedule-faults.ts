@@ -1,11 +1,12 @@
 import { asSentence } from '#base/sentence.js'
-import { stopCauseOf, type JobRuns } from '#model/jobs/job-runs.js'
+import { scheduleLabels, stopCauseOf, type JobRuns } from '#model/jobs/job-runs.js'
 import { parseTimes, readJobSchedule, type JobSchedule } from '#model/jobs/job-schedule.js'
 import { serviceSubject, type Fault } from '#model/monitoring/problem.js'
 import { describeTime } from '#model/monitoring/problem-text.js'
 import { parseMissedRuns } from '#model/monitoring/stored-text.js'
 import type { Service } from '#model/service.js'
 import { isPlaced } from '#model/task.js'
+import { keepInFile } from '#model/stacks/file-advice.js'
 import { holdsSchedules, schedulesResumedAtMs } from '../../activities/rules/schedule-hold.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -49,7 +50,7 @@ function findBlocked(tx: ReadTx, service: Scheduled, nowMs: number): Lateness | 
   if (!(nowMs >= dueMs + graceMs + 2 * Math.max(0, ...durationsMs))) return undefined
   return {
     message: `The run of ${spec.name} that was due at ${describeTime(dueMs)} has not started. ${active ? `Run ${active.number}` : 'An earlier task'} has not ended.`,
-    remedy: `See "skep service logs ${spec.name}". "skep service update --schedule-timeout DURATION ${spec.name}" stops runs that take too long.`,
+    remedy: `See "skep service logs ${spec.name}". "skep service update --schedule-timeout DURATION ${spec.name}" stops runs that take too long.${keepInFile(spec.labels, `the label ${scheduleLabels['schedule-timeout']}`)}`,
   }
 }
 

@@ -115,7 +115,10 @@ function stopWaitFaults({ service: { spec, stopWait }, nowMs }: ServiceFacts): S
 function labelFaults({ spec }: Service): ServiceFault[] {
   // The labels of a helper job are skep's own.
   if (isHelperJob(spec)) return []
-  const remedy = `Correct the label in its Compose file, or with "skep service update ${spec.name}".`
+  const remedy =
+    stackLabel in spec.labels
+      ? 'Correct the label in its Compose file, and deploy that again.'
+      : `Remove the label with "skep service update --label-rm LABEL ${spec.name}", and add the right one. For a label of its containers, use --container-label-rm.`
   const fault = (level: Fault['level'], message: string): ServiceFault => ({
     code: 'setting-invalid',
     level,

@@ -285,7 +285,7 @@ export class Doctor {
             remedyByAddress(swarm.missingAddresses) ??
               (ofLoad.length > 0
                 ? 'Reduce the load of this host first. The node then reconnects by itself.'
-                : 'Start the managers. If addresses have changed, run "skep swarm join [--advertise-addr OWN] MANAGER" here, which keeps the tasks.'),
+                : 'Start the managers. If addresses have changed, run "skep swarm join MANAGER" here, which keeps the tasks. Add --advertise-addr to choose this host\'s own.'),
             sessionKey,
           ),
         )

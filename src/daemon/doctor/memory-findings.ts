@@ -4,6 +4,7 @@ import type { Container } from '#engine/containers/container.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import { problemCodes } from '#model/monitoring/problem-codes.js'
 import { describeTime } from '#model/monitoring/problem-text.js'
+import { keepInFile } from '#model/stacks/file-advice.js'
 
 /** Nothing but time shows that a task has enough memory again. */
 const shownMs = 3_600_000
@@ -32,7 +33,7 @@ export function memoryFindings(containers: readonly Pick<Container, 'isUp' | 're
       Message: `${what} for lack of memory at ${describeTime(outOfMemory.lastMs)}. ${cause}`,
       Remedy:
         limit > 0
-          ? `Raise the limit with "skep service update --limit-memory SIZE ${name}".`
+          ? `Raise the limit with "skep service update --limit-memory SIZE ${name}".${keepInFile(record.config.Labels, 'deploy.resources.limits.memory')}`
           : 'See what uses the memory with "skep service stats", and give those services limits and reservations.',
     })
   }

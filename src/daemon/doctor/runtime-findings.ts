@@ -21,7 +21,7 @@ export function runtimeFindings(
         Check: 'runtime',
         Level: hasSpare ? 'warning' : 'problem',
         Message: `${name} is no longer installed, and has started ${describeContainers(users)}. ${effect}`,
-        Remedy: `Restart them with "skep service restart" or "skep restart", or install ${name} again.`,
+        Remedy: `Restart them with "skep service restart SERVICE" or "skep restart CONTAINER", or install ${name} again.`,
         Code: 'program-missing',
         Key: `runtime/${name}`,
       }

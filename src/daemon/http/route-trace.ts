@@ -13,6 +13,7 @@ import { isAsleep } from '#model/services/sleep.js'
 import { whyNoTraffic } from '#model/services/traffic.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { describeVisitors } from '#model/stacks/stack-maintenance.js'
+import { keepInFile } from '#model/stacks/file-advice.js'
 import { answerStep, portStep } from './address-steps.js'
 import { followRedirects } from './redirects.js'
 import { addressOwnersIn, findRoute, recordRemedy } from './route-checks.js'
@@ -164,7 +165,10 @@ function tasksStep(view: ReadTx, { service }: ServiceRoute, status: HttpRouteSta
   })
   const message = `${healthy} of ${desired} take requests${tasks.length > 0 ? `: ${listSome(described)}` : ''}`
   if (status?.Maintenance || (healthy > 0 && healthy >= desired)) return ok('tasks', message)
-  const { name } = service.spec
-  const remedy = desired === 0 ? `skep service scale ${name}=1` : `"skep service ps ${name}" says why`
+  const { name, labels } = service.spec
+  const remedy =
+    desired === 0
+      ? `Run "skep service scale ${name}=1".${keepInFile(labels, 'deploy.replicas')}`
+      : `"skep service ps ${name}" says why`
   return { ...problem('tasks', message, remedy), Level: healthy === 0 ? 'problem' : 'warning' }
 }

@@ -25,7 +25,7 @@ export async function moveReplicas(context: Context, { name }: NodeHost, timeout
     await api.rebalance.start()
     if ((await followMoves(context)).includes(TaskMoveDecision.failed))
       throw unavailable(
-        'a replica did not start elsewhere. Fix its service, or let it stop with its host: "skep service update --rebalance off SERVICE"',
+        'a replica did not start elsewhere. Fix its service, or let it stop with its host: "skep service update --rebalance off SERVICE", and "x-rebalance: off" in its Compose file',
       )
   }
 }
