@@ -33,6 +33,7 @@ describe('the commands that problems, plans and refusals print', () => {
     this.timeout(300_000)
     printed = listPrintedCommands()
     valid = printed.filter((command) => findRefusal(command) === undefined)
+    // The calls at the end of this file follow no real advice.
     followed = searchFiles(['test'], (file, text) =>
       file === 'test/unit/advice.test.ts' ? [] : findFollowedAdvice(file, text),
     )

@@ -4,6 +4,13 @@ import type { AddressInfo } from 'node:net'
 import { systemClock } from '#sys/system-clock.js'
 import { DocumentRepository } from '#cli/compose/remote/registry.js'
 import { digestOf } from '#sys/digest.js'
+import { followAdvice } from '#test/support/advice.js'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { CredentialStore } from '#client/config/credentials/store.js'
+import { FakeDaemon, fakeDeps } from '#test/support/api/fake-backends.js'
+import { runLine } from './support/run-line.js'
 
 describe('the repository of a published project', () => {
   const content = Buffer.from('services: {}')
@@ -56,7 +63,13 @@ describe('the repository of a published project', () => {
     challenge = 'Basic realm="files"'
     assert.deepEqual(await read({ username: 'ann', password: 'secret' }), content)
     assert.equal(asked.at(-1), `/v2/shop/blobs/${blob.digest} with ${basic}`)
-    await assert.rejects(read({}), /the registry wants credentials: run skep login/)
+    const refusal = await read({}).then(() => assert.fail('it was read'), String)
+    await using daemon = await FakeDaemon.start(fakeDeps())
+    const environment = { DOCKER_CONFIG: mkdtempSync(join(tmpdir(), 'skep-login-')) }
+    using _folder = { [Symbol.dispose]: () => rmSync(environment.DOCKER_CONFIG, { recursive: true }) }
+    const terminal = (words: string[]) => runLine(words, { host: daemon.host, environment, stdin: 'right' })
+    await followAdvice(terminal, refusal, 'remote/registry.ts: login', { add: ['--username=ann', '--password-stdin'] })
+    assert.deepEqual(await read(await new CredentialStore(environment).get(host)), content)
   })
 
   it('refuses a registry that does not say where tokens are', async () => {

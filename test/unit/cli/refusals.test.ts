@@ -1,19 +1,16 @@
 import { strict as assert } from 'node:assert'
-import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
-import { createServer, type Server } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { routeAccess } from '#api/access/route-access.js'
 import { commandOf } from '#api/audit/actions.js'
 import type { Route } from '#api/route.js'
 import { must } from '#base/assert.js'
-import { Client } from '#client/client.js'
-import { UsersClient } from '#client/users.js'
 import { serviceNeeds } from '#manager/dispatcher/service-needs.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { systemClock } from '#sys/system-clock.js'
 import { startManagerDaemon, type ManagerDaemon } from '#test/support/api/manager-daemon.js'
+import { listenAsUser } from '#test/support/api/user-socket.js'
 import { runLine } from './support/run-line.js'
 
 const file =
@@ -41,7 +38,7 @@ const linesOf = (text: string): string[] => text.split(/[;\n]/).map((line) => li
 describe('a refusal', () => {
   let daemon: ManagerDaemon
   let folder: string
-  const relays: Server[] = []
+  const relays: Disposable[] = []
 
   const run = (user: string | undefined, line: string, stdin = file): ReturnType<typeof runLine> =>
     runLine(line, { host: user ? `unix://${join(folder, user)}` : daemon.host, stdin, clock: systemClock })
@@ -49,31 +46,12 @@ describe('a refusal', () => {
   before(async () => {
     daemon = await startManagerDaemon(1)
     folder = mkdtempSync(join(tmpdir(), 'skep-users-'))
-    const { store } = daemon.manager
-    daemon.backends.users.openSession = ({ name }) => ({
-      confirm: () => undefined,
-      user: () => must(store.view().get('user', name), 'the user exists'),
-      knownKey: () => undefined,
-      [Symbol.dispose]: () => undefined,
-    })
-    const users = new UsersClient(new Client({ host: daemon.host }))
-    for (const role of ['viewer', 'deployer'] as const) {
-      await store.update((tx) => tx.create('user', { id: role, role, stacks: ['shop'], keys: [], invitations: [] }))
-      const relay = createServer((socket) => {
-        void users.connectAs(role).then((connection) => {
-          socket
-            .on('error', () => connection.destroy())
-            .pipe(connection.on('error', () => socket.destroy()))
-            .pipe(socket)
-        })
-      })
-      relays.push(relay)
-      await once(relay.listen(join(folder, role)), 'listening')
-    }
+    for (const role of ['viewer', 'deployer'] as const)
+      relays.push(await listenAsUser(daemon, role, join(folder, role)))
     for (const stack of ['shop', 'blog']) assert.equal((await run(undefined, `${deploy} ${stack}`)).code, 0)
   })
   after(async () => {
-    for (const relay of relays) relay.close()
+    for (const relay of relays) relay[Symbol.dispose]()
     await daemon[Symbol.asyncDispose]()
     rmSync(folder, { recursive: true })
   })

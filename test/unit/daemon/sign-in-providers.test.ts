@@ -28,6 +28,7 @@ import {
 import { FakeDaemon, fakeDeps } from '#test/support/api/fake-backends.js'
 import { freePort } from '#test/support/free-port.js'
 import { readBlocks } from '#test/support/manual/console-page.js'
+import { followAdvice } from '#test/support/advice.js'
 import { runLine } from '../cli/support/run-line.js'
 import { refused } from '../manager/control/fixture.js'
 import { usersFixture, type UsersFixture } from '../manager/users/fixture.js'
@@ -46,7 +47,7 @@ describe("the manual's examples for OIDC providers", function () {
   let registeredUri: string
 
   const caFile = (): string => join(folder, 'ca.pem')
-  const run = (line: string) => runLine(line, { host: daemon.host, clock: systemClock })
+  const run = (line: string | string[]) => runLine(line, { host: daemon.host, clock: systemClock })
   const runOk = async (line: string): Promise<string> => {
     const { code, stderr } = await run(line)
     assert.equal(code, 0, stderr)
@@ -149,12 +150,26 @@ describe("the manual's examples for OIDC providers", function () {
     const warning = await runOk('issuer update corp --scope email --scope groups')
     assert.match(warning, /^WARNING: issuer corp does not list the scope "groups"[^\n]*\n$/)
     await refused('unauthorized', 'skep issuer update corp --scope', signIn(ada))
+    const fill = { SCOPE: 'email' }
+    assert.doesNotMatch(
+      await followAdvice(run, warning, 'issuer-client.ts: issuer update --scope', { fill }),
+      /WARNING/,
+    )
+    await signIn(ada)
     assert.equal(await runOk('issuer update corp --scope ""'), '')
     await signIn(ada)
-    assert.equal(swarm.store.view().get('user', 'ada@example.com')?.keys.length, 2)
+    assert.equal(swarm.store.view().get('user', 'ada@example.com')?.keys.length, 3)
     await runOk('issuer rm corp')
     const add = `issuer add corp ${provider.url} --ca-cert ${caFile()} --client-id skep --scope groups`
     assert.match(await runOk(add), /does not list the scope "groups"/)
+  })
+
+  it('replace a rule that has the same claims', async () => {
+    await followPage('Keycloak')
+    const allow = (role: string): string => `issuer allow corp --claim email=ada@example.com --role ${role}`
+    await runOk(allow('admin'))
+    await followAdvice(run, (await run(allow('viewer'))).stderr, 'issuer-control.ts: issuer revoke')
+    await runOk(allow('viewer'))
   })
 
   it('keep the settings that an update does not name, but not the secret of another client', async () => {

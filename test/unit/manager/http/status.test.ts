@@ -19,6 +19,8 @@ import type { NodeDescription } from '#model/node.js'
 import { freePort } from '#test/support/free-port.js'
 import { issueCertificate } from '#test/support/http/issue-certificate.js'
 import { testNode } from '#test/support/cluster/manager-loops.js'
+import { followAdvice } from '#test/support/advice.js'
+import { terminalOf } from '#test/support/api/control-terminal.js'
 import { acmeAccount, CertificateFixture, fromAcme, ownPem } from './fixture.js'
 
 const never = new AbortController().signal
@@ -127,6 +129,13 @@ describe('the state of routes and certificates', () => {
     assert.match(errors().join('|'), /^\|browsers do not trust test certificates: .*--acme-staging=false/)
     await swarm.passDays(7)
     assert.match(errors()[0] ?? '', /^it is not renewed .*--acme-staging=false/)
+    const { store, raft: cluster, clock, ids } = swarm.manager
+    await followAdvice(
+      terminalOf({ store, cluster, clock, ids }),
+      errors().join('\n'),
+      'http/status.ts: swarm update --acme-staging',
+    )
+    assert.deepEqual(errors(), ['', ''])
   })
 
   it('has one event for each certificate, failure and coming end', async () => {

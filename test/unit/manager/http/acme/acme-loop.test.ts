@@ -7,6 +7,8 @@ import { eventually } from '#test/support/eventually.js'
 import { isCurrentPebble, type PebbleOptions } from '#test/support/http/pebble.js'
 import { AcmeSwarm, answerWith, payloadOf } from './acme-swarm.js'
 import { skipWithout, withPrograms } from '#test/support/skip.js'
+import { followAdvice } from '#test/support/advice.js'
+import { terminalOf } from '#test/support/api/control-terminal.js'
 
 const minuteMs = 60_000
 const dayMs = 24 * 60 * minuteMs
@@ -100,8 +102,8 @@ withPrograms(describe, 'pebble')('the ACME loop with pebble', () => {
     await start()
     swarm.isOpenToLeader = false
     await swarm.addName(name)
-    await swarm.waitForError(name, /another server answers.*--acme-skip-check/)
-    await swarm.configure({ acmeSkipCheck: true })
+    const { error } = await swarm.waitForError(name, /another server answers/)
+    await followAdvice(terminalOf(swarm.test), error, 'name-check.ts: swarm update --acme-skip-check')
     await swarm.waitForCertificate(name)
   })
 
@@ -248,11 +250,14 @@ withPrograms(describe, 'pebble')('the ACME loop with pebble', () => {
     assert.equal(swarm.orders.length, 1)
   })
 
-  it('does not trust a directory without its root', async () => {
+  it('does not trust a directory without its root, and orders at once when it gets the root', async () => {
     await start()
     await swarm.configure({ acmeRootPem: '' })
     await swarm.addName(name)
-    await swarm.waitForError(name, /failed to verify certificate.*--acme-ca-cert/)
+    const { error } = await swarm.waitForError(name, /failed to verify certificate/)
+    const fill = { FILE: swarm.pebble.serverRootPath }
+    await followAdvice(terminalOf(swarm.test), error, 'acme/client.ts: swarm update --acme-ca-cert', { fill })
+    await swarm.waitForCertificate(name)
   })
 
   it('orders at once when a clock that was years ahead is corrected', async () => {

@@ -68,8 +68,8 @@ export class AcmeSwarm implements AsyncDisposable {
     setTimer: (ms, callback) => systemClock.setTimer(ms <= 5_000 && ms !== 2_500 ? ms / 10 : ms, callback),
   }
   private aheadMs = 0
-  private readonly made = createTestStore({ codec: wireChangeCodec })
-  readonly store = this.made.store
+  readonly test = createTestStore({ codec: wireChangeCodec })
+  readonly store = this.test.store
   private readonly ends: (() => unknown)[] = []
   private loop: StoreLoop | undefined
   private httpPort = 0
@@ -185,13 +185,13 @@ export class AcmeSwarm implements AsyncDisposable {
   /** Ends the loop wherever it is, and starts one that knows only the store. */
   async changeLeader(): Promise<void> {
     await this.loop?.[Symbol.asyncDispose]()
-    const { store, clock, made } = this
+    const { store, clock, test } = this
     const warn = (message: string, fields?: object): void =>
       void this.warnings.push(`${message} ${JSON.stringify(fields)}`)
     this.loop = acmeLoop({
       store,
       clock,
-      ids: made.ids,
+      ids: test.ids,
       rng: seededRng(1),
       log: { ...nullLogger, warn, error: warn },
       network: {
