@@ -70,9 +70,10 @@ describe('the dashboard of a manager with simulated nodes', function () {
     const { store, clock } = daemon.manager
     const directory = mkdtempSync(join(tmpdir(), 'skep-week-'))
     scope.defer(() => rmSync(directory, { recursive: true }))
-    clock.setWall(Date.now() - clock.nowMs() - 2 * 86_400_000)
-    await daemon.manager.create('report')
-    clock.setWall(2 * 86_400_000)
+    clock.setWall(Date.now() - clock.nowMs())
+    const timeMs = clock.nowMs() - 2 * 86_400_000
+    const event = { table: 'service', action: 'create', id: 'report', name: 'report', timeMs, attributes: {} } as const
+    await store.update((tx) => tx.create('event', { id: '1', event }))
     const names = ['web', 'db', 'cache', 'mail', 'worker', 'search', 'report']
     const services = names.map((name) => ({ scope: 'services' as const, id: name, name, stack: '' }))
     await storeWeek(directory, [...services, { scope: 'nodes', id: 'n1', name: 'host1', stack: '' }], clock.nowMs())
