@@ -1,7 +1,9 @@
+import { X509Certificate } from 'node:crypto'
 import http from 'node:http'
 import { connect as connectTls } from 'node:tls'
 import type { LabHost } from '../../lab/lab-host.js'
 import { connectFrom } from '../../lab/underlay.js'
+import type { WallClock } from '../../lab/wall-clock.js'
 import { stretchByLoad } from '../eventually.js'
 
 export interface LabRequest {
@@ -22,20 +24,28 @@ export interface LabResponse {
  */
 export class LabClient implements Disposable {
   readonly cookies = new Map<string, string>()
+  /** The server's certificate on the last connection. */
+  certificate: X509Certificate | undefined
   // A request on a connection that the server is just closing would fail, so idle ones are closed from this side.
   private readonly agent = new http.Agent({ keepAlive: true, timeout: 3_000 })
 
-  /** `ca` is the only root that is trusted for HTTPS. */
+  /** `ca` is the only root that is trusted for HTTPS. With `clock`, certificates must be valid by that clock's date. */
   constructor(
     from: LabHost,
     readonly origin: string,
-    { address, ca }: { address: string; ca?: string },
+    { address, ca, clock }: { address: string; ca?: string; clock?: WallClock },
   ) {
     const { protocol, hostname, port } = new URL(origin)
     const isTls = protocol === 'https:'
     this.agent.createConnection = () => {
       const socket = connectFrom(from.netns, address, Number(port || (isTls ? 443 : 80)))
-      return isTls ? connectTls({ socket, servername: hostname, ca }) : socket
+      if (!isTls) return socket
+      const secure = connectTls({ socket, servername: hostname, ca, rejectUnauthorized: !clock })
+      return secure.once('secureConnect', () => {
+        const certificate = (this.certificate = secure.getPeerX509Certificate())
+        if (clock && !(certificate && ca && isValidAt(clock.nowMs(), certificate, hostname, new X509Certificate(ca))))
+          secure.destroy(new Error(`the certificate until ${certificate?.validTo} is not valid for ${hostname} today`))
+      })
     }
   }
 
@@ -75,4 +85,11 @@ export class LabClient implements Disposable {
   [Symbol.dispose](): void {
     this.disconnect()
   }
+}
+
+/** Node.js verifies certificates only by the machine's own clock. */
+function isValidAt(nowMs: number, leaf: X509Certificate, hostname: string, root: X509Certificate): boolean {
+  const isCurrent = ({ validFrom, validTo }: X509Certificate): boolean =>
+    Date.parse(validFrom) <= nowMs && nowMs < Date.parse(validTo)
+  return leaf.verify(root.publicKey) && leaf.checkHost(hostname) !== undefined && [leaf, root].every(isCurrent)
 }

@@ -2,18 +2,20 @@ import { strict as assert } from 'node:assert'
 import { seededRng, shuffled } from '#base/rng.js'
 import type { LabNetwork } from '../../../lab/lab.js'
 import { printLogs } from '../../../lab/swarm.js'
+import { skipWithoutWallClock } from '../../../lab/wall-clock.js'
 import {
   applicationImages,
   shopImages,
   skipWithoutApplicationImages,
 } from '../../../support/images/application-images.js'
 import { skipWithoutGitea } from '../../../support/sources/lab-gitea.js'
+import { ageSteps } from './age-steps.js'
 import { Life } from './life.js'
 import { networkSteps } from './network-steps.js'
 import { Servers } from './servers.js'
 import { applicationSteps, deployFirst, steps, type StepName } from './steps.js'
 
-/** `wanted` is the names of steps with commas between them, or a seed, which gives an order of all steps. */
+/** `wanted` is the names of steps with commas between them, or a seed, which gives an order of all that keep the date. */
 function chooseSteps(wanted: string, network: LabNetwork): StepName[] {
   const namesIn = (table: object): StepName[] =>
     (Object.keys(table) as StepName[]).filter((name) => name !== 'vpn-outage' || network === 'vpn')
@@ -53,7 +55,9 @@ export function defineRow(
   before(async function () {
     skipWithoutApplicationImages(this)
     if (!isShort) skipWithoutGitea(this)
-    servers = await Servers.create(network)
+    const canAge = chosen.some((name) => name in ageSteps)
+    if (canAge) skipWithoutWallClock(this)
+    servers = await Servers.create(network, { canAge })
     life = new Life(servers, isShort)
     await servers.start(isShort ? shopImages : applicationImages)
   })

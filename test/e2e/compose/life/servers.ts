@@ -6,6 +6,7 @@ import { allWell, powerCut } from '../../../lab/faults.js'
 import type { LabHost, Outcome } from '../../../lab/lab-host.js'
 import { Lab, type LabNetwork } from '../../../lab/lab.js'
 import { vpnInterface } from '../../../lab/vpn.js'
+import type { WallClock } from '../../../lab/wall-clock.js'
 import { eventually, stretchByLoad } from '../../../support/eventually.js'
 import { rebootingDaemon } from '../../../support/hosts/rebooting-hosts.js'
 import { LabClient } from '../../../support/http/lab-client.js'
@@ -27,6 +28,8 @@ export class Servers {
   /** The hosts that are in the swarm. */
   readonly hosts: LabHost[]
   private rootCertificate = ''
+  /** Undefined while the hosts have the machine's clock. */
+  private day: number | undefined
 
   private constructor(readonly lab: Lab) {
     this.first = lab.host(1)
@@ -35,10 +38,12 @@ export class Servers {
     mkdirSync(this.projects)
   }
 
-  static async create(network: LabNetwork): Promise<Servers> {
-    return new Servers(
+  static async create(network: LabNetwork, { canAge = false } = {}): Promise<Servers> {
+    const servers = new Servers(
       await Lab.create({ hosts: 2, network, daemon: ['sh', '-c', hideProjects, 'sh', ...rebootingDaemon] }),
     )
+    if (canAge) servers.passDays(0)
+    return servers
   }
 
   /** Starts a swarm of one host, beside a mirror with the public images. */
@@ -60,22 +65,27 @@ export class Servers {
     await allWell(this.first)
   }
 
-  /** Cuts the power of all hosts, and turns them on again. */
-  async cutPower(): Promise<void> {
+  passDays(days: number): void {
+    this.day = (this.day ?? 0) + days
+    for (const { wallClock } of this.lab.hosts) wallClock.setDay(this.day)
+  }
+
+  /** Cuts the power of all hosts, and turns them on again, at once or after some days. */
+  async switchOff(days = 0): Promise<void> {
     await Promise.all(this.hosts.map((host) => powerCut(this.lab, host)))
+    if (days > 0) this.passDays(days)
     await Promise.all(this.hosts.map((host) => this.boot(host)))
-    await allWell(this.first, 90_000)
   }
 
   /** A visitor's browser. The site's name points at the first host. */
   openBrowser(origin: string): LabClient {
-    return new LabClient(this.lab.outside, origin, { address: this.first.publicAddress, ca: this.rootCertificate })
+    return new LabClient(this.lab.outside, origin, { address: this.first.publicAddress, ...this.trust })
   }
 
   /** The owner's browser, which reaches each host at its address in the swarm. */
   openBrowserAt(host: LabHost, origin: string): LabClient {
     const from = this.lab.network === 'vpn' ? this.lab.vpn.laptop : this.lab.outside
-    return new LabClient(from, origin, { address: host.address, ca: this.rootCertificate })
+    return new LabClient(from, origin, { address: host.address, ...this.trust })
   }
 
   /** The swarm has its certificate authority once it has a route. */
@@ -100,6 +110,10 @@ export class Servers {
   /** Throws unless the command exits with 0. */
   async skep(...args: string[]): Promise<void> {
     if ((await this.trySkep(...args)).code !== 0) throw new Error(this.transcript.at(-1))
+  }
+
+  private get trust(): { ca: string; clock?: WallClock } {
+    return { ca: this.rootCertificate, ...(this.day !== undefined && { clock: this.first.wallClock }) }
   }
 
   private async boot(host: LabHost): Promise<void> {

@@ -4,10 +4,12 @@ import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { must } from '#base/assert.js'
 import type { Task } from '#model/engine-api/swarm.js'
+import { allWell } from '../../../lab/faults.js'
 import type { LabHost, Outcome } from '../../../lab/lab-host.js'
 import { scanTcp } from '../../../lab/port-scan.js'
 import { hostnames, tasks } from '../../../lab/swarm.js'
 import { eventually } from '../../../support/eventually.js'
+import { ageSteps } from './age-steps.js'
 import { assertExit, checkDoctor, checkVersions } from './judge.js'
 import { expectFault } from './known-faults.js'
 import type { Life } from './life.js'
@@ -26,7 +28,7 @@ export const applicationSteps = {
   'power-cut': cutPower,
 } satisfies Record<string, (life: Life) => Promise<void>>
 
-export const steps = { ...applicationSteps, ...networkSteps }
+export const steps = { ...applicationSteps, ...networkSteps, ...ageSteps }
 
 export type StepName = keyof typeof steps
 
@@ -118,7 +120,8 @@ async function drain(life: Life): Promise<void> {
 }
 
 async function cutPower(life: Life): Promise<void> {
-  await life.servers.cutPower()
+  await life.servers.switchOff()
+  await allWell(life.servers.first, 90_000)
   const failures = await Promise.all(life.applications.map((one) => life.trafficOf(one).takeFailures()))
   assert.notDeepEqual(failures.flat(), [], 'no visitor has noticed the power cut')
 }
