@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import type { TaskJson } from '../lab/swarm.js'
 import { Lab } from '../lab/lab.js'
+import { storeWeek } from '../support/cluster/stored-week.js'
 import { earlierDaemon, type EarlierRelease } from '../support/releases/earlier-release.js'
 import { eventually } from '../support/eventually.js'
 import { repetitions, type BenchContext } from './bench.js'
@@ -18,7 +19,7 @@ const memorySamples = 12
 
 /**
  * What healthy services cost the leader while nothing happens. It is the only manager of three hosts, and runs a third of
- * the tasks. An earlier release goes through the same steps first.
+ * the tasks, with a full week of their usage on its disk. An earlier release goes through the same steps first.
  */
 export async function benchAtRest(
   context: BenchContext,
@@ -40,6 +41,7 @@ async function measure(context: BenchContext, daemon: string[]): Promise<Figure[
       lab.hosts.map((host) => new SkepEngine(host, undefined)),
     )
     for (const host of lab.hosts.slice(1)) await host.docker('load', '-q', '-i', join(lab.folder, 'busybox.tar'))
+    await storeUsage(leader, count)
     await runServices(leader, count)
     // The first request for metrics loads their code, and V8 goes on collecting for a while after work.
     await readCommitIndex(leader)
@@ -64,6 +66,13 @@ async function measure(context: BenchContext, daemon: string[]): Promise<Figure[
     // Other programs on the machine may look like a leak. Tests check for leaks, not benchmarks.
     await lab.close().catch((thrown: unknown) => context.say(String(thrown)))
   }
+}
+
+/** A release that keeps no week ignores the files. */
+function storeUsage({ host }: MeasuredEngine, count: number): Promise<void> {
+  const subjects = Array.from({ length: count }, (_, at) => ({ id: `s${at}`, name: `s${at}`, stack: '' }))
+  const services = subjects.map((subject) => ({ ...subject, scope: 'services' as const }))
+  return storeWeek(join(host.dataRoot, 'swarm/raft/usage'), services, Date.now())
 }
 
 async function runServices(leader: MeasuredEngine, count: number): Promise<void> {

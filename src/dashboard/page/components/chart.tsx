@@ -102,6 +102,8 @@ function createOptions(
   const axis = { stroke: resolveColor('muted'), font: '11px system-ui, sans-serif', ticks: { show: false } }
   const formatTime = (seconds: number, withSeconds: boolean): string =>
     new Date(seconds * 1000).toLocaleTimeString('en-GB', { timeStyle: withSeconds ? 'medium' : 'short' })
+  // Many fills over each other hide the lines.
+  const isFilled = readSeries().filter(({ isReference }) => !isReference).length <= 2
   const isLong = ({ scales: { x } }: uPlot): boolean => (x?.max ?? 0) - (x?.min ?? 0) > timesOnlySecondsMax
   const formatTick = (seconds: number, step: number): string => {
     const date = new Date(seconds * 1000)
@@ -151,7 +153,7 @@ function createOptions(
           stroke: resolveColor(color),
           width: 1.5,
           points: { show: false },
-          ...(isReference ? { dash: [4, 4] } : { fill: resolveColor(color, 0.1) }),
+          ...(isReference ? { dash: [4, 4] } : isFilled && { fill: resolveColor(color, 0.1) }),
           value(plot, value: number | null, index, pointIndex) {
             const shown = pointIndex === null ? [...(plot.data[index] ?? [])].findLast((one) => one != null) : value
             return shown == null ? '–' : format(shown)
