@@ -19,15 +19,19 @@ const memorySamples = 12
 
 /**
  * What healthy services cost the leader while nothing happens. It is the only manager of three hosts, and runs a third of
- * the tasks, with a full week of their usage on its disk. An earlier release goes through the same steps first.
+ * the tasks, with a full week of their usage on its disk. An earlier release runs at the same time, so that both meet the same load.
  */
 export async function benchAtRest(
   context: BenchContext,
   daemon: string,
   release: EarlierRelease | undefined,
 ): Promise<Figure[]> {
-  const earlier = release === undefined ? [] : await measure(context, await earlierDaemon(release))
-  return besideEarlier(await measure(context, [process.execPath, daemon]), earlier)
+  const earlierProgram = release && (await earlierDaemon(release))
+  const [own, earlier] = await Promise.all([
+    measure(context, [process.execPath, daemon]),
+    earlierProgram ? measure(context, earlierProgram) : [],
+  ])
+  return besideEarlier(own, earlier)
 }
 
 async function measure(context: BenchContext, daemon: string[]): Promise<Figure[]> {
