@@ -152,9 +152,11 @@ export class OtherFirewalls implements Disposable {
       this.lastCheckMs = this.deps.clock.monotonicMs()
       const withNft = this.nftChanged
       this.nftChanged = false
+      let usual: IptablesProgram[] | undefined
+      const listUsual = (): IptablesProgram[] => (usual ??= listUsualPrograms(this.deps.kernel))
       // One firewall that fails must not keep the others closed.
       const results = await Promise.allSettled([
-        ...iptablesPrograms.map((program) => this.openIptables(program, withNft)),
+        ...iptablesPrograms.map((program) => this.openIptables(program, withNft, listUsual)),
         ...(withNft ? [this.openNftables()] : []),
       ])
       if (this.closed) return
@@ -200,10 +202,14 @@ export class OtherFirewalls implements Disposable {
   }
 
   /** The usual programs get the chain DOCKER-USER before they have any rule, so that users' rules find it. */
-  private async openIptables(program: IptablesProgram, withNft: boolean): Promise<void> {
+  private async openIptables(
+    program: IptablesProgram,
+    withNft: boolean,
+    listUsual: () => IptablesProgram[],
+  ): Promise<void> {
     const { kernel, untouched, closed } = this.deps
     const isUntouched = untouched.includes(program.family)
-    const isUsual = !isUntouched && listUsualPrograms(kernel).includes(program)
+    const isUsual = !isUntouched && listUsual().includes(program)
     if (program.backend === 'nft' && !withNft && (!isUsual || this.listings.has(program))) return
     if (!isUsual && !hasFilterTable(kernel, program)) return void this.listings.delete(program)
     if (isUntouched) {
