@@ -8,7 +8,7 @@ import { coversStack } from '#model/access/user.js'
 import type { Annotations } from '#model/object.js'
 import { isStackName, stackLabel } from '#model/stacks/stack.js'
 import { labelsOn } from './labels.js'
-import { ownerOf } from './owners.js'
+import { ownerOf } from '../../stacks/rules/owner.js'
 import { hasStackPrefix } from './references.js'
 import { checkNeeds, checkOwns, contextOfWrite, deployerRights, refuse } from './refusal.js'
 import {

@@ -1,24 +1,12 @@
 import { covers, imageRepositoryOf, patternOfTemplate, type Grant, type StackGrants } from '#model/access/grant.js'
 import { isHttpNetwork } from '#model/http/http-network.js'
 import { isPredefinedNetwork, type Network } from '#model/network.js'
-import type { Annotations } from '#model/object.js'
-import { oneOffServiceId } from '#model/jobs/one-off.js'
 import { ownVolumesOf, stackLabel } from '#model/stacks/stack.js'
 import type { ServiceSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { coversStack, matchesStack as matches, type Rights } from '#model/access/user.js'
+import { ownerOf } from '../../stacks/rules/owner.js'
 import type { ReadTx } from '../../store/store.js'
-
-/*
- * An object belongs to the stack in its stored label, which only admins and that stack's deployers can write. Its name
- * proves nothing: `app_eu_data` may belong to `app` or to `app_eu`.
- */
-
-/** The stack of a service, network, secret or config. The job of a one-off command belongs to its service's stack. */
-export function ownerOf(tx: ReadTx, { spec }: { spec: Annotations }): string | undefined {
-  const serviceId = 'task' in spec ? oneOffServiceId(spec) : undefined
-  return (serviceId === undefined ? spec : tx.get('service', serviceId)?.spec)?.labels[stackLabel]
-}
 
 export function ownerOfTask(tx: ReadTx, task: Pick<Task, 'serviceId' | 'serviceAnnotations'>): string | undefined {
   const service = tx.get('service', task.serviceId)

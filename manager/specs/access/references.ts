@@ -6,7 +6,8 @@ import { isPredefinedNetwork } from '#model/network.js'
 import type { TaskSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { backupSecretName } from '../../data/rules/backup-plans.js'
-import { imageAccess, isGranted, mayBeImageId, ownerOf, stacksWithVolume } from './owners.js'
+import { imageAccess, isGranted, mayBeImageId, stacksWithVolume } from './owners.js'
+import { ownerOf } from '../../stacks/rules/owner.js'
 import { allow, quoted, type Need, type Rule, type RuleContext } from './rules.js'
 
 /* The rules of fields that name something outside the spec. Other checks refuse unknown ids. */

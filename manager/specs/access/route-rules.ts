@@ -1,6 +1,7 @@
 import { covers, type Grant } from '#model/access/grant.js'
 import { httpRoutesOf, namesOf, type HttpRoute } from '#model/http/http-route.js'
-import { grantsOf, ownerOf } from './owners.js'
+import { grantsOf } from './owners.js'
+import { ownerOf } from '../../stacks/rules/owner.js'
 import { secretByName } from './references.js'
 import { checkedAbove, fields, open, type Need, type Rule } from './rules.js'
 

@@ -1,7 +1,7 @@
 import { coversStack, type Rights } from '#model/access/user.js'
 import type { ServiceSpec } from '#model/service.js'
 import type { ReadTx } from '../../store/store.js'
-import { ownerOf } from './owners.js'
+import { ownerOf } from '../../stacks/rules/owner.js'
 
 // Use these in the answer to a request, where the user is known. Anybody may read a stored text, so use `mention` there.
 

@@ -1,5 +1,6 @@
 import type { AuditedObject, FindObject } from '#api/audit/backend.js'
-import { ownerOf, ownerOfTask } from '#manager/specs/access/owners.js'
+import { ownerOfTask } from '#manager/specs/access/owners.js'
+import { ownerOf } from '#manager/stacks/rules/owner.js'
 import { resolve } from '#manager/store/resolve.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { stackLabel } from '#model/stacks/stack.js'

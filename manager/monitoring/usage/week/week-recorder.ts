@@ -3,7 +3,7 @@ import { failuresOf, requestsOf, type RequestCounts } from '#model/monitoring/re
 import type { HostUsage } from '#model/monitoring/usage.js'
 import type { WeekScope } from '#model/monitoring/usage-week.js'
 import { nodeName } from '#model/node.js'
-import { ownerOf } from '../../../specs/access/owners.js'
+import { ownerOf } from '../../../stacks/rules/owner.js'
 import type { Store, StoreEvent } from '../../../store/store.js'
 import type { UsageSum } from '../current-usage.js'
 import type { Subject } from './hour.js'
