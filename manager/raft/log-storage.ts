@@ -1,4 +1,4 @@
-import { invalid, messageOf } from '#base/errors.js'
+import { invalid, kindOf, messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { NamedKey } from '#sys/aes-gcm.js'
 import { changedConf, ConfChangeKind, decodeConfChange, encodeConfChange, type ConfChange } from './core/confchange.js'
@@ -149,6 +149,8 @@ export class LogStorage {
         }
         return snapshot.header
       } catch (thrown) {
+        // The snapshot is whole, and needs a later release. An earlier one would only make the log look damaged.
+        if (kindOf(thrown) === 'unsupported') throw thrown
         failure ??= thrown
         this.options.log.error('cannot use a snapshot', { index: candidate.index, err: thrown })
       }

@@ -1,5 +1,6 @@
 import { messageOf, StatusError } from '#base/errors.js'
 import type { ChangeCodec, ReleasedAddress, StoreAction, StoreChange } from './change.js'
+import { ManagerTooOldError } from './release-guard.js'
 import { Draft, emptyState, type State } from './state.js'
 import { tableNames, type TableName } from './tables.js'
 
@@ -44,7 +45,7 @@ export function* writeSnapshot(
 
 /**
  * The state in a snapshot, with the released addresses. Throws `internal` with the reason if it is damaged or
- * truncated.
+ * truncated, and `ManagerTooOldError`.
  */
 export async function readSnapshot(
   chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
@@ -94,7 +95,7 @@ function decode(data: Uint8Array, codec: ChangeCodec): StoreChange {
   try {
     return codec.decode(data)
   } catch (thrown) {
-    throw damageError(messageOf(thrown), thrown)
+    throw thrown instanceof ManagerTooOldError ? thrown : damageError(messageOf(thrown), thrown)
   }
 }
 

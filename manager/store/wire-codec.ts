@@ -1,6 +1,7 @@
 import { invalid } from '#base/errors.js'
 import { storeChangeCodecOf } from '#wire/encoding/object-codecs.js'
 import { idOf, type ChangeCodec, type ReleasedAddress, type StoreAction, type TasksBefore } from './change.js'
+import { guardFor, passGuard } from './release-guard.js'
 import { storedTask } from './stored-task.js'
 import { declarations, tableNames, type TableName, type Tables } from './tables.js'
 import { progressSince, withProgress, type TaskProgress } from './task-progress.js'
@@ -31,12 +32,15 @@ export const wireChangeCodec: ChangeCodec = {
     for (const action of actions)
       if (action.action !== 'remove') timeMs = Math.max(timeMs, action.object.meta.updatedAtMs)
     const written = actions.map((action) => toWire(action, before))
+    const cluster = written.findLast((action) => action.cluster)?.cluster
+    const guard = cluster && guardFor(cluster)
+    if (guard) written.push({ ...blankAction, ...guard } as WireAction)
     return storeChangeCodec.encode({ actions: written, timeMs, released: [...released], writeId })
   },
   decode: (data, before) => {
     const { actions, released, writeId } = storeChangeCodec.decode(data)
     return {
-      actions: actions.map((action) => toAction(action, before)),
+      actions: passGuard(actions).map((action) => toAction(action, before)),
       ...(released.length > 0 && { released }),
       ...(writeId !== undefined && { writeId }),
     }

@@ -1,3 +1,4 @@
+import type { Cluster } from './cluster.js'
 import type { Node } from './node.js'
 
 /** The release of a node that names none when it joins. */
@@ -36,6 +37,29 @@ export function releaseBefore(version: string): string {
 /** Whether the node has reported a release that may not run beside this one. */
 export function isOutdated({ description }: Pick<Node, 'description'>): boolean {
   return description !== undefined && !isAtLeast(description.engineVersion, oldestRelease)
+}
+
+/** skep's client names its release in this header, since 0.5.0. */
+export const releaseHeader = 'x-skep-release'
+
+/** The oldest release that may manage a swarm. */
+export interface ReleaseMin {
+  release: string
+  /** What the swarm has used of that release. */
+  feature?: string
+}
+
+export function releaseMinOf(cluster: Cluster | undefined): ReleaseMin {
+  const { managerReleaseMin: release = firstRelease, managerReleaseFeature: feature } = cluster ?? {}
+  if (!isAtLeast(release, oldestRelease)) return { release: oldestRelease }
+  return { release, ...(feature !== undefined && { feature }) }
+}
+
+/** The record of a swarm that this release leads, and that has used none of its features. */
+export const ledByThisRelease = { managerReleaseMin: oldestRelease, managerReleaseFeature: `skep ${currentRelease}` }
+
+export function explainReleaseMin({ release, feature }: ReleaseMin): string {
+  return `the swarm needs ${release} or later on its managers${feature === undefined ? '' : `, because it has used ${feature}`}`
 }
 
 /** Why a node is refused. `who` is the node, for the message. */

@@ -57,7 +57,7 @@ export interface ManagerRoleDeps {
   probeHost?: ManagerOptions['probeHost']
   /** Takes over the connection of a node that opens a stream between nodes. */
   onPeer?: ManagerOptions['onPeer']
-  /** Throws if the manager may not start beside the other nodes. */
+  /** Throws if the manager is too old for its swarm, or may not start beside the other nodes. */
   checkRelease?: () => Promise<void>
   /** Has the cluster port while this node is a worker. */
   workerPort?: { open(): void; close(): void }

@@ -37,6 +37,7 @@ import type { ManagerDisk } from './manager-disk.js'
 import { ManagerRole } from './manager-role.js'
 import { createPeerManager } from './peer-manager.js'
 import { checkNoReleaseIsSkipped } from './release-check.js'
+import { checkRecordedRelease, recordReleaseMin } from './release-record.js'
 import { sendUsage } from './send-usage.js'
 import type { SwarmState } from './state-file.js'
 
@@ -187,13 +188,17 @@ export class SwarmMembership {
       probeNode: (peer, signal) => probeOnce(peer, rng, signal),
       probeHost,
       onPeer: (nodeId, socket) => this.peers.server.accept(nodeId, socket),
-      checkRelease: () => checkNoReleaseIsSkipped(deps, identity.nodeId),
+      checkRelease: async () => {
+        await checkRecordedRelease(disk)
+        await checkNoReleaseIsSkipped(deps, identity.nodeId)
+      },
       workerPort: this.peers.workerPort,
       signal: this.scope.signal,
       onManager: (manager, ended) => {
         this.managers.addOwn(state.advertiseAddress, ended)
         manager.raft.onLeadership(this.session.followOwnManager(state.advertiseAddress))
         if (hasMoved(state)) void callAbsentNodes(manager, advertised, deps, ended)
+        void recordReleaseMin(manager, deps, ended)
         deps.onManager?.(manager, ended)
       },
       ...(deps.networkPlugins && { networkPlugins: deps.networkPlugins }),

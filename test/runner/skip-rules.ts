@@ -84,7 +84,12 @@ export const skipRules: SkipRule[] = [
   },
   {
     subject: 'the formats that releases share',
-    tests: ['test/e2e/hosts/upgrade.', 'test/e2e/hosts/skipped-release.', 'test/e2e/hosts/copies-across-releases.'],
+    tests: [
+      'test/e2e/hosts/upgrade.',
+      'test/e2e/hosts/downgrade.',
+      'test/e2e/hosts/skipped-release.',
+      'test/e2e/hosts/copies-across-releases.',
+    ],
     inputs: [
       'proto',
       'src/wire',
@@ -95,6 +100,7 @@ export const skipRules: SkipRule[] = [
       'manager/monitoring',
       'src/node/lifecycle',
       'src/node/release-check.ts',
+      'src/node/release-record.ts',
       'src/node/state-file.ts',
       'manager/raft',
       'manager/store',

@@ -65,7 +65,10 @@ export function linkCauses(tx: ReadTx, faults: readonly JudgedFault[], nowMs: nu
     new Map(
       faults.filter((fault) => codes.includes(fault.code) && !fault.isPassing).map((fault) => [fault.nodeId, fault]),
     )
-  const [dead, cutOff] = [byNode('node-down', 'node-away', 'node-outdated'), byNode('manager-unreachable')]
+  const [dead, cutOff] = [
+    byNode('node-down', 'node-away', 'node-outdated'),
+    byNode('manager-unreachable', 'manager-outdated'),
+  ]
   for (const fault of faults) {
     const cause = dead.get(fault.nodeId) ?? (fault.code === 'quorum-at-risk' ? cutOff.get(fault.nodeId) : undefined)
     const isCause = fault === cause || fault.id === cause?.causeId

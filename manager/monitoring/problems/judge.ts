@@ -5,6 +5,7 @@ import type { Service } from '#model/service.js'
 import { failureOfStartOrder } from '#model/monitoring/failure-of.js'
 import { directoryFaults, imageVolumeFaults } from './data-faults.js'
 import { listPrimaryPeers } from '../../orchestrator/rules/primary-peers.js'
+import { managerReleaseMin } from '../../store/releases.js'
 import type { Steps } from '../../store/steps.js'
 import type { ReadTx } from '../../store/store.js'
 import { authorityFaults } from '../../trust/rules/authority-faults.js'
@@ -65,7 +66,7 @@ export interface Evidence {
 /** Everything that is wrong in the swarm at this moment. Nothing else decides that. */
 export function* judgeSwarm({ tx, nowMs, answers, requests, services }: Evidence): Steps<JudgedFault[]> {
   const nodes = tx.list('node')
-  const found = [faultsBetweenHosts(nodes, answers, dataPathFactsOf(tx))]
+  const found = [faultsBetweenHosts(nodes, answers, dataPathFactsOf(tx), managerReleaseMin(tx))]
   yield
   found.push(reportedFaults(tx, answers), halfBrokenFaults(nodes, answers, nowMs))
   for (const service of services) {

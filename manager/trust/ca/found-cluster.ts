@@ -3,7 +3,7 @@ import type { ClusterId, NodeId } from '#model/ids.js'
 import { CertificateState, NodeRole, NodeState, type Availability, type Node } from '#model/node.js'
 import type { IdSource } from '#base/id.js'
 import { checkApiConfig } from '#model/access/api-port.js'
-import { oldestRelease } from '#model/release.js'
+import { ledByThisRelease } from '#model/release.js'
 import { checkHttpConfig } from '#model/http/http-settings.js'
 import { checkZone } from '#model/jobs/job-schedule.js'
 import { pathMtuFeature } from '#model/networks/path-mtu.js'
@@ -76,7 +76,9 @@ export async function foundCluster(options: FoundOptions): Promise<FoundedCluste
         ca: { ...spec.ca, signingCaKeyPem: '' },
         ...(dataPathMtu ? { dataPathMtu } : {}),
       },
-      managerReleaseMin: dataPathMtu ? pathMtuFeature.since : oldestRelease,
+      ...(dataPathMtu
+        ? { managerReleaseMin: pathMtuFeature.since, managerReleaseFeature: pathMtuFeature.name }
+        : ledByThisRelease),
       rootCa: {
         ...root,
         digest,

@@ -12,6 +12,7 @@ import { managerUnlockKey, parseUnlockKey, printUnlockKey } from '#manager/trust
 import { defaults } from '#model/defaults.js'
 import type { SwarmInfo } from '#model/engine-api/swarm.js'
 import { nodeName } from '#model/node.js'
+import { releaseMinOf } from '#model/release.js'
 import { splitAddress } from '#node/addresses.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 import { watchSwarm } from './swarm-watch.js'
@@ -113,7 +114,14 @@ async function swarmInfo(node: SwarmNode): Promise<SwarmInfo> {
   const nodes = view.list('node')
   info.Nodes = nodes.length
   info.Managers = nodes.filter((one) => one.spec.role === 'manager').length
-  if (cluster) info.Cluster = encodeClusterInfo(cluster)
+  if (cluster) {
+    info.Cluster = encodeClusterInfo(cluster)
+    const { release, feature } = releaseMinOf(cluster)
+    info.Skep = {
+      ...info.Skep,
+      OldestRelease: { Release: release, ...(feature !== undefined && { Feature: feature }) },
+    }
+  }
   const others = manager.raft.members().flatMap(({ nodeId, address }) => {
     const other = view.get('node', nodeId)
     return nodeId === info.NodeID ? [] : { NodeID: nodeId, Hostname: other ? nodeName(other) : nodeId, Addr: address }

@@ -54,6 +54,12 @@ export const problemCodes = {
     meaning: 'A node takes no tasks until its reboot, or still waits for its turn.',
     remedy: 'If "skep node reboot" has ended, run it again.',
   },
+  'manager-outdated': {
+    section: 'between',
+    check: 'managers',
+    meaning: 'A manager does not start, because the swarm has used a feature of a later release.',
+    remedy: 'Upgrade skep there, or demote it.',
+  },
   'manager-unreachable': {
     section: 'between',
     check: 'managers',

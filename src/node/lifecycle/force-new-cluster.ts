@@ -7,6 +7,7 @@ import { NodeRole } from '#model/node.js'
 import { builtInAuthorities } from '#sys/built-in-authorities.js'
 import { managerOptions } from '../manager-role.js'
 import { markManagerRelease } from '../release-check.js'
+import { checkRecordedRelease } from '../release-record.js'
 import type { SwarmState } from '../state-file.js'
 import type { SwarmNodeDeps } from './deps.js'
 import type { Participation } from './participation.js'
@@ -39,6 +40,7 @@ export async function forceNewCluster(
   const identity = await NodeIdentity.load(node.identityDeps())
   if (!identity) throw unavailable('the certificate of this node is missing')
   if (identity.role !== NodeRole.manager) throw unavailable('only a manager can make a new cluster of its state')
+  await checkRecordedRelease(node.disk)
   const state: SwarmState = {
     ...addresses,
     managers: [{ nodeId: identity.nodeId, address: addresses.advertiseAddress, weight: 1 }],

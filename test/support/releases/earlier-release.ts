@@ -17,10 +17,15 @@ export const isInHistory = (release: EarlierRelease): boolean =>
   spawnSync('git', ['-C', root, 'cat-file', '-e', `${commits[release]}^{commit}`]).status === 0
 
 /** The command of an earlier release's skepd. The first call builds it from the git history into `.cache`. */
-export async function earlierDaemon(release: EarlierRelease): Promise<string[]> {
+export const earlierDaemon = (release: EarlierRelease): Promise<string[]> => earlierProgram(release, 'skepd')
+
+/** The command line of an earlier release, built as its daemon is. */
+export const earlierCommand = (release: EarlierRelease): Promise<string[]> => earlierProgram(release, 'skep')
+
+async function earlierProgram(release: EarlierRelease, name: string): Promise<string[]> {
   const programs = join(root, '.cache', `skep-${release}`)
   if (!existsSync(programs)) await build(release, { packages: '--omit=dev', keep: 'dist', target: programs })
-  return [process.execPath, join(programs, 'skepd')]
+  return [process.execPath, join(programs, name)]
 }
 
 /** The directory of an earlier release's built source, with the packages of its tests. The first call makes it. */

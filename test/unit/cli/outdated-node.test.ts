@@ -33,3 +33,23 @@ describe('a node that the leader refuses for its release', () => {
     assert.match(stderr, /h2: .*runs skep 0\.3\.0, but this swarm needs .*: install skep \S+ there/)
   })
 })
+
+describe('a manager that is too old for its swarm', () => {
+  it('does not keep "swarm upgrade" from upgrading it, as another unreachable manager does', async () => {
+    // Without a name or an address, the command logs in to no host.
+    const manager = (ID: string, EngineVersion: string): object => ({
+      ID,
+      Description: { Engine: { EngineVersion } },
+      Status: { State: 'ready' },
+      ManagerStatus: { Reachability: 'unreachable' },
+    })
+    await using daemon = await FakeDaemon.start({
+      'GET /info': { Swarm: { NodeID: 'n1', Skep: { OldestRelease: { Release: '0.5.0' } } } },
+      'GET /services': [],
+      'GET /tasks': [],
+      'GET /nodes': [manager('n2', '0.4.0'), manager('n3', '0.5.0')],
+    })
+    const { stderr } = await runLine('swarm upgrade', { host: daemon.host })
+    assert.deepEqual(stderr.match(/n\d(?=: the leader does not reach)/g), ['n3'])
+  })
+})

@@ -15,6 +15,7 @@ const publicCodes: readonly string[] = [
   'node-silent',
   'node-impaired',
   'manager-unreachable',
+  'manager-outdated',
   'quorum-at-risk',
   'no-leader',
   'clocks-differ',

@@ -5,7 +5,8 @@ import { withTimeout } from '#base/clock.js'
 import { invalid, unavailable } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { configFolder } from '#client/config/contexts/endpoint.js'
-import { isAtLeast, releaseBefore } from '#model/release.js'
+import type { Node } from '#model/engine-api/swarm.js'
+import { firstRelease, isAtLeast, releaseBefore } from '#model/release.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { Faults, warn } from '../../hosts/faults.js'
@@ -26,7 +27,10 @@ import { ServiceCheck, serviceCheckFlags, settleTimeoutMs } from '../../hosts/se
 import { statusCause } from '../node/status-cause.js'
 import { passphraseFlags, readPassphrase, writeBackup } from './backup.js'
 
-type Target = NodeHost & ExaminedHost
+interface Target extends NodeHost, ExaminedHost {
+  /** It is a manager that does not start, because it is too old for the swarm. */
+  isTooOld: boolean
+}
 
 /** Earlier releases cannot back up the swarm, and lose their tasks during a slow restart. */
 const releaseMin = '0.2.0'
@@ -64,7 +68,10 @@ export const upgrade = verb({
     const packaged = targets.filter(isPackaged)
     await packages.make(context, packaged)
     const areDone = await Promise.all(packaged.map((target) => runsPackage(target, packages.for(target))))
-    const pending = sortManagersFirst(packaged.filter((_, index) => !areDone[index]))
+    // A manager that does not start comes first, because the quorum needs it while the others restart.
+    const pending = sortManagersFirst(packaged.filter((_, index) => !areDone[index])).sort(
+      (a, b) => Number(b.isTooOld) - Number(a.isTooOld),
+    )
     if (pending.length > 0) {
       context.stdout.write(
         `Upgrading ${pending.map(({ name }) => name).join(', ')} to skep ${packages.version}, after a backup.\n`,
@@ -93,17 +100,20 @@ async function checkSwarm(
 ): Promise<{ targets: Target[]; packages: Packages }> {
   const nodes = await context.api.nodes.list()
   context.stdout.write(`Checking ${nodes.map(nameOf).sort().join(', ')}.\n`)
+  const needed = (await context.api.system.info()).Swarm?.Skep?.OldestRelease?.Release ?? firstRelease
+  const isTooOld = ({ ManagerStatus: status, Description: description }: Node): boolean =>
+    status !== undefined && !isAtLeast(description?.Engine?.EngineVersion ?? needed, needed)
   const ready = nodes.filter(({ Status: status }) => status?.State === 'ready')
   for (const node of nodes) {
     const { Message: message = '' } = node.Status ?? {}
     if (statusCause(node) === 'outdated') faults.add(nameOf(node), message)
     else if (!ready.includes(node))
       faults.add(nameOf(node), 'it is down: start or unlock skepd there, or remove it with "skep node rm"')
-    else if (node.ManagerStatus && node.ManagerStatus.Reachability !== 'reachable')
+    else if (node.ManagerStatus && node.ManagerStatus.Reachability !== 'reachable' && !isTooOld(node))
       faults.add(nameOf(node), 'the leader does not reach this manager: "skep doctor" says why')
   }
   const examine = (one: NodeHost): Promise<Target | undefined> =>
-    faults.attempt(one.name, async () => ({ ...one, facts: await readFacts(one.host) }))
+    faults.attempt(one.name, async () => ({ ...one, isTooOld: isTooOld(one.node), facts: await readFacts(one.host) }))
   const examined = await Promise.all((await reachNodes(context, ready, faults)).map(examine))
   const targets = examined.filter((one) => one !== undefined)
   const packages = await Packages.read(packagePaths, targets, faults)
@@ -131,7 +141,7 @@ const backupFolder = ({ globals, environment }: Context): string => join(configF
 
 /** A release cannot restore the backups of a later one. So the oldest manager writes it, and no file is replaced. */
 async function backUp(context: Context, targets: readonly Target[], passphrase: string): Promise<void> {
-  const managers = targets.filter(isManager)
+  const managers = targets.filter((one) => isManager(one) && !one.isTooOld)
   const oldest = managers.find((one) => managers.every((other) => isAtLeast(releaseOf(other), releaseOf(one))))
   const writer = must(oldest, 'a swarm has a manager')
   const time = new Date(context.clock.nowMs()).toISOString().replace(/[-:]|\.\d+/g, '')
@@ -181,7 +191,7 @@ function advise(context: Context, failed: Target, remaining: readonly Target[], 
     ...(remaining.some(isManager)
       ? []
       : [
-          `Once all managers have run the new release, the old one may refuse their data. Then ${restore}: see docs/operate/upgrade.md#go-back.`,
+          `Once the swarm has used a feature of the new release, a manager cannot go back, as "skep info" shows. Then ${restore}: see docs/operate/upgrade.md#go-back.`,
         ]),
   ].join('\n')
 }
