@@ -17,6 +17,7 @@ report_missing() {
 }
 case "${1:-install}" in
   install)
+    check_downgrade "$VERSION"
     old=
     [ ! -e /usr/lib/skep/skepd ] || old=older
     lacks_required=

@@ -1,6 +1,5 @@
 // The packages with a Node.js of their own: skep_<version>_<arch>.deb and skep-<version>-linux-<arch>.tar.gz.
 import { spawnSync } from 'node:child_process'
-import { createHash } from 'node:crypto'
 import {
   cpSync,
   lstatSync,
@@ -21,7 +20,8 @@ import { writeDeb, writeTarGz } from './archives.mjs'
 import { requireBinaryChecksums, requireChecksums } from './checksums.mjs'
 import { cleanEnvironment } from './environment.mjs'
 import { checkLinkedVersions } from './linked-versions.mjs'
-import { debianRelations, preinstScript, shellChecks, shellVersionChecks } from './programs.mjs'
+import { archiveScript, debianScripts } from './maintainer-scripts.mjs'
+import { debianRelations } from './programs.mjs'
 import { isNeededAtRuntime } from './runtime-files.mjs'
 import { listSourceFiles } from './source-files.mjs'
 
@@ -29,8 +29,6 @@ const root = join(import.meta.dirname, '../..')
 const { version, description } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 const downloads = join(root, '.cache/package')
 const home = '/usr/lib/skep'
-/** The control group above the containers of a daemon with the default exec root. */
-const cgroup = `skep-${createHash('sha256').update('/run/skep').digest('hex').slice(0, 8)}`
 
 /**
  * @param {string} program
@@ -167,10 +165,6 @@ function prune(modules) {
   run('find', [modules, '-type', 'd', '-empty', '-delete'])
 }
 
-const service = readFileSync(join(root, 'scripts/package/service.sh'), 'utf8')
-/** @param {string} body */
-const script = (body) => `#!/bin/sh\nset -e\nCGROUP=${cgroup}\n${service}\n${body}\n`
-
 /**
  * @param {string} out
  * @param {string} arch
@@ -190,15 +184,7 @@ async function deb(out, arch, folder, isCompressed) {
     Priority: 'optional',
     Description: description,
   }
-  const files = {
-    conffiles: '/etc/skep/daemon.json\n',
-    preinst: preinstScript(),
-    postinst: script('if [ "$1" = configure ]; then add_group; start_service "$2"; fi'),
-    prerm: script('if [ "$1" = remove ]; then stop_service; fi'),
-    postrm: script(
-      'case "$1" in\n  remove)\n    ! has_systemd || systemctl daemon-reload\n    clean_kernel\n    say_what_stays "apt purge skep"\n    ;;\n  purge) purge_host ;;\nesac',
-    ),
-  }
+  const files = { conffiles: '/etc/skep/daemon.json\n', ...debianScripts(version) }
   const path = join(out, `skep_${version}_${arch}.deb`)
   await writeDeb(path, folder, { fields, files, isCompressed })
   return path
@@ -217,8 +203,7 @@ async function archive(work, out, arch, folder) {
   rmSync(staging, { recursive: true, force: true })
   mkdirSync(staging)
   renameSync(folder, join(staging, 'files'))
-  const installer = readFileSync(join(root, 'scripts/package/install.sh'), 'utf8')
-  writeFileSync(join(staging, 'install.sh'), script(`${shellChecks()}\n${shellVersionChecks()}\n${installer}`))
+  writeFileSync(join(staging, 'install.sh'), archiveScript(version))
   const path = join(out, `${name}.tar.gz`)
   await writeTarGz(path, staging, name)
   rmSync(staging, { recursive: true })

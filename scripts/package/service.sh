@@ -1,4 +1,4 @@
-# Steps of installing, removing and purging skep. scripts/package.mjs makes the scripts of the packages from them.
+# Steps of installing, removing and purging skep. maintainer-scripts.mjs makes the scripts of the packages from them.
 
 # These steps inherit the settings of whoever runs apt or install.sh. After "su", PATH lacks nft, groupadd and dockerd.
 PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin
