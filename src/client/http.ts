@@ -13,6 +13,7 @@ import { addressAttemptMs } from '#base/address-attempt.js'
 import { StatusError, errnoOf, messageOf, type ErrorKind } from '#base/errors.js'
 import { readAtMost } from '#base/streams.js'
 import { errorCodeHeader, headErrorHeader } from '#model/engine-api/extensions.js'
+import { currentRelease, releaseHeader } from '#model/release.js'
 import { receivedErrorCode } from '#model/monitoring/stored-text.js'
 import { dockerErrorCode } from './docker-errors.js'
 import { hostText, type Host, type SshHost } from './host.js'
@@ -163,7 +164,11 @@ export class HttpClient {
   }
 
   private open(method: string, path: string, options: CallOptions, agent?: Agent): ClientRequest {
-    const headers: Record<string, string> = { 'User-Agent': 'skep', ...options.headers }
+    const headers: Record<string, string> = {
+      'User-Agent': 'skep',
+      [releaseHeader]: currentRelease,
+      ...options.headers,
+    }
     if (options.body !== undefined) headers['Content-Type'] = 'application/json'
     // A daemon that refuses early would close the connection while we write, and its answer would be lost.
     if (options.stream) headers['Connection'] = 'keep-alive'

@@ -29,6 +29,7 @@ import { createBody } from '../networks/shape.js'
 import { rawAuthHeader, withAuth } from '../registry-auth.js'
 import { completeSpec, type CompletionDeps } from '../services/completed-spec.js'
 import { decodeServiceSpec } from '../services/empty-objects.js'
+import { explainStrippedSettings } from '../services/older-commands.js'
 import { findLostImages } from './revision-images.js'
 
 export type RequestDeps = Pick<ApiDeps, 'swarm' | 'networks'> & CompletionDeps
@@ -129,7 +130,7 @@ interface CompletedRequest {
 export async function completeRequest(
   deps: RequestDeps,
   { restartedServices, plannedImages, ...sent }: SentChanges,
-  { signal, rights }: Pick<Exchange, 'signal' | 'rights'>,
+  { signal, rights, headers }: Pick<Exchange, 'signal' | 'rights' | 'headers'>,
 ): Promise<CompletedRequest> {
   const { stack, rollbackTo } = sent
   checkServiceCount(plannedImages.length)
@@ -144,6 +145,10 @@ export async function completeRequest(
   // The leader refuses the others. Until then, their images and registry logins must not be used.
   const allowed = services.filter(({ spec }) => coversStack(rights, spec.labels[stackLabel]))
   const stored = new Map(allowed.map((service) => [service.spec.name, service]))
+  const stripped = sent.services.flatMap((spec) => {
+    const old = sent.rolledBackServices?.includes(spec.name) ? undefined : stored.get(spec.name)
+    return (old && explainStrippedSettings({ headers }, 'deployment', old.spec, spec)) ?? []
+  })
   // Each service that waits for its turn listens.
   setMaxListeners(0, signal)
   const turns = new Semaphore(completedAtOnce)
@@ -162,7 +167,7 @@ export async function completeRequest(
   const warningsOf = new Map(completed.map(({ spec, warnings, notices }) => [spec.name, [...warnings, ...notices]]))
   return {
     request: { ...sent, networks: sent.networks.map(decodeNetworkSpec), services: completed.map(({ spec }) => spec) },
-    errors: [...errors, ...lostImages],
+    errors: [...errors, ...lostImages, ...stripped],
     withWarnings: (change) =>
       change.kind === 'service'
         ? { ...change, warnings: [...(warningsOf.get(change.name) ?? []), ...change.warnings] }
