@@ -30,6 +30,10 @@ export function withFeatureChecks(control: Control, store: Store): Control {
       if (spec.dataPathMtu) checkManagersHave(store.view(), pathMtuFeature.since, pathMtuFeature.name)
       return control.updateCluster(version, spec, ...rest)
     },
+    async apply(request, ...rest) {
+      for (const spec of request.services) if (!request.rolledBackServices?.includes(spec.name)) check(spec)
+      return control.apply(request, ...rest)
+    },
     async createService(spec, ...rest) {
       check(spec)
       return control.createService(spec, ...rest)

@@ -1,3 +1,5 @@
+import { getOrCreate } from '#base/get-or-create.js'
+import { nodeName } from '#model/node.js'
 import type { Task } from '#model/task.js'
 import type { Failure } from '#model/monitoring/failure.js'
 import { constraintFilter } from './filters/constraint.js'
@@ -17,13 +19,14 @@ import type { NodeInfo } from './node-info.js'
 /** The filters in order. The first refusal is reported. */
 export const defaultFilters: readonly Filter[] = [
   readyFilter,
-  knownFieldsFilter,
   devicesFilter,
   resourcesFilter,
   pluginFilter,
   encryptionFilter,
   constraintFilter,
   platformFilter,
+  // It advises an upgrade, which would not help a node that the task's placement excludes.
+  knownFieldsFilter,
   hostPortFilter,
   maxReplicasFilter,
   spaceFilter,
@@ -52,12 +55,14 @@ export class Pipeline {
 
   /** Gives reasons such as `insufficient memory on 3 nodes; 2 nodes drained`, the most frequent first. */
   explain(nodes: readonly NodeInfo[]): Failure {
-    const counts = new Map<Refusal, number>()
+    const refused = new Map<Refusal, string[]>()
     for (const node of nodes) {
       const refusal = this.refusal(node)
-      if (refusal) counts.set(refusal, (counts.get(refusal) ?? 0) + 1)
+      if (refusal) getOrCreate(refused, refusal, () => []).push(nodeName(node.node))
     }
-    const reasons = [...counts].sort((a, b) => b[1] - a[1]).map(([refusal, count]) => refusal(count))
+    const reasons = [...refused]
+      .sort((a, b) => b[1].length - a[1].length)
+      .map(([refusal, names]) => refusal(names.length, names))
     return { kind: 'unschedulable', ...(reasons.length > 0 && { detail: reasons.join('; ') }) }
   }
 }

@@ -19,7 +19,7 @@ import { closedPortWarnings } from './rules/closed-ports.js'
 import { checkCopyLabels } from './copies.js'
 import { dockerSocketWarnings } from './docker-socket.js'
 import { withoutExternalVolumeLabels } from './external-volumes.js'
-import { checkFeatures } from './features.js'
+import { checkFeatures, checkTiedNodes } from './features.js'
 import { followWarnings } from './followed-images.js'
 import { hostnameWarnings } from './hostnames.js'
 import { checkNodesKnowRoutes, routeFormChecks, routeSecretChecks, routeWarnings } from './http-routes.js'
@@ -82,6 +82,7 @@ const fitChecks: readonly Check[] = [
   ...mendableChecks,
   checkScheduleRemoval,
   checkFeatures,
+  checkTiedNodes,
 ]
 
 /** Every spec passes these, in this order. */

@@ -1,8 +1,13 @@
+import { conflict } from '#base/errors.js'
+import { listSome } from '#base/list-some.js'
 import { isPrivate, privatePortsSince } from '#model/networks/private-port-label.js'
+import { nodeName, NodeState } from '#model/node.js'
+import { runsAtLeast } from '#model/release.js'
 import type { ServiceSpec } from '#model/service.js'
 import type { Feature } from '#model/settings/setting.js'
-import { featuresIn, labelSetsOf } from '#model/settings/settings.js'
-import { forEach, type Check } from './check.js'
+import { agentFeatureOf, featuresIn, labelSetsOf } from '#model/settings/settings.js'
+import { isWanted, writtenSources } from '#model/task.js'
+import { forEach, once, type CheckContext, type Check } from './check.js'
 import { checkManagersHave, managersBefore, useRelease } from '../store/releases.js'
 import type { WriteTx } from '../store/store.js'
 
@@ -16,6 +21,21 @@ export const checkFeatures: Check = forEach(
   featuresOf,
   ({ name, since }, _spec, { tx, isRollback }) => isRollback || checkManagersHave(tx, since, name),
 )
+
+/** An update would stop a task that cannot leave its older node, and the next one would wait for that node's upgrade. */
+export const checkTiedNodes: Check = once((spec, { tx, present, isRollback }: CheckContext) => {
+  const feature = agentFeatureOf(spec)
+  if (!feature || !present || isRollback) return
+  const older = tx
+    .tasksByService(present.id)
+    .filter(isWanted)
+    .filter((task) => spec.mode.kind === 'global' || writtenSources(task).length > 0)
+    .flatMap(({ nodeId }) => tx.get('node', nodeId) ?? [])
+    .filter((node) => node.status.state !== NodeState.down && !runsAtLeast(node, feature.since))
+  if (older.length === 0) return
+  const names = listSome([...new Set(older.map(nodeName))].sort())
+  throw conflict(`${feature.name} needs skep ${feature.since} on the nodes of its tasks: first upgrade ${names}`)
+})
 
 /** Records the features of an admitted spec, except those that it has from an older manager that is still there. */
 export function useServiceFeatures(tx: WriteTx, spec: ServiceSpec): void {

@@ -3,9 +3,9 @@ import type { NodeInfo } from '../node-info.js'
 
 /**
  * Why nodes are unsuitable for a task, given their number: `(3) => 'insufficient memory on 3 nodes'`. Equal reasons are
- * counted by identity.
+ * counted by identity. `names` are absent if the sentence names the node elsewhere.
  */
-export type Refusal = (nodes: number) => string
+export type Refusal = (nodes: number, names?: readonly string[]) => string
 
 /** One reason that may exclude nodes. */
 export interface Filter {

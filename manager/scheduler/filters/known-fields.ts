@@ -1,30 +1,28 @@
+import { listSome } from '#base/list-some.js'
 import { newestFieldOf } from '#model/containers/container-spec.js'
-import { isAtLeast, oldestRelease, runsAtLeast } from '#model/release.js'
-import { featuresIn, labelSetsOf } from '#model/settings/settings.js'
-import { nodeCount, type Check, type Filter, type Refusal } from './filter.js'
+import { runsAtLeast } from '#model/release.js'
+import { agentFeatureOf } from '#model/settings/settings.js'
+import { nodeCount, type Filter, type Refusal } from './filter.js'
 
 /**
- * Agents of older releases ignore fields that they do not know: a container would start without its security options or
- * limits. Such tasks go to newer nodes only.
+ * Agents of older releases ignore fields and settings that they do not know: a container would start without its security
+ * options or limits. Such tasks go to newer nodes only.
  */
 export const knownFieldsFilter: Filter = {
   prepare({ spec, serviceAnnotations }) {
     if (!spec.container) return undefined
-    const features = featuresIn(labelSetsOf({ labels: serviceAnnotations.labels, task: spec }))
-    const feature = features.find(({ isForAgents, since }) => isForAgents && !isAtLeast(oldestRelease, since))
-    if (feature) return needs(feature.since, feature.name)
-    const newest = newestFieldOf(spec.container)
-    if (!newest) return undefined
-    const refusal = refusalFor(newest.name)
-    return ({ node }) => ((node.description?.containerFieldMax ?? 0) >= newest.id ? undefined : refusal)
+    const feature = agentFeatureOf({ labels: serviceAnnotations.labels, task: spec })
+    const field = newestFieldOf(spec.container)
+    if (!feature && !field) return undefined
+    const [lacksFeature, lacksField] = [feature && refusalFor(feature.name), field && refusalFor(field.name)]
+    return ({ node }) => {
+      if (feature && !runsAtLeast(node, feature.since)) return lacksFeature
+      return field && (node.description?.containerFieldMax ?? 0) < field.id ? lacksField : undefined
+    }
   },
 }
 
-function needs(release: string, name: string): Check {
-  const refusal = refusalFor(name)
-  return ({ node }) => (runsAtLeast(node, release) ? undefined : refusal)
-}
-
 function refusalFor(name: string): Refusal {
-  return (nodes) => `${nodeCount(nodes)} with an older skepd, which does not know ${name}`
+  return (nodes, names) =>
+    `${nodeCount(nodes)} with an older skepd, which does not know ${name}${names ? `: upgrade ${listSome(names)}` : ''}`
 }

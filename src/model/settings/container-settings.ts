@@ -13,7 +13,7 @@ import {
   type TrafficCheck,
 } from '../services/traffic-check.js'
 import { serviceSettings } from './service-settings.js'
-import { declareSetting, valueOf, type Feature } from './setting.js'
+import { declareSetting, valueOf, type SpecFeature } from './setting.js'
 import { lowerCase, respellDuration } from './spelling.js'
 
 /** The settings in the labels of a service's containers. A change replaces the tasks. */
@@ -50,7 +50,7 @@ export const containerSettings = {
     composeKey: 'x-traffic-check',
     isRemovedBy: (text) => text === 'none',
     isForAgents: true,
-    laterFeatures: (labels): Feature[] =>
+    laterFeatures: (labels): SpecFeature[] =>
       valueOf(containerSettings.trafficCheck, labels)?.replica ? [replicaCheckFeature] : [],
     warn: explainWeakTrafficCheck,
     lost(old, next) {
@@ -64,6 +64,7 @@ export const containerSettings = {
     label: vulnerabilityLimitLabel,
     on: 'container',
     since: '0.1.0',
+    isForAgents: true,
     help: '[blocks images](images.md#block-vulnerable-images) with vulnerabilities of this severity or higher',
     parse: (text, label) => parseSeverity(text, ` in the label ${label}`),
     respell: lowerCase,

@@ -10,6 +10,7 @@ const option = {
   since: '0.2.0',
   isRemovedBy: (text: string) => text === '',
   feature: false,
+  isForAgents: false,
   isNotInherited: true,
 } as const
 
@@ -20,6 +21,7 @@ export const scheduleSettings = {
     label: scheduleLabel,
     on: 'service',
     since: '0.2.0',
+    isForAgents: false,
     help: 'runs a job on a [schedule](services.md#schedules)',
     parse(text) {
       const schedules = splitSchedules(text)

@@ -26,6 +26,7 @@ export const serviceSettings = {
     label: canaryLabel,
     on: 'service',
     since: '0.2.0',
+    isForAgents: true,
     help: 'stops each update at a [canary](services.md#canaries)',
     parse: parseCanary,
     respell: respellPairs('time'),
@@ -47,6 +48,7 @@ export const serviceSettings = {
     label: 'skep.rebalance',
     on: 'service',
     since: '0.2.0',
+    isForAgents: false,
     help: "`auto` or `off`: [rebalancing](cluster.md#rebalancing); overrides the swarm's setting",
     parse: (text, label) => parseWord(text, label, 'rebalance mode', ['auto', 'off']),
     flag: {
@@ -66,6 +68,7 @@ export const serviceSettings = {
     label: httpLabel,
     on: 'service',
     since: '0.2.0',
+    isForAgents: true,
     help: '[HTTP routes](https.md#routes)',
     parse: parseHttpRoutes,
     respell: respellRoutes,
@@ -81,6 +84,7 @@ export const serviceSettings = {
     label: 'skep.http.expect-errors',
     on: 'service',
     since: '0.4.0',
+    isForAgents: false,
     help: '`true`: failed requests of its routes are no [problem](problems.md), as for a maintenance page',
     parse: parseSwitch,
     feature: false,
@@ -91,6 +95,7 @@ export const serviceSettings = {
     label: autoscaleLabel,
     on: 'service',
     since: '0.2.0',
+    isForAgents: true,
     help: '[autoscaling](services.md#autoscaling), and scale to zero',
     parse: parseAutoscale,
     respell: respellPairs('down-after', 'idle'),
@@ -108,6 +113,7 @@ export const serviceSettings = {
     label: clusterLabel,
     on: 'service',
     since: '0.4.0',
+    isForAgents: true,
     help: 'its replicas are members of a [cluster](services.md#clusters)',
     parse: parseCluster,
     flag: {
@@ -129,6 +135,7 @@ export const serviceSettings = {
     label: followLabel,
     on: 'service',
     since: '0.4.0',
+    isForAgents: false,
     help: '`deploy` or `report` [new images behind its tag](images.md#following-a-tag), optionally on a schedule',
     parse: parseFollow,
     respell: respellSchedules,
@@ -153,6 +160,7 @@ export const serviceSettings = {
     label: 'skep.volume-policy',
     on: 'service',
     since: '0.2.0',
+    isForAgents: false,
     help: '`stay` or `fresh`: whether a task [waits for the node](volumes.md#placement) that holds its volume or bound directory',
     parse: (text, label) => parseWord(text, label, 'volume policy', ['stay', 'fresh']),
     flag: {
@@ -169,6 +177,7 @@ export const serviceSettings = {
     label: 'skep.shares-volumes',
     on: 'service',
     since: '0.3.0',
+    isForAgents: false,
     help: '`true`: allows it to [share a volume with a service that it seems to replace](volumes.md#one-writer)',
     parse: parseSwitch,
   }),
@@ -177,6 +186,7 @@ export const serviceSettings = {
     label: 'skep.lb.prefer',
     on: 'service',
     since: '0.1.0',
+    isForAgents: true,
     help: "`local` prefers tasks on the client's host",
     parse(text, label) {
       if (text === 'local') return text
@@ -209,6 +219,7 @@ export const serviceSettings = {
     label: proxyProtocolLabelPrefix,
     on: 'service',
     since: '0.1.0',
+    isForAgents: true,
     help: '`v2` adds a PROXY protocol header on the [published port](networks.md#published-ports) `*`',
     parse: (text, label) => proxyProtocolPorts({ [label]: text }),
     check: checkProxyProtocolPorts,
@@ -220,8 +231,9 @@ export const serviceSettings = {
     since: privatePortsSince,
     help: 'the addresses and allowed subnets of its [private ports](../guides/networks.md#keep-a-port-private)',
     parse: parsePrivatePorts,
-    // Beside older managers the ports stay closed, and the spec is accepted.
+    // Older releases have deployed these ports too, so the tasks keep running. Older managers and nodes keep the ports closed.
     feature: false,
+    isForAgents: false,
     isNotInherited: true,
     check: checkPrivatePorts,
   }),

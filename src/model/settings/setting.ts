@@ -29,7 +29,7 @@ export interface Setting<Value = unknown> extends DeclaredLabel {
   /** A wrong value gets a warning instead of a refusal, because earlier releases have accepted it. */
   acceptsWrongValue?: true
   flag?: SettingFlag
-  /** A key of services in Compose files. It takes what the flag takes. */
+  /** A key of services in Compose files. It takes what the flag takes. A command before `since` may not remove the label. */
   composeKey?: `x-${string}`
   /** Whether this value of the flag or Compose key removes the label. */
   isRemovedBy?(text: string): boolean
@@ -38,10 +38,13 @@ export interface Setting<Value = unknown> extends DeclaredLabel {
    * the flag. `isUsed` exempts values that older managers treat correctly, and `false` exempts all.
    */
   feature?: { name?: string; isUsed?(text: string, labels: Labels): boolean } | false
-  /** The parts of the value that came after `since`. */
-  laterFeatures?(labels: Labels): Feature[]
-  /** Agents act on the label, so a task that uses the feature goes only to nodes that have `since`. */
-  isForAgents?: true
+  /** The parts of the value that came after `since`. An older command may not remove them. */
+  laterFeatures?(labels: Labels): SpecFeature[]
+  /**
+   * Whether agents act on the label, or on what the leader derives from it, such as a row of a network's table. A task
+   * that uses the feature then runs only on nodes that have `since`.
+   */
+  isForAgents: boolean
   /** The jobs that skep derives from a service, such as that of `pre_start`, do not get the label. */
   isNotInherited?: true
   /** Throws `invalid` if the rest of the spec does not allow the setting. */
@@ -60,7 +63,12 @@ export interface Feature {
   /** As users know it. */
   name: string
   since: string
-  isForAgents?: boolean
+}
+
+/** A feature of a service's spec. */
+export interface SpecFeature extends Feature {
+  /** See `Setting`. */
+  isForAgents: boolean
 }
 
 /** A flag of `service create` and `service update`. For a volume: of `volume create` and `volume update`, and of `--mount`. */

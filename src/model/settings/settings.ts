@@ -1,11 +1,11 @@
 import { containerSettings } from './container-settings.js'
 import { scheduleSettings } from './schedule-settings.js'
 import { serviceSettings } from './service-settings.js'
-import type { Carrier, Feature, Setting } from './setting.js'
+import type { Carrier, Setting, SpecFeature } from './setting.js'
 import { volumeSettings } from './volume-settings.js'
 import type { Labels } from '../data/backup-labels.js'
 import type { ServiceSpec as ServiceSpecJson } from '../engine-api/swarm.js'
-import { isAtLeast } from '../release.js'
+import { isAtLeast, oldestRelease } from '../release.js'
 import type { ServiceSpec } from '../service.js'
 
 export const settings: readonly Setting[] = [
@@ -67,15 +67,21 @@ export function usesIn(sets: readonly LabelSet[]): SettingUse[] {
 }
 
 /** The features that these labels use, the newest first. */
-export function featuresIn(sets: readonly LabelSet[]): Feature[] {
-  const used = usesIn(sets).flatMap(({ setting, label, text, labels }): Feature[] => {
-    const { feature = {}, flag, since, isForAgents = false } = setting
-    if (feature === false || feature.isUsed?.(text, labels) === false) return []
+export function featuresIn(sets: readonly LabelSet[]): SpecFeature[] {
+  const used = usesIn(sets).flatMap(({ setting, label, text, labels }): SpecFeature[] => {
+    const { feature = {}, flag, since, isForAgents } = setting
+    const later = setting.laterFeatures?.(labels) ?? []
+    if (feature === false || feature.isUsed?.(text, labels) === false) return later
     const name = feature.name ?? (flag ? `--${flag.name}` : `the label ${label}`)
-    return [{ name, since, isForAgents }, ...(setting.laterFeatures?.(labels) ?? [])]
+    return [{ name, since, isForAgents }, ...later]
   })
   const distinct = [...new Map(used.map((feature) => [feature.name, feature])).values()]
   return distinct.sort((a, b) => Number(isAtLeast(b.since, a.since)) - Number(isAtLeast(a.since, b.since)))
+}
+
+/** The newest feature of a spec that some nodes of a swarm may lack, and that the nodes of its tasks need. */
+export function agentFeatureOf(spec: Pick<ServiceSpec, 'labels' | 'task'>): SpecFeature | undefined {
+  return featuresIn(labelSetsOf(spec)).find(({ isForAgents, since }) => isForAgents && !isAtLeast(oldestRelease, since))
 }
 
 /** Whether a job that skep derives from a service gets this label of the service. */

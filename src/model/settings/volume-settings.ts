@@ -29,7 +29,7 @@ const backupOption = {
   feature: { name: 'a schedule for backups', isUsed: (_: string, labels: Labels) => asksForBackups(labels) },
   isForAgents: true,
 } as const
-const copyOption = { on: 'volume', since: '0.2.0', feature: false } as const
+const copyOption = { on: 'volume', since: '0.2.0', feature: false, isForAgents: false } as const
 const needsCopy = `has no effect without a standby copy: set ${CopyLabel.copies}=2, or leave it out`
 
 /** The settings in the labels of a volume. */
@@ -82,6 +82,7 @@ export const volumeSettings = {
     label: maxPauseLabel,
     on: 'volume',
     since: '0.2.0',
+    isForAgents: true,
     help: 'how long a [snapshot](backups.md#snapshots) may pause containers',
     parse: (text) => parseMaxPauseMs(text),
     acceptsWrongValue: true,

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import { withFeatureChecks } from '#manager/control/features.js'
-import type { NodeRole } from '#model/node.js'
+import type { Node, NodeRole } from '#model/node.js'
 import { currentRelease, oldestRelease } from '#model/release.js'
 import { findSetting } from '#model/settings/settings.js'
 import { recordOldestRelease } from '#manager/store/releases.js'
@@ -10,6 +10,10 @@ import { cluster, containerSpec, serviceSpec, taskSpec } from '#test/support/clu
 import { controlFixture, refused } from './control/fixture.js'
 
 const withFeature = serviceSpec('db', { labels: { 'skep.volume-policy': 'stay' } })
+
+function withRelease(node: Node, engineVersion: string): Node {
+  return { ...node, description: { ...must(node.description, 'it is described'), engineVersion } }
+}
 
 /** A swarm with the nodes `n1`, `n2`, ... */
 async function swarmOf(...nodes: [role: NodeRole, release: string][]) {
@@ -49,16 +53,49 @@ describe('a swarm with nodes of several releases', () => {
   it('gives a task with a new feature for agents only to nodes that have it', async () => {
     await using manager = await TestManager.lead(1)
     const setRelease = (engineVersion: string): Promise<void> =>
-      manager.setNode('n1', (node) => ({
-        ...node,
-        description: { ...must(node.description, 'it is described'), engineVersion },
-      }))
+      manager.setNode('n1', (node) => withRelease(node, engineVersion))
     await setRelease(oldestRelease)
     await manager.create('db', { labels: { 'skep.dns.starting-tasks': 'true' } })
-    assert.match(manager.tasks('db')[0]?.status.err ?? '', /does not know --dns-starting-tasks/)
+    assert.match(manager.tasks('db')[0]?.status.err ?? '', /does not know --dns-starting-tasks: upgrade n1\)/)
     await setRelease(currentRelease)
     await manager.pass(1_000)
     assert.equal(manager.running('db').length, 1)
+    await setRelease(oldestRelease)
+    await manager.pass(10_000, 1_000)
+    assert.deepEqual(manager.running('db'), [])
+    assert.ok(manager.tasks('db').some(({ status }) => /upgrade n1/.test(status.err ?? '')))
+  })
+
+  it('names only the older nodes that the task could use', async () => {
+    await using manager = await TestManager.lead(2)
+    for (const id of ['n1', 'n2']) await manager.setNode(id, (node) => withRelease(node, oldestRelease))
+    const placement = { constraints: ['node.hostname==n2'], preferences: [], platforms: [], maxReplicas: 0 }
+    await manager.create('db', { labels: { 'skep.dns.starting-tasks': 'true' }, task: taskSpec({ placement }) })
+    assert.match(manager.tasks('db')[0]?.status.err ?? '', /: upgrade n2[;)]/)
+  })
+
+  it('refuses a feature for agents while it would stop a task that cannot leave an older node', async () => {
+    await using manager = await TestManager.lead(2)
+    const { store, raft, clock, ids } = manager
+    const { control } = controlFixture({ store, cluster: raft, clock, ids })
+    await manager.setNode('n2', (node) =>
+      withRelease({ ...node, spec: { ...node.spec, role: 'worker' } }, oldestRelease),
+    )
+    await manager.create('agent', { mode: { kind: 'global' } })
+    await manager.create('web', { mode: { kind: 'replicated', replicas: 2 } })
+    const addFeature = (name: string): Promise<unknown> => {
+      const { meta, spec } = manager.service(name)
+      return control.updateService(
+        name,
+        meta.version,
+        { ...spec, labels: { 'skep.dns.starting-tasks': 'true' } },
+        false,
+      )
+    }
+    await refused('conflict', /needs skep 0.5.0 on the nodes of its tasks: first upgrade n2$/, addFeature('agent'))
+    await addFeature('web')
+    await manager.setNode('n2', (node) => withRelease(node, currentRelease))
+    await addFeature('agent')
   })
 
   it('needs no upgrade of an outdated manager for features of the oldest release, and never promotes its like', async () => {
@@ -74,6 +111,8 @@ describe('a swarm with nodes of several releases', () => {
     await control.createService(withFeature)
     await store.update(recordOldestRelease)
     assert.equal((await control.getCluster()).managerReleaseMin, currentRelease)
+    await control.createService(serviceSpec('web', { labels: { 'skep.dns.starting-tasks': 'true' } }))
+    assert.equal((await control.getCluster()).managerReleaseFeature, '--volume-policy stay')
   })
 
   it('refuses a new feature until all managers have it, and names those that lack it', async () => {
@@ -121,6 +160,9 @@ describe('a swarm with nodes of several releases', () => {
     const { control, store } = await swarmOf(['manager', currentRelease], ['manager', oldestRelease])
     const oldLeader = { ...control, createService: () => assert.fail('the leader was asked') }
     await refused('conflict', 'first upgrade n2', withFeatureChecks(oldLeader, store).createService(withFeature))
+    const deployment = { secrets: [], configs: [], networks: [], services: [withFeature], removedServices: [] }
+    const applying = withFeatureChecks({ ...control, apply: () => assert.fail('the leader was asked') }, store)
+    await refused('conflict', 'first upgrade n2', applying.apply(deployment, undefined, { kind: 'socket' }))
     const change = { stack: 'shop', files: [], hostKeys: [], variables: {}, removedVariables: [], submodules: ['../a'] }
     await refused(
       'conflict',

@@ -395,7 +395,7 @@ describe('placement', () => {
     assert.deepEqual(tally(run(tasks(2, { container }), [old, current])), { new: 2 })
     assert.equal(
       reasonOf(run(tasks(1, { container }), [old])),
-      'no suitable node (1 node with an older skepd, which does not know SecurityOpt)',
+      'no suitable node (1 node with an older skepd, which does not know SecurityOpt: upgrade old)',
     )
     assert.deepEqual(tally(run(tasks(1, { container: { ...container, securityOptions: [] } }), [old])), { old: 1 })
   })
