@@ -251,5 +251,5 @@ export function workKeyOf({ primaryId, targetId, volumes, everyMs, restoredAtMs 
 function describeKept(node: string, { kept = [] }: StandbyReport): string {
   const names = kept.join(', ').slice(0, textLengthMax)
   if (names === '') return ''
-  return `${node} keeps its former standby copy as the volume ${names}, because its original was replaced, emptied or removed. It may have newer data than the live volume`
+  return `${node} keeps its former standby copy as the volume ${names}, because it may have data that the live volume lacks. This happens if the volume was replaced, emptied or removed, or if one of the two nodes has run an older release`
 }
