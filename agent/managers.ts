@@ -15,6 +15,7 @@ export class ManagerList {
   private lastAnswered: string | undefined
   private lastFailed: string | undefined
   private suggested: string | undefined
+  private lastSuggested: string | undefined
   private choseSuggested = false
   private own: { address: string; ended: AbortSignal } | undefined
 
@@ -49,6 +50,12 @@ export class ManagerList {
   /** Somebody says that a manager has moved there. It is tried once, in turns with the known ones. */
   suggest(address: string): void {
     this.suggested = address
+    this.lastSuggested = address
+  }
+
+  /** As `bestFirst`, followed by the last suggestion. */
+  get candidates(): string[] {
+    return this.lastSuggested === undefined ? this.bestFirst : [...this.bestFirst, this.lastSuggested]
   }
 
   /** host:port of all managers, the one that answered last first, and then those that failed least. */

@@ -37,6 +37,7 @@ import type { Store } from './store/store.js'
 import { StoreLoop } from './store/store-loop.js'
 import { wireChangeCodec } from './store/wire-codec.js'
 import type { FoundedCluster } from './trust/ca/found-cluster.js'
+import type { Returns } from './trust/ca/returns.js'
 import { isBlacklisted } from './trust/ca/trust.js'
 import { followUnlockKey } from './trust/keys/disk-seal.js'
 
@@ -77,6 +78,8 @@ export class Manager implements AsyncDisposable {
   readonly control: Control
   /** The certificate authority, served by the leader. A leader needs no valid certificate to ask itself. */
   readonly ca: Client<CaMethods>
+  /** Answers nodes whose certificates are not valid. */
+  readonly returns: Pick<Returns, 'consent'>
   /** What tasks use, as this manager knows it. */
   readonly usage: ClusterUsage
 
@@ -84,7 +87,7 @@ export class Manager implements AsyncDisposable {
     private readonly scope: Scope,
     readonly store: Store,
     readonly raft: RaftNode,
-    services: Pick<Manager, 'control' | 'ca' | 'usage'>,
+    services: Pick<Manager, 'control' | 'ca' | 'returns' | 'usage'>,
     /** Opens streams to nodes. */
     readonly tunnels: TunnelClient,
     private readonly listener: Listener,
@@ -94,6 +97,7 @@ export class Manager implements AsyncDisposable {
   ) {
     this.control = services.control
     this.ca = services.ca
+    this.returns = services.returns
     this.usage = services.usage
   }
 

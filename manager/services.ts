@@ -16,6 +16,7 @@ import { healthService } from '#wire/services/health-service.js'
 import { imagesService } from '#wire/services/images-service.js'
 import { logBrokerService, logsService } from '#wire/services/logbroker-service.js'
 import { raftService } from '#wire/services/raft-service.js'
+import { returnService } from '#wire/services/return-service.js'
 import { usageService } from '#wire/services/usage-service.js'
 import { servedMethods, type ServedMethod, type Transport } from '#wire/transport.js'
 import { applyChanges } from './changes/apply.js'
@@ -40,6 +41,7 @@ import { raftHandlers } from './raft/transport/service.js'
 import { checkNodeMayManage } from './store/releases.js'
 import type { Store } from './store/store.js'
 import { Authority } from './trust/ca/authority.js'
+import { Returns } from './trust/ca/returns.js'
 import { createUnlockKey } from './trust/keys/unlock-key.js'
 
 export interface ServiceDeps {
@@ -66,6 +68,7 @@ export interface ManagerServices {
   control: Control
   /** The certificate authority, served by the leader. A leader needs no valid certificate to ask itself. */
   ca: Client<CaMethods>
+  returns: Returns
   /** Runs while this manager leads. */
   dispatcher: Dispatcher
   /** Runs while this manager leads. */
@@ -106,6 +109,7 @@ export function createServices(deps: ServiceDeps): ManagerServices {
   // Nodes delete what this answer leaves out, so it must not come from a leader that has been replaced.
   const { listNeeds } = confirmReads(dispatcherService, dispatcher.handlers, () => raft.confirmRead(), clock)
   const caCalls = new Authority({ store, clock, ids }).handlers()
+  const returns = new Returns({ ...deps, log: log.child({ part: 'returns' }) })
   const raftCalls = raftHandlers(
     () => raft.node,
     (nodeId) => {
@@ -140,6 +144,7 @@ export function createServices(deps: ServiceDeps): ManagerServices {
         ...leader.serveOrForward(raftService, raftCalls).filter(changesMembers),
         ...leader.serveOrForward(controlService, controlCalls),
         ...leader.serveOrForward(caService, caCalls),
+        ...leader.serveAnywhereWithoutLeader(returnService, returns.handlers()),
         ...leader.serveOrForward(dispatcherService, { ...dispatcher.handlers, listNeeds }),
         ...leader.serveOrForward(imagesService, dispatcher.images.handlers),
         ...leader.serveOrForward(logBrokerService, logBroker.agentHandlers),
@@ -150,6 +155,7 @@ export function createServices(deps: ServiceDeps): ManagerServices {
     ],
     control: withFeatureChecks(controlClient(leader.client(controlService, controlCalls, self, writes)), store),
     ca: leader.client(caService, caCalls, self),
+    returns,
     dispatcher,
     logBroker,
     health,

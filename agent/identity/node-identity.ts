@@ -3,11 +3,10 @@ import { Backoff } from '#base/backoff.js'
 import { delay, rfc3339, type Clock } from '#base/clock.js'
 import { messageOf, StatusError } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
-import type { Rng } from '#base/rng.js'
+import { jittered, type Rng } from '#base/rng.js'
 import { NodeRole } from '#model/node.js'
+import { isValidAt } from '#pki/certificate-grace.js'
 import {
-  assertValidAt,
-  expiredRemedy,
   readNodeCertificate,
   verifyNodeCertificate,
   verifyTimelessly,
@@ -20,6 +19,10 @@ import type { Client } from '#wire/service-table.js'
 import type { IdentitySource, TlsIdentity } from '#wire/grpc/tls-identity.js'
 import type { IdentityFiles, NodeFiles } from './identity-files.js'
 import { requestCertificate, type IssuedCertificate } from './join.js'
+import { renewalTimeMs } from './renewal-time.js'
+
+/** The longest pauses between attempts without a valid certificate. The whole swarm may be waiting for a manager. */
+const returnPauseMaxMs = { manager: 3_000, worker: 12_000 } as const
 
 /** The dependencies of an identity. */
 export interface NodeIdentityDeps {
@@ -48,6 +51,9 @@ export class NodeIdentity implements IdentitySource {
   private urgent = false
   private inFlight = 0
   private anchors: { rootsPem: string; anchorsPem: string } | undefined
+  /** When this process got the certificate, because another clock or an external CA has written its dates. */
+  private receivedAtMs: number | undefined
+  private isInterim = false
 
   private constructor(
     private readonly deps: NodeIdentityDeps,
@@ -57,7 +63,7 @@ export class NodeIdentity implements IdentitySource {
 
   /**
    * The identity on disk. Undefined if this node is not part of a swarm. Throws `invalid` if the certificate does not
-   * match its key or root. It may have expired: see `assertValid`.
+   * match its key or root. It may have expired: see `isValid`.
    */
   static async load(deps: NodeIdentityDeps): Promise<NodeIdentity | undefined> {
     const files = await deps.files.load()
@@ -90,13 +96,11 @@ export class NodeIdentity implements IdentitySource {
   }
   /** Whether the certificate is valid now. Others refuse the connections of this node otherwise. */
   get isValid(): boolean {
-    const nowMs = this.deps.clock.nowMs()
-    return nowMs >= this.identity.notBeforeMs && nowMs < this.identity.notAfterMs
+    return isValidAt(this.identity, this.deps.clock.nowMs())
   }
-
-  /** Throws `CertificateTimeError` with the remedy if the certificate is not valid now. */
-  assertValid(): void {
-    assertValidAt(this.identity, this.deps.clock.nowMs())
+  /** The holder and the dates in the certificate. */
+  get certificate(): Readonly<CertificateIdentity> {
+    return this.identity
   }
 
   /** Whether a certificate was requested and has not arrived. */
@@ -137,9 +141,21 @@ export class NodeIdentity implements IdentitySource {
     this.wake?.()
   }
 
+  /**
+   * An interim certificate is renewed only now that the managers have recorded its key. If a crash took the next one,
+   * they would otherwise know no key that this node has.
+   */
+  sessionHasBegun(): void {
+    if (this.isInterim) this.retryNow()
+  }
+
   /** The wall clock was set: renews now if that is due, or could not be done by the old time. */
   clockWasSet(): void {
-    if (!this.wanted && this.isValid && this.deps.clock.nowMs() < this.renewalAtMs()) return
+    if (this.wanted || !this.isValid || this.deps.clock.nowMs() >= this.renewalAtMs()) this.retryNow()
+  }
+
+  /** Renews without the pause after a failed attempt. */
+  retryNow(): void {
     this.wanted = true
     this.urgent = true
     this.wake?.()
@@ -159,10 +175,20 @@ export class NodeIdentity implements IdentitySource {
 
   /** Requests a certificate for a new key now. `ca` chooses a manager for each request. */
   async renew(ca: () => Client<CaMethods>, signal: AbortSignal): Promise<void> {
+    await this.replace(() => requestCertificate(ca, this.held.rootsPem, { clock: this.deps.clock, signal }), false)
+  }
+
+  /** Uses a verified certificate for the present key. The next session brings the roots, and an ordinary renewal. */
+  async takeInterim(certPem: string): Promise<void> {
+    await this.replace(async () => ({ ...this.held, ...readNodeCertificate(certPem), certPem }), true)
+  }
+
+  private async replace(request: () => Promise<IssuedCertificate>, isInterim: boolean): Promise<void> {
     const before = this.role
     this.inFlight++
     try {
-      await this.take(await requestCertificate(ca, this.held.rootsPem, { clock: this.deps.clock, signal }))
+      await this.take(await request())
+      this.isInterim = isInterim
     } finally {
       this.inFlight--
     }
@@ -180,16 +206,22 @@ export class NodeIdentity implements IdentitySource {
     await this.deps.files.save({ certPem, keyPem, rootsPem })
     this.held = { certPem, keyPem, rootsPem }
     this.identity = readNodeCertificate(certPem)
+    this.receivedAtMs = this.deps.clock.nowMs()
     this.deps.log.info('certificate renewed', { role: this.role, expires: rfc3339(this.expiresAtMs) })
   }
 
   /**
-   * Renews in the middle of the certificate's lifetime (later by up to a third of that, so that nodes do not renew all
-   * at once), or on request, and retries until it succeeds. Ends when aborted.
+   * Renews when that is due or requested, and retries until it succeeds. While the certificate is not valid, each attempt
+   * is one of `comeBack`. Ends when aborted.
    */
-  async keepRenewed(ca: () => Client<CaMethods>, signal: AbortSignal): Promise<void> {
+  async keepRenewed(
+    ca: () => Client<CaMethods>,
+    signal: AbortSignal,
+    comeBack = (): Promise<void> => this.renew(ca, signal),
+  ): Promise<void> {
     const { clock, rng, log } = this.deps
     const backoff = new Backoff(rng, 1_000, 5 * 60_000)
+    let loggedReason = ''
     while (!signal.aborted) {
       const leftMs = this.isValid ? Math.max(0, this.renewalAtMs() - clock.nowMs()) : 0
       if (!this.wanted) await this.pause(leftMs, () => this.wanted, signal)
@@ -197,32 +229,29 @@ export class NodeIdentity implements IdentitySource {
       this.wanted = false
       this.urgent = false
       try {
-        await this.renew(ca, signal)
+        await (this.isValid ? this.renew(ca, signal) : comeBack())
         backoff.reset()
+        loggedReason = ''
       } catch (thrown) {
         if (signal.aborted) return
         this.wanted = true
-        log.warn(this.failureSentence(thrown), { err: thrown })
-        if (!this.urgent) await this.pause(backoff.nextMs(), () => this.urgent, signal)
+        const reason = messageOf(thrown)
+        if (this.isValid)
+          log.warn(`certificate not renewed, it expires at ${rfc3339(this.expiresAtMs)}: ${reason}`, { err: thrown })
+        else if (reason !== loggedReason) log.error(`this node cannot take part in its swarm: ${reason}`)
+        loggedReason = reason
+        const pauseMaxMs = this.isValid ? Infinity : jittered(rng, returnPauseMaxMs[this.role], 0.2)
+        if (!this.urgent) await this.pause(Math.min(backoff.nextMs(), pauseMaxMs), () => this.urgent, signal)
         if (this.urgent) backoff.reset()
       }
     }
   }
 
   private renewalAtMs(): number {
+    const { notBeforeMs, notAfterMs } = this.identity
     // The certificate is valid from an hour before its creation.
-    const madeMs = Math.min(this.identity.notBeforeMs + backdateMs, this.identity.notAfterMs)
-    const halfMs = (this.identity.notAfterMs - madeMs) / 2
-    return madeMs + halfMs + (halfMs / 3) * (this.deps.rng.below(1000) / 1000)
-  }
-
-  private failureSentence(thrown: unknown): string {
-    if (this.deps.clock.nowMs() < this.identity.notAfterMs)
-      return `certificate not renewed, it expires at ${rfc3339(this.identity.notAfterMs)}: ${messageOf(thrown)}`
-    return (
-      `the certificate of this node expired at ${rfc3339(this.identity.notAfterMs)} and the managers refuse it: ` +
-      expiredRemedy(this.role)
-    )
+    const madeMs = this.receivedAtMs ?? Math.min(notBeforeMs + backdateMs, notAfterMs)
+    return renewalTimeMs(madeMs, notAfterMs, this.deps.rng)
   }
 
   /** Ends early once `over` is true, which `renewSoon` may cause. */

@@ -61,6 +61,7 @@ export function createControl(deps: ControlDeps): Control {
     getNode: async (ref) => nodes.get(ref),
     updateNode: async (id, version, spec, actor) => nodes.update(id, version, spec, actor),
     removeNode: async (ref, force, actor) => nodes.remove(ref, force, actor),
+    readmitNode: (ref, actor) => nodes.readmit(ref, actor),
 
     listServices: async () => services.list(),
     getService: async (ref) => services.get(ref),

@@ -1,4 +1,3 @@
-import { X509Certificate } from 'node:crypto'
 import { must } from '#base/assert.js'
 import { invalid, StatusError } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
@@ -6,6 +5,7 @@ import type { Cluster } from '#model/cluster.js'
 import { defaults } from '#model/defaults.js'
 import { Availability, NodeRole, NodeState, type Node, type NodeSpec } from '#model/node.js'
 import { TaskState } from '#model/task-state.js'
+import { lastValidityOf, readmissionMs } from '#pki/certificate-grace.js'
 import type { ControlDeps } from './deps.js'
 import { followAvailability } from '../data/moves/transitions.js'
 import { validateChoice } from '../specs/annotations-validate.js'
@@ -16,6 +16,11 @@ import type { WriteTx } from '../store/store.js'
 
 /** How often an update waits for other writes to a node that changes all the time. */
 const settlingTriesMax = 20
+/**
+ * So many removed nodes are refused even after their certificates have expired. A manager that was off, and has missed a
+ * removal, may give the node an interim certificate.
+ */
+const keptRemovalsMin = 500
 
 /** The control API's methods for nodes. */
 export class NodeControl {
@@ -77,6 +82,15 @@ export class NodeControl {
     }, changeBytesMax)
   }
 
+  readmit(ref: string, actor?: Actor): Promise<void> {
+    return this.deps.store.update((tx) => {
+      const node = resolve(tx, 'node', ref)
+      const readmittedUntilMs = Math.floor(this.deps.clock.nowMs()) + readmissionMs
+      tx.actor = actor
+      tx.update('node', { ...node, certificate: { ...node.certificate, readmittedUntilMs } })
+    })
+  }
+
   private checkDemotion(tx: WriteTx, node: Node): void {
     const others = tx.list('node').filter((other) => other.spec.role === NodeRole.manager && other.id !== node.id)
     if (others.length === 0) throw invalid('attempting to demote the last manager of the swarm')
@@ -117,20 +131,12 @@ export class NodeControl {
     if (!cluster) return
     const nowMs = this.deps.clock.nowMs()
     const lifetimeMs = Math.max(cluster.spec.ca.nodeCertExpiryNs, defaults.nodeCertExpiryNs) / 1e6
-    const expiryMs = Math.max(expiryOf(node) ?? 0, nowMs + lifetimeMs)
-    const current = Object.entries(cluster.blacklistedCertificates).filter(([, entry]) => entry.expiryMs > nowMs)
+    const expiryMs = Math.max(lastValidityOf(node)?.notAfterMs ?? 0, nowMs + lifetimeMs)
+    const current = Object.entries(cluster.blacklistedCertificates)
+      .sort(([, a], [, b]) => b.expiryMs - a.expiryMs)
+      .filter(([, entry], at) => entry.expiryMs > nowMs || at < keptRemovalsMin)
     const blacklistedCertificates: Cluster['blacklistedCertificates'] = Object.fromEntries(current)
     blacklistedCertificates[node.id] = { expiryMs }
     tx.update('cluster', { ...cluster, blacklistedCertificates })
-  }
-}
-
-function expiryOf({ certificate }: Node): number | undefined {
-  if (!certificate.certificatePem) return undefined
-  try {
-    const expiryMs = Date.parse(new X509Certificate(certificate.certificatePem).validTo)
-    return Number.isNaN(expiryMs) ? undefined : expiryMs
-  } catch {
-    return undefined
   }
 }

@@ -176,6 +176,7 @@ const problemLengthMax = 300
 const proxyProblemLengthMax = 1000
 /** The longest spelling of an IPv6 address with a prefix is shorter. */
 const subnetLengthMax = 64
+const keyDigestLengthMax = 64
 
 /** A node's description of its host, without malformed or oversized parts. */
 function sanitizeDescription({
@@ -193,12 +194,14 @@ function sanitizeDescription({
   restored,
   bootId,
   shutDownBootId,
+  keyDigest,
   ...rest
 }: NodeDescription): NodeDescription {
   return {
     ...rest,
     ...(bootId !== undefined && { bootId: bootId.slice(0, bootIdLengthMax) }),
     ...(shutDownBootId !== undefined && { shutDownBootId: shutDownBootId.slice(0, bootIdLengthMax) }),
+    ...(keyDigest !== undefined && { keyDigest: keyDigest.slice(0, keyDigestLengthMax) }),
     ...(csi && { csi: { drivers: csi.drivers.filter(isSmall).slice(0, csiDriversMax) } }),
     ...(copied && { copied: { volumes: copied.volumes.filter(isCopiedVolume).slice(0, copiedVolumesMax) } }),
     ...(restored && {

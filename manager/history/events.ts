@@ -19,6 +19,7 @@ import { withoutOutput } from '#model/monitoring/failure.js'
 import { failureMessage } from '#model/monitoring/failure-message.js'
 import { publicText } from '#model/monitoring/public-text.js'
 import { failureOfDecision } from '#model/monitoring/failure-of.js'
+import { isValidAt, lastValidityOf } from '#pki/certificate-grace.js'
 import { actorAttribute, deploymentEvents } from './deployment-events.js'
 import { maintenanceEvents } from './maintenance-events.js'
 import { moveEvents } from './move-events.js'
@@ -86,6 +87,7 @@ function clusterEvent(event: StoreEvent, nowMs: number): ClusterEvent | undefine
       return changed === '' ? undefined : eventOf(event, 'daemon', 'swarm', nowMs, { subject: 'swarm', changed })
     }
     case 'node':
+      if (event.old && isRoutineRenewal(event.old, event.object)) return undefined
       return eventOf(
         event,
         event.table,
@@ -202,7 +204,32 @@ function nodeChange(old: Node, next: Node): Record<string, string> {
     ...change('reachability', old.managerStatus?.reachability ?? '', next.managerStatus?.reachability ?? ''),
     ...(version && change('version', version, next.description?.engineVersion ?? '')),
     ...(!deepEqual(old.spec.labels, next.spec.labels) && { changed: 'labels' }),
+    ...certificateChange(old, next),
   }
+}
+
+/** Each node renews its certificate every few days. In a large swarm, those steps would fill the history. */
+function isRoutineRenewal(old: Node, next: Node): boolean {
+  const { certificate, description } = next
+  if (deepEqual(old.certificate, certificate) && old.description?.keyDigest === description?.keyDigest) return false
+  const restOf = (node: Node): object => ({
+    ...node,
+    meta: undefined,
+    certificate: node.certificate.role,
+    description: { ...node.description, keyDigest: '' },
+  })
+  return deepEqual(restOf(old), restOf(next)) && Object.keys(certificateChange(old, next)).length === 0
+}
+
+/** An admin's consent, and the first renewal after a certificate that was not valid. */
+function certificateChange(old: Node, next: Node): Record<string, string> {
+  const { readmittedUntilMs, certificatePem } = next.certificate
+  if (readmittedUntilMs !== undefined && readmittedUntilMs !== old.certificate.readmittedUntilMs)
+    return change('certificate', 'expired', 'readmitted')
+  const before = certificatePem === old.certificate.certificatePem ? undefined : lastValidityOf(old)
+  const nowMs = next.meta.updatedAtMs
+  if (!before || isValidAt(before, nowMs)) return {}
+  return change('certificate', nowMs < before.notBeforeMs ? 'not-yet-valid' : 'expired', 'renewed')
 }
 
 /** A network outlives its removal until its last task has ended, so only this event can name who removed it. */

@@ -19,7 +19,7 @@ import { Transaction } from '../store/transaction.js'
 import { wireChangeCodec } from '../store/wire-codec.js'
 import { externalSigner, type ExternalRequest } from '../trust/ca/external-ca.js'
 import { createFirstNode } from '../trust/ca/found-cluster.js'
-import { signerOf, trustedRoots, type Signer } from '../trust/ca/trust.js'
+import { findOwnSigner, signerOf, trustedRoots } from '../trust/ca/trust.js'
 import { managerUnlockKey } from '../trust/keys/unlock-key.js'
 
 export interface RestoreOptions {
@@ -81,11 +81,6 @@ export async function restoreCluster(options: RestoreOptions): Promise<RestoredC
     summary,
     notes,
   }
-}
-
-/** A root whose key the swarm has. During a rotation, nodes still trust the old one. */
-export function findOwnSigner({ rootCa }: Cluster): Signer | undefined {
-  return [signerOf(rootCa), { ...rootCa, intermediatesPem: '' }].find(({ keyPem }) => keyPem !== '')
 }
 
 async function signFirstManager(

@@ -4,7 +4,7 @@ import { currentRelease } from '#model/release.js'
 import type { IdentitySource } from '#wire/grpc/tls-identity.js'
 import type { Store } from '../store/store.js'
 import { writeBackup, type BackupHeader } from './backup-file.js'
-import { findOwnSigner } from './restore.js'
+import { findOwnSigner } from '../trust/ca/trust.js'
 
 interface BackupDeps {
   store: Pick<Store, 'view' | 'snapshot'>

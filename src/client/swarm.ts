@@ -1,3 +1,4 @@
+import type { ReadmitRequest, ReadmitResult } from '#model/hosts/readmission.js'
 import { errorCodeOf, StatusError } from '#base/errors.js'
 import type { NodeMembersJson } from '#model/hosts/node-members.js'
 import type { LeftDataJson } from '#model/data/node-data-json.js'
@@ -82,6 +83,11 @@ export class SwarmClient {
   /** Not in Docker's API: lets a swarm that was restored from a backup run its schedules. */
   resume(): Promise<void> {
     return this.client.json('POST', '/skep/v1/swarm/resume')
+  }
+
+  /** Not in Docker's API: lets nodes return whose certificates expired too long ago. */
+  readmit(request: ReadmitRequest): Promise<ReadmitResult> {
+    return this.client.json('POST', '/skep/v1/swarm/readmit', { body: request })
   }
 
   async unlockKey(): Promise<string> {

@@ -44,6 +44,8 @@ export interface Control {
   getNode(ref: string): Promise<Node>
   updateNode(id: string, version: number, spec: NodeSpec, actor?: Actor): Promise<Node>
   removeNode(ref: string, force: boolean, actor?: Actor): Promise<void>
+  /** Lets a node return although the grace after the end of its certificate is over. */
+  readmitNode(ref: string, actor?: Actor): Promise<void>
 
   listServices(): Promise<Service[]>
   getService(ref: string): Promise<Service>

@@ -48,7 +48,9 @@ export async function stateAfterJoiningAgain(
     // Managers refuse the calls of a node that was removed.
     const check = () =>
       clientOf(healthService, connections.to(address)).check({ service: '' }, { timeoutMs: answerTimeoutMs })
-    if (nodeId !== undefined && (await check().catch(() => undefined))) managers.push({ nodeId, address, weight: 1 })
+    // Without a valid certificate, every call is refused until the node has returned.
+    if (nodeId !== undefined && (!identity.isValid || (await check().catch(() => undefined))))
+      managers.push({ nodeId, address, weight: 1 })
   }
   // Until its first session, a node knows only the addresses of the managers.
   const isKnown = ({ nodeId, address }: WeightedPeer): boolean =>

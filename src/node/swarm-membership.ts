@@ -21,10 +21,12 @@ import { defaults } from '#model/defaults.js'
 import { NodeRole } from '#model/node.js'
 import { Answers } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
+import { keyDigestOf } from '#pki/return-proof.js'
 import { agentLimits, ConnectionPool } from '#wire/grpc/grpc-client.js'
 import { PeerNode } from '#wire/peer/peer-node.js'
 import type { PeerAddress } from '#wire/peer/peer-protocol.js'
-import { caService } from '#wire/services/ca-service.js'
+import type { Client } from '#wire/service-table.js'
+import { caService, type CaMethods } from '#wire/services/ca-service.js'
 import type { WeightedPeer } from '#wire/services/dispatcher-service.js'
 import { imagesService } from '#wire/services/images-service.js'
 import { clientOf } from '#wire/transport.js'
@@ -40,6 +42,7 @@ import { checkNoReleaseIsSkipped } from './release-check.js'
 import { checkRecordedRelease, recordReleaseMin } from './release-record.js'
 import { sendUsage } from './send-usage.js'
 import type { SwarmState } from './state-file.js'
+import { WayBack } from './way-back.js'
 
 /** A leader that has died gives no answer, and the next one has to be asked. */
 const wakeTimeoutMs = 2_000
@@ -82,6 +85,7 @@ export class SwarmMembership {
   readonly managers: ManagerList
   readonly connections: SessionConnections
   readonly session: Session
+  readonly wayBack: WayBack
   private readonly scope = new Scope()
   private readonly role: ManagerRole
   private readonly peers: PeerNode
@@ -161,16 +165,29 @@ export class SwarmMembership {
       describe: async () => ({
         ...(await agent.describe(identity.current().certPem, identity.rootsPem)),
         peerPort: advertised.port,
+        keyDigest: keyDigestOf(identity.current().certPem),
       }),
       advertiseAddress: advertised.host,
       onNode: (node) => agent.onNode(node),
       onCleanup: (isOn) => agent.onCleanup?.(isOn),
-      onBegun: () => agent.onSession?.(),
+      onBegun: () => {
+        identity.sessionHasBegun()
+        agent.onSession?.()
+      },
       onQuestion: (kind, body) => answers.answer(kind, body),
       onCopy: deps.onCopy,
       onManagers,
     })
     const otherManagers = () => this.managers.bestFirst.filter((address) => address !== state.advertiseAddress)
+    this.wayBack = new WayBack({
+      identity,
+      manager: () => this.role.manager,
+      listManagers: () => this.managers.candidates.filter((address) => address !== state.advertiseAddress),
+      hasSession: () => this.session.state.connected,
+      ca: () => this.chooseAuthority(),
+      clock,
+      log: log.child({ part: 'identity' }),
+    })
     this.role = new ManagerRole({
       disk,
       state: { ...state, listenAddress },
@@ -240,7 +257,7 @@ export class SwarmMembership {
    */
   async begin(start: ManagerStart | 'again' | undefined): Promise<void> {
     const { state, identity, agent } = this.deps
-    const { scope, session, managers, connections, role } = this
+    const { scope, session, role, wayBack } = this
     const exposed = this.deps.outside?.forward('tcp', this.listening.host, this.listening.port)
     scope.defer(() => exposed?.close())
     if (identity.role === NodeRole.manager) await (start === 'again' ? role.beginAgain() : this.beginManager(start))
@@ -249,16 +266,14 @@ export class SwarmMembership {
     scope.defer(identity.onRole((wanted) => role.change(wanted)))
     // The managers read the issuer of the certificate at the start of a session.
     scope.defer(identity.onChange(() => session.refresh()))
-    // The manager of the current session is the best choice. Without one, any will do.
-    const ca = () => {
-      if (role.manager && (role.manager.isLeader || !identity.isValid)) return role.manager.ca
-      const address = session.state.connected ? session.state.manager : managers.choose()
-      return clientOf(caService, connections.to(address ?? state.advertiseAddress))
-    }
     await agent.begin(identity.nodeId, createSwarmAccess(this, this.hasHad(state.dataPathAddress)))
     const background = [
       session.run(scope.signal),
-      identity.keepRenewed(ca, scope.signal),
+      identity.keepRenewed(
+        () => this.chooseAuthority(),
+        scope.signal,
+        () => wayBack.attempt(scope.signal),
+      ),
       agent.publishLogs((signal) => session.connection(signal), scope.signal),
     ]
     scope.defer(() => Promise.allSettled(background))
@@ -267,6 +282,14 @@ export class SwarmMembership {
   /** Tells this node's manager where the others are known to be, in case that it has lost them. */
   locateManagers(): void {
     for (const { nodeId, address } of this.state.managers) this.manager?.raft.locate(nodeId, address)
+  }
+
+  /** The manager of the current session is the best choice. Without one, any will do. */
+  private chooseAuthority(): Client<CaMethods> {
+    const { manager, identity, session } = this
+    if (manager && (manager.isLeader || !identity.isValid)) return manager.ca
+    const address = session.state.connected ? session.state.manager : this.managers.choose()
+    return clientOf(caService, this.connections.to(address ?? this.state.advertiseAddress))
   }
 
   private hasHad(address: string): boolean {

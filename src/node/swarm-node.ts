@@ -1,11 +1,13 @@
-import type { SwarmInitOptions, SwarmJoinOptions } from '#api/swarm/backend.js'
+import type { ReadmitOptions, SwarmInitOptions, SwarmJoinOptions } from '#api/swarm/backend.js'
 import type { SwarmRestoreOptions } from '#api/swarm/backups.js'
+import { must } from '#base/assert.js'
 import { watchWallClock } from '#base/clock-watch.js'
 import { unavailable } from '#base/errors.js'
 import type { Control } from '#model/control.js'
 import { defaults } from '#model/defaults.js'
 import type { NodePorts } from '#model/engine-api/swarm.js'
 import type { SwarmRestoreResult } from '#model/data/swarm-backup.js'
+import type { ReadmitResult } from '#model/hosts/readmission.js'
 import type { MissingAddress } from './address-changes.js'
 import { AddressChoice } from './address-choice.js'
 import { AddressWatch } from './address-watch.js'
@@ -14,10 +16,11 @@ import type { FormerStates } from './former-states.js'
 import { KnownInterfaces } from './known-interfaces.js'
 import { leaveGroup, leavingManager } from './leaving-manager.js'
 import type { SwarmNodeDeps } from './lifecycle/deps.js'
-import { controlOf } from './lifecycle/node-control.js'
+import { controlOf, managerOf } from './lifecycle/node-control.js'
 import { Participation } from './lifecycle/participation.js'
 import { SwarmEntry } from './lifecycle/swarm-entry.js'
 import { SwarmResumer } from './lifecycle/swarm-resumer.js'
+import { readmitNodes } from './readmit.js'
 import type { SwarmState } from './state-file.js'
 import type { SwarmMembership } from './swarm-membership.js'
 
@@ -59,7 +62,14 @@ export class SwarmNode implements AsyncDisposable {
   get membership():
     | Pick<
         SwarmMembership,
-        'state' | 'identity' | 'managers' | 'session' | 'manager' | 'managerFailure' | 'quorumFlappingSinceMs'
+        | 'state'
+        | 'identity'
+        | 'managers'
+        | 'session'
+        | 'manager'
+        | 'managerFailure'
+        | 'wayBack'
+        | 'quorumFlappingSinceMs'
       >
     | undefined {
     return this.node.membership
@@ -164,6 +174,12 @@ export class SwarmNode implements AsyncDisposable {
       this.node.failure = ''
       this.deps.log.info('this node left the swarm')
     })
+  }
+
+  /** Lets nodes return whose grace is over. It needs a manager, but no leader. */
+  async readmit(options: ReadmitOptions): Promise<ReadmitResult> {
+    const manager = managerOf(this.node)
+    return readmitNodes(must(this.node.membership, 'a manager is a member'), manager, options, this.deps.clock)
   }
 
   /** The control API. Throws `unavailable` with Docker's text if this node is not a manager. */

@@ -100,13 +100,6 @@ export function checkChain(chainPem: string, rootsPem: string): void {
   }
 }
 
-/** A certificate has expired or is not valid yet, which a change of the clock may solve. */
-export class CertificateTimeError extends StatusError {
-  constructor(message: string) {
-    super('invalid', message)
-  }
-}
-
 /**
  * Verifies that a node's certificate (with intermediates after it) leads to one of the roots, is valid now and belongs
  * to the key. Throws `invalid` with the reason.
@@ -126,21 +119,9 @@ export function verifyTimelessly(chainPem: string, keyPem: string, rootsPem: str
   return identity
 }
 
-/** Throws `CertificateTimeError` with the remedy if the certificate has expired or is not valid yet. */
-export function assertValidAt({ role, notBeforeMs, notAfterMs }: NodeIdentity, nowMs: number): void {
-  if (nowMs >= notAfterMs)
-    throw new CertificateTimeError(
-      `certificate expired at ${rfc3339(notAfterMs)} (it is ${rfc3339(nowMs)}): ${expiredRemedy(role)}`,
-    )
+function assertValidAt({ notBeforeMs, notAfterMs }: NodeIdentity, nowMs: number): void {
+  const remedy = `(it is ${rfc3339(nowMs)}): check the clocks of this host and of the managers`
+  if (nowMs >= notAfterMs) throw new StatusError('invalid', `certificate expired at ${rfc3339(notAfterMs)} ${remedy}`)
   if (nowMs < notBeforeMs)
-    throw new CertificateTimeError(
-      `certificate is not valid before ${rfc3339(notBeforeMs)} (it is ${rfc3339(nowMs)}): check this machine's clock`,
-    )
-}
-
-/** The remedy for a node's expired certificate if the clock is right. */
-export function expiredRemedy(role: NodeRole): string {
-  const again = 'leave the swarm with --force and join again with a join token'
-  if (role === 'worker') return again
-  return `if other managers run, ${again}; if none does, keep this one's state with "swarm init --force-new-cluster"`
+    throw new StatusError('invalid', `certificate is not valid before ${rfc3339(notBeforeMs)} ${remedy}`)
 }

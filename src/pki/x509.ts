@@ -26,7 +26,7 @@ async function load(): Promise<X509> {
 /** A key pair on the curve P-256, for ECDSA with SHA-256. All keys of a cluster are of this kind. */
 type KeyPair = webcrypto.CryptoKeyPair
 
-const keyAlgorithm = { name: 'ECDSA', namedCurve: 'P-256' } as const
+export const keyAlgorithm = { name: 'ECDSA', namedCurve: 'P-256' } as const
 /** The signature algorithm of all certificates and requests (WebCrypto's names). */
 export const signingAlgorithm = { name: 'ECDSA', hash: 'SHA-256' } as const
 

@@ -12,6 +12,7 @@ import { authorityFaults } from '../../trust/rules/authority-faults.js'
 import { findMissingNode, linkCauses, type JudgedFault } from './causes.js'
 import { channelFaults } from './channel-faults.js'
 import { dataPathFactsOf } from './data-path-fault.js'
+import { explainExpiry, graceFaults } from './expiry-faults.js'
 import { keyFaults } from './key-faults.js'
 import { crowdingFaults } from './crowding-faults.js'
 import { explainSilence, halfBrokenFaults } from './half-broken.js'
@@ -38,6 +39,7 @@ const storeChecks: readonly ((tx: ReadTx, nowMs: number) => Fault[])[] = [
   channelFaults,
   keyFaults,
   authorityFaults,
+  graceFaults,
   crowdingFaults,
   deploymentFaults,
   sourceFaults,
@@ -81,6 +83,8 @@ export function* judgeSwarm({ tx, nowMs, answers, requests, services }: Evidence
   const faults = withIds(found.flat())
   for (const fault of faults) if (isAwayForLong(tx, fault, nowMs)) fault.level = 'problem'
   for (const fault of faults) if (fault.code === 'node-silent') Object.assign(fault, explainSilence(tx, fault))
+  for (const fault of faults)
+    if (fault.code === 'node-down') Object.assign(fault, explainExpiry(tx, nodes, fault, nowMs))
   linkCauses(tx, faults, nowMs)
   linkTrafficToDependencies(tx, faults)
   linkResults(tx, faults)

@@ -15,6 +15,11 @@ export function signerOf({ certPem, keyPem, rotation }: RootCa): Signer {
   return { certPem: rotation.certPem, keyPem: rotation.keyPem, intermediatesPem: rotation.crossSignedPem }
 }
 
+/** A root whose key the swarm has. During a rotation, nodes still trust the old one. */
+export function findOwnSigner({ rootCa }: Cluster): Signer | undefined {
+  return [signerOf(rootCa), { ...rootCa, intermediatesPem: '' }].find(({ keyPem }) => keyPem !== '')
+}
+
 /** PEM of all roots that nodes trust now. */
 export function trustedRoots({ certPem, rotation }: RootCa): string {
   return rotation ? certPem + rotation.certPem : certPem

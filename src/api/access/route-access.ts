@@ -218,6 +218,7 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'GET /skep/v1/swarm/rebalance-plan': { role: 'admin' },
   'POST /skep/v1/takeovers/:name/end': { role: 'admin' },
   'POST /skep/v1/takeovers/:name/open': { role: 'admin' },
+  'POST /skep/v1/swarm/readmit': { role: 'admin' },
   'POST /skep/v1/swarm/restore': { role: 'admin' },
   'POST /skep/v1/swarm/resume': { role: 'admin' },
   'GET /skep/v1/trace': { role: 'admin' },

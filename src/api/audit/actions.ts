@@ -109,6 +109,7 @@ export const commandNames: Readonly<Record<string, string>> = {
   'POST /skep/v1/one-offs/:id/renew': 'service run',
   'GET /skep/v1/services/:id/refusals': 'service update',
   'GET /skep/v1/tasks/:id/refusals': 'service exec',
+  'POST /skep/v1/swarm/readmit': 'swarm ca',
   'POST /skep/v1/swarm/restore': 'swarm init',
   'POST /skep/v1/distribution': 'stack deploy',
   'GET /images/search': 'search',

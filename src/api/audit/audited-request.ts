@@ -59,7 +59,7 @@ export class AuditedRequest {
     if (this.entry) this.deps.log.begin((this.entry = { ...this.entry, ...shorten(withBody(this.entry, body)) }))
   }
 
-  /** For a sign-in, whose client is known only once its token is verified. */
+  /** For a sign-in, whose client is known only once its token is verified, and for an object that only the handler knows. */
   noteClient(client: Partial<Pick<AuditEntry, 'User' | 'Key' | 'SignIn' | 'Object'>>): void {
     if (this.entry) this.entry = { ...this.entry, ...client }
   }

@@ -1,3 +1,4 @@
+import type { Actor } from '#model/access/actor.js'
 import type { ClusterSpec } from '#model/cluster.js'
 import type { Control } from '#model/control.js'
 import type { LeftDataJson } from '#model/data/node-data-json.js'
@@ -6,6 +7,7 @@ import type { PlannedTasksJson } from '#model/data/volume-move-json.js'
 import type { SwarmInfo } from '#model/engine-api/swarm.js'
 import type { SwarmChanges } from '#model/engine-api/swarm-changes.js'
 import type { NodeMembersJson } from '#model/hosts/node-members.js'
+import type { ReadmitResult } from '#model/hosts/readmission.js'
 import type { Availability } from '#model/node.js'
 import type { PruneLimits } from '#model/services/service-needs.js'
 import type { UsageJson, UsageQuery } from '#model/monitoring/usage.js'
@@ -35,6 +37,13 @@ export interface SwarmJoinOptions {
   availability: Availability
 }
 
+export interface ReadmitOptions {
+  /** References of nodes. Undefined for all. */
+  refs: readonly string[] | undefined
+  actor: Actor | undefined
+  signal: AbortSignal
+}
+
 /** Needs of the swarm endpoints. */
 export interface SwarmBackend {
   /** Returns the node's id. Throws `unavailable` if this node is in a swarm already (Docker answers 503). */
@@ -43,6 +52,8 @@ export interface SwarmBackend {
   leave(force: boolean): Promise<void>
   unlock(key: string): Promise<void>
   unlockKey(): Promise<string>
+  /** Lets nodes return whose grace is over. Throws as `control` does, but needs no leader. */
+  readmit(options: ReadmitOptions): Promise<ReadmitResult>
   /**
    * The images and volumes that a prune has to leave for services. `volumes` names the volumes that it would remove.
    */

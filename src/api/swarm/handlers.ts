@@ -8,7 +8,7 @@ import type { Handler, Route } from '../route.js'
 import type { ApiDeps } from '../backends.js'
 import type { SwarmBackend } from './backend.js'
 import { encodeSwarm } from './encode.js'
-import { initBody, joinBody, unlockBody } from './shape.js'
+import { initBody, joinBody, readmitBody, unlockBody } from './shape.js'
 
 export function swarmRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
   const handlers = swarmHandlers(swarm)
@@ -21,6 +21,7 @@ export function swarmRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
     { method: 'GET', path: '/swarm/unlockkey', handle: handlers.unlockKey },
     { method: 'POST', path: '/swarm/unlock', handle: handlers.unlock },
     { method: 'POST', path: '/skep/v1/swarm/resume', handle: handlers.resume },
+    { method: 'POST', path: '/skep/v1/swarm/readmit', handle: handlers.readmit },
     { method: 'GET', path: '/skep/v1/watch', handle: (exchange) => streamChanges(swarm, exchange) },
   ]
 }
@@ -31,6 +32,8 @@ async function streamChanges(swarm: SwarmBackend, exchange: Exchange): Promise<v
   for await (const line of lines) await exchange.write(`${JSON.stringify(line)}\n`)
   exchange.end()
 }
+
+const auditedLengthMax = 256
 
 /** Docker's limits for the VXLAN port. */
 const dataPathPortMin = 1024
@@ -119,7 +122,16 @@ function swarmHandlers(swarm: SwarmBackend) {
     exchange.empty(200)
   }
 
-  return { inspect, init, join, leave, update, unlockKey, unlock, resume }
+  const readmit: Handler = async (exchange) => {
+    const { Nodes: refs = [], All: isForAll = false } = await exchange.readJson(readmitBody)
+    if (isForAll === refs.length > 0) throw invalid('name the nodes to readmit in Nodes, or else set All')
+    if (refs.includes('')) throw invalid('invalid node "": the name or id of a node is expected')
+    exchange.audited?.noteClient({ Object: isForAll ? 'all' : refs.join().slice(0, auditedLengthMax) })
+    const { actor, signal } = exchange
+    exchange.json(200, await swarm.readmit({ refs: isForAll ? undefined : refs, actor, signal }))
+  }
+
+  return { inspect, init, join, leave, update, unlockKey, unlock, resume, readmit }
 }
 
 export function listenAddress(given: string | undefined): string {

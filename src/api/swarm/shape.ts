@@ -1,6 +1,7 @@
 import { clusterSpec, type ClusterSpec } from '#model/cluster.js'
 import { defaultClusterSpec } from '#model/defaults.js'
 import type { SwarmInitRequest, SwarmJoinRequest } from '#model/engine-api/swarm.js'
+import type { ReadmitRequest } from '#model/hosts/readmission.js'
 import { count, flag, listOf, oneOf, shape, subnet, text } from '#model/schema/json-check.js'
 
 export const availability = oneOf('active', 'pause', 'drain')
@@ -26,5 +27,7 @@ export const joinBody = shape<SwarmJoinRequest>({
   JoinToken: text,
   Availability: availability,
 })
+
+export const readmitBody = shape<ReadmitRequest>({ Nodes: listOf(text), All: flag })
 
 export const unlockBody = shape<{ UnlockKey?: string }>({ UnlockKey: text })

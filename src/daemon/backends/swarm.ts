@@ -1,3 +1,4 @@
+import { lockoutText } from '#agent/identity/lockout.js'
 import type { SwarmBackend } from '#api/swarm/backend.js'
 import { encodeClusterInfo } from '#api/swarm/encode.js'
 import { managerNeeded } from '#api/swarm/manager-needed.js'
@@ -35,6 +36,7 @@ export function swarmBackend(node: SwarmNode, needs: SwarmBackend['needs'], cloc
       const key = managerUnlockKey(cluster)
       return key ? printUnlockKey(key) : ''
     },
+    readmit: (options) => node.readmit(options),
     localInfo: () => localInfo(node),
     info: () => swarmInfo(node),
     control: () => node.control(),
@@ -93,6 +95,7 @@ function localInfo(node: SwarmNode): SwarmInfo {
   const { identity, state, managers, manager, managerFailure, session } = membership
   const connection = session.state
   const isActive = session.isActive || manager !== undefined
+  const { lockout } = membership.wayBack
   return {
     NodeID: identity.nodeId,
     NodeAddr: splitAddress(state.advertiseAddress, defaults.remoteApiPort).host,
@@ -100,6 +103,11 @@ function localInfo(node: SwarmNode): SwarmInfo {
     ControlAvailable: manager !== undefined,
     Error: managerFailure !== '' || isActive || connection.connected ? managerFailure : connection.error,
     RemoteManagers: managers.known.map(({ nodeId, address }) => ({ NodeID: nodeId, Addr: address })),
+    ...(lockout &&
+      !connection.connected && {
+        LocalNodeState: lockout.needsAdmin ? 'error' : 'pending',
+        Error: lockoutText(lockout),
+      }),
     ...(portsBesideDocker && { Skep: { Ports: portsBesideDocker } }),
   }
 }

@@ -8,6 +8,7 @@ import { asSentence } from '#base/sentence.js'
 import type { BackupStatus } from '#model/data/backup-status.js'
 import { sessionKey, type DoctorReport, type Finding, type HostReport } from '#model/monitoring/doctor-report.js'
 import type { Node } from '#model/node.js'
+import { problemCodes } from '#model/monitoring/problem-codes.js'
 import type { ProblemsJson } from '#model/monitoring/problem-json.js'
 import type { NodeProxy } from '#agent/http/node-proxy.js'
 import { wantsInit } from '#engine/containers/life/container-spec.js'
@@ -137,7 +138,8 @@ export class Doctor {
     const { swarm, clock } = this.deps
     const manager = swarm.membership?.manager
     const own = await this.examine(manager ? 'services' : undefined)
-    if (!manager) return { Hosts: [own], Between: [] }
+    // A manager that is locked out has no leader, and its own finding says why.
+    if (!manager || (swarm.membership?.wayBack.lockout && !manager.hasLeader)) return { Hosts: [own], Between: [] }
     const {
       store,
       raft,
@@ -265,10 +267,13 @@ export class Doctor {
     else if (swarm.error !== '')
       findings.push(membershipProblem(`This node cannot take part in its swarm. ${asSentence(swarm.error)}`))
     if (membership) {
-      const remedy = 'Let the node leave the swarm and join again. For a manager, see docs/operate/failover.md.'
+      const remedy = problemCodes['membership-broken'].remedy
+      const { lockout } = membership.wayBack
       const { certPem } = membership.identity.current()
       findings.push(
-        ...nodeCertificateFindings(certPem, membership.identity.rootsPem, clock.nowMs(), remedy),
+        ...(lockout
+          ? [withCode('host-certificate-late', problem('certificates', lockout.cause, lockout.remedy), 'node')]
+          : nodeCertificateFindings(certPem, membership.identity.rootsPem, clock.nowMs(), remedy)),
         ...addressFindings(swarm.missingAddresses),
         ...quorumFindings(membership.quorumFlappingSinceMs),
         ...(membership.managerFailure === '' ? [] : [membershipProblem(asSentence(membership.managerFailure))]),
@@ -278,7 +283,7 @@ export class Doctor {
           ...this.deps.lastSwarmBackup.listFindings(membership.manager.store.view(), membership.identity.nodeId),
         )
       const { state } = membership.session
-      if (!state.connected)
+      if (!state.connected && !lockout)
         findings.push(
           membershipProblem(
             `This node cannot reach the leader. ${asSentence(state.error)}`,

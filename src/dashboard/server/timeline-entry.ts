@@ -95,7 +95,7 @@ function describeMaintenance({ state, allow, page }: Attributes): Wording {
 
 function describeUpdate(attributes: Attributes): Wording {
   const shown = (key: string): string => attributes[key]?.replace(/(sha256:\w{12})\w+/, '$1') || 'none'
-  const facts = ['image', 'replicas', 'state', 'availability', 'role', 'reachability', 'version']
+  const facts = ['image', 'replicas', 'state', 'availability', 'role', 'reachability', 'version', 'certificate']
     .filter((key) => `${key}.new` in attributes)
     .map((key) => `${key} ${shown(`${key}.old`)} → ${shown(`${key}.new`)}`)
   const { changed, 'leader.new': leads, 'updatestate.new': progress } = attributes

@@ -18,6 +18,12 @@ export const problemCodes = {
     remedy:
       'Start skepd there, and check that it can reach the managers on port 2377/tcp. If it hangs, as with a frozen disk, turn the host off and fail over.',
   },
+  'node-grace-ending': {
+    section: 'between',
+    check: 'nodes',
+    meaning: 'A node has been down for so long that it will soon need an admin to return.',
+    remedy: 'Start it before then, or remove it from the swarm.',
+  },
   'node-flapping': {
     section: 'between',
     check: 'nodes',

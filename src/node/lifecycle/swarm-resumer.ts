@@ -1,7 +1,6 @@
 import { NodeIdentity } from '#agent/identity/node-identity.js'
 import { conflict, messageOf, StatusError, unavailable } from '#base/errors.js'
 import { NodeRole } from '#model/node.js'
-import { CertificateTimeError } from '#pki/node-certificate.js'
 import { type AddressWatch, CopyOfManagerError } from '../address-watch.js'
 import { PortChoice } from '../beside-docker/port-choice.js'
 import type { SwarmState } from '../state-file.js'
@@ -10,11 +9,8 @@ import type { SwarmNodeDeps } from './deps.js'
 import { controlOf } from './node-control.js'
 import type { Participation } from './participation.js'
 
-/** Takes part again in the swarm on disk: after a start, an unlock, a change of address, or a correction of the clock. */
+/** Takes part again in the swarm on disk: after a start, an unlock or a change of address. */
 export class SwarmResumer {
-  /** The parameters to take part once the clock is right, if its time is why this node cannot. */
-  private waitingForClock: SwarmState | undefined
-
   constructor(
     private readonly deps: SwarmNodeDeps,
     private readonly node: Participation,
@@ -69,7 +65,6 @@ export class SwarmResumer {
           'internal',
           'the certificate of this node is missing: leave the swarm with --force and join again',
         )
-      if (!renewsItself(identity, state)) identity.assertValid()
       // The node was demoted, and stopped before it had removed a manager's files.
       if (identity.role === NodeRole.worker) {
         await this.node.disk.formerStates.add({ isDropped: false })
@@ -88,7 +83,6 @@ export class SwarmResumer {
       if (thrown instanceof CopyOfManagerError) return await this.refuse(thrown.message)
       await this.node.stopMembership()
       this.node.failure = messageOf(thrown)
-      this.waitingForClock = thrown instanceof CertificateTimeError ? state : undefined
       this.deps.log.error(`this node cannot take part in its swarm: ${this.node.failure}`, { err: thrown })
     }
   }
@@ -112,15 +106,7 @@ export class SwarmResumer {
 
   onClockSet(byMs: number): void {
     this.deps.log.info('the clock of this host was set', { byMs: Math.round(byMs) })
-    // At once: a founder that waits for its first session may need another certificate for that.
     this.node.membership?.identity.clockWasSet()
-    void this.node.work.run(async () => {
-      const state = this.waitingForClock
-      if (!state || this.node.membership || this.node.failure === '') return
-      this.waitingForClock = undefined
-      this.node.failure = ''
-      await this.resume(state)
-    })
   }
 
   onCopy(membership: SwarmMembership, reason: string): void {
@@ -144,11 +130,4 @@ export class SwarmResumer {
     await this.node.stopMembership()
     await this.deps.agent.clear()
   }
-}
-
-/**
- * Whether this node is the only manager, and so issues its next certificate itself, whatever became of the last one.
- */
-function renewsItself(identity: NodeIdentity, { managers }: SwarmState): boolean {
-  return identity.role === NodeRole.manager && managers.every(({ nodeId }) => nodeId === identity.nodeId)
 }

@@ -1,4 +1,5 @@
 import { anySignal } from '#base/abort.js'
+import { must } from '#base/assert.js'
 import { Backoff } from '#base/backoff.js'
 import { delay, type Clock } from '#base/clock.js'
 import { messageOf, StatusError } from '#base/errors.js'
@@ -96,6 +97,17 @@ export class LeaderRouter {
       const alone: Answer = (request, call) => only(routed(once(request), call))
       const batched = method.needsTerm ? alone : this.answerThroughLeader(path, answer, alone)
       return { path, method, handle: routed, answer: batched }
+    })
+  }
+
+  /** As `serveOrForward`, but this manager answers by itself while it has no leader. */
+  serveAnywhereWithoutLeader<M>(table: ServiceTable<M>, handlers: Handlers<M>): ServedMethod[] {
+    const here = servedMethods(table, handlers)
+    return this.serveOrForward(table, handlers).map(({ path, method, handle: routed }, at) => {
+      const { handle } = must(here[at], 'both lists have the same methods')
+      const isAlone = (call: CallContext): boolean =>
+        call.forwardedBy === undefined && !this.options.leadership.current()
+      return { path, method, handle: (requests, call) => (isAlone(call) ? handle : routed)(requests, call) }
     })
   }
 

@@ -15,6 +15,7 @@ export function controlClient(client: Client<ControlMethods>): Control {
     getNode: (ref) => client.getNode({ ref }),
     updateNode: (id, version, spec, actor) => client.updateNode({ id, version, spec }, { actor }),
     removeNode: (ref, force, actor) => done(client.removeNode({ ref, force }, { actor })),
+    readmitNode: (ref, actor) => done(client.readmitNode({ ref }, { actor })),
 
     listServices: () => all(client.listServices({})),
     getService: (ref) => client.getService({ ref }),

@@ -110,6 +110,7 @@ export const controlService = service('Control', {
   getNode: get(nodeCodec),
   updateNode: unary(codec<UpdateRequest<NodeSpec>>(skep.v1.UpdateNodeRequest), nodeCodec, managers),
   removeNode: unary(codec<{ ref: string; force: boolean }>(skep.v1.RemoveNodeRequest), emptyCodec, managers),
+  readmitNode: unary(codec<RefRequest>(skep.v1.RefRequest), emptyCodec, managers),
 
   listServices: serverStream(emptyCodec, codec<ListPart<Service>>(skep.v1.ServicesPart), managers, readOnly),
   getService: get(serviceCodec),
@@ -295,6 +296,7 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     getNode: ({ ref }) => control.getNode(ref),
     updateNode: ({ id, version, spec }, { actor }) => control.updateNode(id, version, spec, actor),
     removeNode: ({ ref, force }, { actor }) => done(control.removeNode(ref, force, actor)),
+    readmitNode: ({ ref }, { actor }) => done(control.readmitNode(ref, actor)),
 
     listServices: () => parts(control.listServices()),
     getService: ({ ref }) => control.getService(ref),

@@ -423,6 +423,7 @@ export class FakeSwarm implements SwarmBackend {
     if (this.state === 'worker') throw managerNeeded.worker()
     return this.theControl
   }
+  readmit: SwarmBackend['readmit'] = async () => ({ Readmitted: [], NotNeeded: [] })
   findLeftData: SwarmBackend['findLeftData'] = async () => ({ Data: [], IsComplete: true })
   describeDataBeside: SwarmBackend['describeDataBeside'] = () => []
   describeNodeMembers: SwarmBackend['describeNodeMembers'] = () => ({ DrainWarnings: [], Undrained: [], HostWaits: [] })

@@ -111,6 +111,7 @@ export class FakeControl implements Control {
   async updateNode(id: string, version: number, spec: NodeSpec) {
     return this.change(this.nodes, id, version, (old) => ({ ...old, spec }))
   }
+  async readmitNode(): Promise<void> {}
   async removeNode(ref: string) {
     this.nodes.delete((await this.getNode(ref)).id)
   }

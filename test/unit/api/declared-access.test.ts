@@ -31,7 +31,7 @@ describe('the declared access', () => {
     assert.deepEqual(Object.keys(buildKitAccess).sort(), served.sort())
   })
 
-  it("opens only the methods for joining to callers without a node's certificate", async () => {
+  it("opens only the methods for joining and returning to callers without a node's certificate", async () => {
     type Table = Partial<ServiceTable<Record<string, { roles: CallerRole[] }>>>
     const open: string[] = []
     for (const file of readdirSync('src/wire/services')) {
@@ -46,6 +46,7 @@ describe('the declared access', () => {
       '/skep.v1.CertificateAuthority/GetRootCaCertificate',
       '/skep.v1.CertificateAuthority/IssueNodeCertificate',
       '/skep.v1.CertificateAuthority/NodeCertificateStatus',
+      '/skep.v1.CertificateReturn/Ask',
     ])
   })
 

@@ -174,34 +174,4 @@ describe('a swarm node', () => {
     await eventually('the node is back', connected(node))
     assert.equal(node.membership?.identity.nodeId, id)
   }).timeout(30_000)
-
-  it('recovers from a wrong clock, and from an expired certificate when the other managers are lost', async () => {
-    const first = start()
-    await first.init({ ...(await forced()), forceNewCluster: false })
-    const { id: clusterId } = await first.control().getCluster()
-    // It learns the managers then, and writes them.
-    await eventually('the founder is connected', connected(first))
-    await first[Symbol.asyncDispose]()
-    const stateFile = join(root, 'swarm', 'state.json')
-    const state = JSON.parse(await readFile(stateFile, 'utf8')) as { managers: object[] }
-    state.managers.push({ nodeId: 'lost', address: '127.0.0.1:1', weight: 1 })
-    await writeFile(stateFile, JSON.stringify(state))
-
-    const clock = wrongClock(365 * dayMs)
-    const second = start(clock)
-    await second.start()
-    assert.match(second.error, /certificate expired at .* if none does, .*"swarm init --force-new-cluster"/)
-    clock.offMs = 0
-    await eventually('the node takes part', connected(second))
-    assert.equal(second.error, '')
-
-    await expire(second)
-    await writeFile(stateFile, JSON.stringify(state))
-    const third = start()
-    await third.start()
-    assert.match(third.error, /certificate expired/)
-    await third.init(await forced())
-    await eventually('the recovered node is back', connected(third))
-    assert.equal((await third.control().getCluster()).id, clusterId)
-  }).timeout(40_000)
 })

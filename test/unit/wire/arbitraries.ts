@@ -451,6 +451,7 @@ export const anyNode = record<Node>(
         proxyFault: record<nodeSchema.ProxyFault>({ cause: text, remedy: text, takenPort: small }, 'takenPort'),
         diskFault: record<nodeSchema.DiskFault>({ kind: fc.constantFrom('disk-failed', 'disk-hangs'), detail: text }),
         peerPort: small,
+        keyDigest: text,
         restored: record<NonNullable<NonNullable<Node['description']>['restored']>>({
           volumes: list(record<{ name: string; atMs: number }>({ name: text, atMs: small })),
         }),
@@ -485,6 +486,7 @@ export const anyNode = record<Node>(
       'proxyFault',
       'shutDownBootId',
       'peerPort',
+      'keyDigest',
       'encryption',
     ),
     status: record<Node['status']>(
@@ -514,7 +516,9 @@ export const anyNode = record<Node>(
         csrPem: text,
         certificatePem: text,
         commonName: text,
+        readmittedUntilMs: fc.integer({ min: 0, max: 2 ** 45 }),
       },
+      'readmittedUntilMs',
       'csrPem',
       'certificatePem',
     ),

@@ -8,6 +8,7 @@ import type { Node, Swarm } from '#model/engine-api/swarm.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { ProgressLines } from '../../progress/lines.js'
+import { readmit } from './readmit.js'
 import { applySwarmFlags, swarmSpecFlags } from './spec-flags.js'
 
 const pollPeriodMs = 200
@@ -31,10 +32,18 @@ export const ca = verb({
     detach: flag.bool('Exit immediately instead of waiting for the root rotation to converge', { short: 'd' }),
     'external-ca': swarmSpecFlags['external-ca'],
     quiet: flag.bool('Suppress progress output', { short: 'q' }),
+    readmit: flag.list('Let a node return whose certificate expired too long ago, or "all" such nodes', {
+      valueName: 'node',
+    }),
     rotate: flag.bool('Rotate the swarm CA - if no certificate or key are provided, new ones will be generated'),
   },
   async run({ context, flags, given }) {
     const { api, stdout } = context
+    if (given.has('readmit')) {
+      const other = (['rotate', ...ofTheNewRoot] as const).find((name) => given.has(name))
+      if (other !== undefined) throw invalid(`conflicting options: --readmit and --${other}`)
+      return readmit(context, flags.readmit)
+    }
     if (!flags.rotate) {
       const misplaced = ofTheNewRoot.find((name) => given.has(name))
       if (misplaced !== undefined)

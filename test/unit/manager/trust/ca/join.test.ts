@@ -334,7 +334,7 @@ describe('a node that joins a swarm', () => {
     assert.ok(!identity.renewing)
   })
 
-  it('renews its certificate in the middle of its lifetime, and retries after a failure', async () => {
+  it('renews its certificate within three days, and retries after a failure', async () => {
     const joined = await authority.join(authority.tokens.worker)
     const clock = new ManualClock(systemClock.nowMs())
     const identity = await NodeIdentity.adopt(deps(clock as typeof systemClock), joined)
@@ -346,11 +346,11 @@ describe('a node that joins a swarm', () => {
       throw new Error('no manager answers')
     }, ended.signal)
     const dayMs = 24 * 3600_000
-    await clock.advance(44 * dayMs)
+    await clock.advance(2 * dayMs)
     assert.equal(triedAtMs.length, 0)
-    await clock.advance(16 * dayMs)
+    await clock.advance(2 * dayMs)
     assert.ok(triedAtMs.length > 100, `${triedAtMs.length} tries`)
-    assert.ok((triedAtMs[0] as number) > 44 * dayMs && (triedAtMs[0] as number) < 61 * dayMs)
+    assert.ok((triedAtMs[0] as number) > 2 * dayMs && (triedAtMs[0] as number) <= 3 * dayMs)
     ended.abort()
     await clock.advance(1)
     await keeping
@@ -389,15 +389,9 @@ describe('a node that joins a swarm', () => {
     await keeping
   })
 
-  it('reports a remedy if its certificate expired or it was removed', async () => {
+  it('reports a remedy if it was removed', async () => {
     const joined = await authority.join(authority.tokens.worker)
     const identity = await NodeIdentity.adopt(deps(), joined)
-    const later = new ManualClock(identity.expiresAtMs + 1)
-    const expired = await NodeIdentity.load(deps(later as typeof systemClock))
-    assert.throws(() => expired?.assertValid(), {
-      kind: 'invalid',
-      message: /certificate expired at .*join again with a join token/,
-    })
     const pool = scope.use(new ConnectionPool(identity, systemClock))
     await authority.store.update((tx) => tx.remove('node', identity.nodeId))
     await assert.rejects(
