@@ -1,4 +1,4 @@
-import { notFound } from '#base/errors.js'
+import { errnoOf, kindOf, notFound } from '#base/errors.js'
 import { trafficCheckOf } from '#model/services/traffic.js'
 import { parseTrafficCheck } from '#model/services/traffic-check.js'
 import type { Task, TrafficStatus } from '#model/task.js'
@@ -22,9 +22,15 @@ export async function runAskedCheck(
   // Each probe ends by its own timeout.
   const { signal } = new AbortController()
   for (let attempt = 1; ; attempt++) {
-    const result = await probe(containerId, check, checkedAddressOf(task), signal)
+    const result = await probe(containerId, check, checkedAddressOf(task), signal).catch(failIfEnded)
     if (!result) return null
     if (result.passes || attempt >= Math.min(check.retries, attemptsMax))
       return { passes: result.passes, reason: result.reason }
   }
+}
+
+/** The process may be gone before the engine knows it. Any other error says nothing about the container. */
+function failIfEnded(thrown: unknown): TrafficStatus {
+  if (errnoOf(thrown) !== 'ENOENT' && kindOf(thrown) !== 'conflict') throw thrown
+  return { passes: false, reason: 'its container has ended' }
 }

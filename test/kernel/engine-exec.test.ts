@@ -254,14 +254,17 @@ describe('execs on the real kernel', function () {
     await engine.start(id)
     const reasonOf = async (text: string): Promise<string | undefined> => {
       const check = parseTrafficCheck(`timeout=1h,${text}`)
-      return (await engine.probeTraffic(id, check, '127.0.0.1', new AbortController().signal))?.reason
+      const result = await engine.probeTraffic(id, check, '127.0.0.1', new AbortController().signal)
+      return result?.away ? `no answer: ${result.reason}` : result?.reason
     }
     assert.equal(await reasonOf('test=echo secret; exit 3'), 'the command exits with code 3')
-    assert.equal(await reasonOf('test=["CMD","missing"]'), 'the command cannot start')
+    assert.equal(await reasonOf('test=["CMD","missing"]'), 'no answer: the command cannot start')
+    assert.equal(await reasonOf('test=missing'), 'no answer: the command exits with code 127')
+    assert.equal(await reasonOf('http=80'), 'no answer: port 80 refuses connections')
     assert.equal(await reasonOf('tcp=80'), 'port 80 refuses connections')
     assert.equal(await whileFrozen(engine.context, engine.find(id), () => reasonOf('tcp=80')), undefined)
     await engine.pause(id)
-    assert.equal(await reasonOf('tcp=80'), 'its container is paused')
+    assert.equal(await reasonOf('tcp=80'), 'no answer: its container is paused')
     await engine.remove(id, { force: true, volumes: true, link: false })
   })
 

@@ -1,4 +1,8 @@
 import { strict as assert } from 'node:assert'
+import { runAskedCheck } from '#agent/executor/asked-check.js'
+import { noSessionError } from '#manager/dispatcher/node-questions.js'
+import { confirmPrimary } from '#manager/dispatcher/primary-question.js'
+import type { AskNode } from '#model/questions/question.js'
 import { ofEarlierBoot } from '#model/task.js'
 import { Database } from './fixture.js'
 
@@ -74,6 +78,30 @@ describe('a task that claims to be the primary beside another', () => {
     await claim(2)
     await db.manager.pass(12_000, 200)
     assert.equal(db.served, 1)
+  })
+
+  it('waits up to ten seconds for a node without a session, if its host answers', async () => {
+    const { clock, store } = db.manager
+    for (const [awayMs, isHostUp, isConfirmed] of [
+      [8_000, true, true],
+      [8_000, false, false],
+      [11_000, true, false],
+    ] as const) {
+      const backAtMs = clock.monotonicMs() + awayMs
+      const askNode: AskNode = (...question) =>
+        clock.monotonicMs() < backAtMs ? Promise.reject(noSessionError('no session')) : db.manager.askNode(...question)
+      const deps = { clock, askNode, probeHost: () => Promise.resolve(isHostUp) }
+      const answer = confirmPrimary(deps, store.view().get('node', first)!, db.task(1).id, new AbortController().signal)
+      await db.manager.pass(12_000, 200)
+      assert.equal(await answer, isConfirmed)
+    }
+  })
+
+  it('is told at once that the process of that one is gone, but not for an error of its host', async () => {
+    const askWith = (code: string) =>
+      runAskedCheck(() => Promise.reject(Object.assign(new Error(code), { code })), db.task(1), undefined)
+    assert.equal((await askWith('ENOENT'))?.passes, false)
+    await assert.rejects(askWith('EMFILE'))
   })
 
   it('gains nothing from a short silence of a primary that has answered, but does when its node is down', async () => {
