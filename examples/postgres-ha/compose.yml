@@ -2,18 +2,16 @@
 services:
   db:
     build: .
-    command: patroni /patroni.yml
+    command: sh -c 'rebuild.py & exec patroni /patroni.yml'
     hostname: db-{{.Task.Slot}}
     deploy: {replicas: 3}
     x-cluster: true
-    x-traffic-check: {http: 8008/primary, primary: true}
-    healthcheck: # A replica has started once it has caught up. With so many retries, none is killed.
-      test: >-
-        psql -Atc 'SELECT NOT pg_is_in_recovery()
-        OR (SELECT latest_end_lsn - pg_last_wal_replay_lsn() < 1e6 FROM pg_stat_wal_receiver)' | grep t
-      start_period: 24h
-      start_interval: 2s
-      retries: 1000000
+    x-traffic-check: # There is no health check, because Patroni restarts PostgreSQL itself.
+      http: 8008/primary
+      primary: true
+      replica: # It has caught up if it streams, and is less than 64 MB behind.
+        test: psql -Atc 'SELECT latest_end_lsn - pg_last_wal_replay_lsn() < 64e6 FROM pg_stat_wal_receiver' | grep -q t
+    shm_size: 1g # Parallel queries need more than the usual 64 MB.
     stop_grace_period: 1m
     configs: [patroni.yml]
     secrets: [password]

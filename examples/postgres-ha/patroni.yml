@@ -8,6 +8,8 @@ postgresql:
   data_dir: /data/postgres
   use_unix_socket: true
   use_pg_rewind: true
+  create_replica_methods: [copy]
+  copy: {command: copy_primary.py, keep_data: true}
   pg_hba: [local all all peer, host all all all scram-sha-256, host replication replicator all scram-sha-256]
   authentication:
     superuser:
@@ -28,4 +30,7 @@ bootstrap:
     synchronous_mode: true
     synchronous_mode_strict: true
     failsafe_mode: true
-    postgresql: {parameters: {max_slot_wal_keep_size: 10GB}}
+    postgresql:
+      parameters: # rebuild.py adds those that a running cluster lacks.
+        wal_keep_size: 2GB # Each member keeps this much WAL for one that is away, whose slot Patroni drops.
+        max_slot_wal_keep_size: 10GB # The primary keeps at most this much for one that is slow.

@@ -15,7 +15,30 @@ export const insertRow = (application: Application, host: string, number: number
 
 const askPrimary = (application: Application, sql: string): Promise<string[]> => query(application, 'db', password, sql)
 
-/** The example, unchanged but for the place of its backups. */
+/** Throws if the file lacks one of the texts, so that a change of the example cannot leave a limit as high as it is there. */
+export function replaceInFile(path: string, replacements: Record<string, string>): void {
+  let text = readFileSync(path, 'utf8')
+  for (const [old, next] of Object.entries(replacements)) {
+    assert.ok(text.includes(old), `${path} does not have "${old}"`)
+    text = text.replaceAll(old, () => next)
+  }
+  writeFileSync(path, text)
+}
+
+/** Writes rows until the primary has removed the WAL segment that it was at, which no member that is away has passed. */
+async function exceedKeptWal(application: Application): Promise<void> {
+  const [first] = await askPrimary(application, 'SELECT pg_walfile_name(pg_current_wal_insert_lsn())')
+  await askPrimary(application, 'CREATE TABLE IF NOT EXISTS ballast (text text)')
+  await askPrimary(application, 'ALTER TABLE ballast ALTER text SET STORAGE EXTERNAL')
+  for (let megabytes = 0; megabytes < 512; megabytes += 16) {
+    await askPrimary(application, "INSERT INTO ballast SELECT repeat('x', 1 << 20) FROM generate_series(1, 16)")
+    for (const sql of ['TRUNCATE ballast', 'CHECKPOINT']) await askPrimary(application, sql)
+    if ((await askPrimary(application, `SELECT name FROM pg_ls_waldir() WHERE name = '${first}'`)).length === 0) return
+  }
+  assert.fail(`the primary still has the WAL segment ${first}`)
+}
+
+/** The example, unchanged but for the place of its backups and the amount of WAL that it keeps. */
 export const patroni = {
   name: 'Patroni',
   stack: 'pg',
@@ -23,8 +46,8 @@ export const patroni = {
   makeImage: debianWithPatroni,
   writeFiles(directory) {
     cpSync(join(repositoryRoot, 'examples/postgres-ha'), directory, { recursive: true })
-    const file = join(directory, 'compose.yml')
-    writeFileSync(file, readFileSync(file, 'utf8').replace('/mnt/backups', join(directory, '..')))
+    replaceInFile(join(directory, 'compose.yml'), { '/mnt/backups': join(directory, '..') })
+    replaceInFile(join(directory, 'patroni.yml'), { 'size: 2GB': 'size: 32MB', 'size: 10GB': 'size: 64MB' })
   },
   secrets: { pg_password: `${password}\n`, pg_restic: 'RESTIC_PASSWORD=correct horse\n' },
   services: ['db', 'etcd'],
@@ -39,8 +62,11 @@ export const patroni = {
     const replicas = "SELECT sync_state FROM pg_stat_replication WHERE state = 'streaming' ORDER BY 1"
     assert.deepEqual(await askPrimary(application, replicas), ['async', 'sync'])
   },
-  async findPrimary(application) {
-    const replicas = await askPrimary(application, 'SELECT application_name FROM pg_stat_replication')
-    return threeMembers('db-').find((member) => !replicas.includes(member)) ?? ''
+  findPrimary: async (application) =>
+    (await askPrimary(application, "SELECT pg_read_file('/etc/hostname')")).join().trim(),
+  catchUpLimit: {
+    name: 'wal_keep_size and max_slot_wal_keep_size, lowered to 32 and 64 MB',
+    exceed: exceedKeptWal,
+    evidence: [/requested WAL segment \w+ has already been removed/, /rebuild: this member has a new copy/],
   },
 } satisfies Program
