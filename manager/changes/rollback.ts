@@ -24,6 +24,7 @@ import { lastGoodRevision } from '../stacks/retention.js'
 import { entriesOf, objectsAt } from '../stacks/rules/stack-entries.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
+import { chooseFileVersions } from './rollback-files.js'
 import { isLive } from './task-forecast.js'
 
 /** The changes that bring a revision back. */
@@ -76,6 +77,7 @@ class RollbackPlanner {
   private readonly untouched: string[] = []
   private readonly notes = new Set<string>()
   private readonly errors = new Set<string>()
+  private readonly deadEnds: string[] = []
   private readonly number: number
 
   constructor(
@@ -94,6 +96,7 @@ class RollbackPlanner {
     if (this.tx.get('stack', this.stack)) {
       this.restoreFiles()
       yield* this.restoreServices()
+      this.reportDeadEnds()
     }
     return { request: this.request, untouched: this.untouched, notes: [...this.notes], errors: [...this.errors] }
   }
@@ -188,7 +191,7 @@ class RollbackPlanner {
 
   private restoreService(entry: StackEntry, recorded: ServiceSpec, service: Service | undefined): void {
     const { name } = recorded
-    const spec = withNewerLogin(this.withFiles(this.withNetworks(recorded, entry)), service?.spec)
+    const spec = withNewerLogin(this.withFiles(this.withNetworks(recorded, entry), service), service?.spec)
     // Services that depend on it, and clients that wait, would take the status of a failed update for the present state.
     const hasSetback = /paused|rollback/.test(service?.updateStatus?.state ?? '')
     if (isSameRevision(spec, service?.spec) && !hasSetback) return void this.untouched.push(name)
@@ -223,28 +226,22 @@ class RollbackPlanner {
     return entries.findLast(({ revision }) => revision <= this.number)?.network
   }
 
-  /** Only the stack's own secrets and configs get their earlier content. Others may have users who need the present one. */
-  private withFiles(spec: ServiceSpec): ServiceSpec {
-    const { tx, stack, number } = this
-    const { container } = spec.task
-    if (!container) return spec
-    const withIds = (table: 'secret' | 'config') =>
-      container[`${table}s`].map((reference) => {
-        const { id, name } = reference
-        const [kept, present] = [tx.get(table, id), tx.byName(table, name)]
-        if (kept && (!present || kept === present || stackOf(present) === stack)) return reference
-        if (!present) this.refuse(spec, `${table} ${name}`, `skep ${table} create`)
-        else {
-          const why =
-            stackOf(present) === stack
-              ? `the content of revision ${number} was removed`
-              : 'it does not belong to the stack'
-          this.notes.add(`${table} ${name} keeps its current content, because ${why}`)
-        }
-        return { ...reference, id: present?.id ?? id }
-      })
-    const next = { ...container, secrets: withIds('secret'), configs: withIds('config') }
-    return { ...spec, task: { ...spec.task, container: next } }
+  private withFiles(recorded: ServiceSpec, service: Service | undefined): ServiceSpec {
+    const revision = { stack: this.stack, number: this.number }
+    const { spec, notes, missing, deadEnd } = chooseFileVersions(this.tx, revision, recorded, service)
+    for (const note of notes) this.notes.add(note)
+    for (const { table, name } of missing) this.refuse(recorded, `${table} ${name}`, `skep ${table} create`)
+    if (deadEnd !== undefined) this.deadEnds.push(deadEnd)
+    return spec
+  }
+
+  /** A service that cannot be mended does not keep the others from their rollback. */
+  private reportDeadEnds(): void {
+    const { secrets, configs, services, removedServices } = this.request
+    const changesSomething =
+      secrets.length + configs.length + removedServices.length > 0 ||
+      services.some((spec) => !isSameRevision(spec, this.tx.byName('service', spec.name)?.spec))
+    for (const sentence of this.deadEnds) (changesSomething ? this.notes : this.errors).add(sentence)
   }
 
   private checkRouteSecrets(spec: ServiceSpec): void {

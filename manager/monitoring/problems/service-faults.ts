@@ -4,7 +4,9 @@ import { hasActivity } from '#model/services/activity.js'
 import { stopCauseOf } from '#model/jobs/job-runs.js'
 import { isOneOff } from '#model/jobs/one-off.js'
 import { serviceSubject, type Fault } from '#model/monitoring/problem.js'
-import type { Service } from '#model/service.js'
+import { UpdateState, type Service } from '#model/service.js'
+import { clusterOf } from '#model/services/service-cluster.js'
+import { isBack } from '#model/services/traffic.js'
 import { settingFaults } from '#model/settings/faults.js'
 import { preStartJobName } from '#model/settings/own-labels.js'
 import { limited, settingWarnings } from '#model/settings/warnings.js'
@@ -49,12 +51,16 @@ export function serviceFaults(facts: ServiceFacts, tasks: readonly Task[]): Faul
   const hasWaitingTask = tasks.some((task) => isWanted(task) && awaitsTurn(task))
   const ofHold = hasWaitingTask && ofTasks.length > 0 ? [] : holdFaults(facts)
   const subject = serviceSubject(service)
-  return [...updateFaults(facts), ...ofHold, ...stopWaitFaults(facts), ...ofTasks, ...labelFaults(service)].map(
-    (fault) => ({
-      ...fault,
-      subject,
-    }),
-  )
+  return [
+    ...updateFaults(facts, tasks),
+    ...ofHold,
+    ...stopWaitFaults(facts, tasks),
+    ...ofTasks,
+    ...labelFaults(service),
+  ].map((fault) => ({
+    ...fault,
+    subject,
+  }))
 }
 
 export function deploymentFaults(tx: ReadTx, nowMs: number): Fault[] {
@@ -102,10 +108,22 @@ function holdFaults(facts: ServiceFacts): ServiceFault[] {
   return [{ code: 'update-waiting', level: isPassing ? 'warning' : 'problem', isPassing, message, remedy }]
 }
 
-function stopWaitFaults({ service: { spec, stopWait }, nowMs }: ServiceFacts): ServiceFault[] {
+/** Going on without a member that the new version has broken would break the next one. */
+function offerRollback(service: Service, tasks: readonly Task[]): string | undefined {
+  const { spec, specVersion, previousSpec, updateStatus } = service
+  const isOpen = updateStatus?.state === UpdateState.updating || updateStatus?.state === UpdateState.paused
+  const isBroken = (task: Task): boolean => task.specVersion === specVersion && isWanted(task) && !isBack(task)
+  if (!isOpen || !previousSpec || !clusterOf(spec) || !tasks.some(isBroken)) return undefined
+  return `If the new version does not work, go back with "skep service rollback ${spec.name}".`
+}
+
+function stopWaitFaults({ service, nowMs }: ServiceFacts, tasks: readonly Task[]): ServiceFault[] {
+  const { spec, stopWait } = service
   if (!stopWait || stopWait.members.length === 0) return []
   const isPassing = nowMs - stopWait.sinceMs < stopWaitMaxMs
-  const remedy = `Bring ${listSome(stopWait.members)} back, or risk the quorum with "skep service proceed ${spec.name}".`
+  const remedy =
+    offerRollback(service, tasks) ??
+    `Bring ${listSome(stopWait.members)} back, or risk the quorum with "skep service proceed ${spec.name}".`
   return [
     { code: 'stop-waiting', level: isPassing ? 'warning' : 'problem', isPassing, message: stopWait.message, remedy },
   ]
@@ -158,7 +176,7 @@ function runFaults({ spec: { name }, runs }: Service): ServiceFault[] {
   ]
 }
 
-function updateFaults({ service, nowMs }: ServiceFacts): ServiceFault[] {
+function updateFaults({ service, nowMs }: ServiceFacts, tasks: readonly Task[]): ServiceFault[] {
   const { updateStatus: status, canary } = service
   const { name } = service.spec
   if (canary?.isWaiting) {
@@ -169,7 +187,8 @@ function updateFaults({ service, nowMs }: ServiceFacts): ServiceFault[] {
   const failure = failureOfUpdate(service)
   const isPaused = hasActivity(service, 'failed')
   if (!failure || (!isPaused && nowMs - (status?.completedAtMs ?? nowMs) >= rollbackShownMs)) return []
-  const retry = isPaused ? ` After a fix, "skep service update ${name}" tries again.` : ''
+  const next = offerRollback(service, tasks) ?? `After a fix, "skep service update ${name}" tries again.`
+  const retry = isPaused ? ` ${next}` : ''
   const remedy = searchRemedy(nameOfFailed(service, failure), failure) + retry
   return [{ code: 'update-failed', level: 'problem', message: describeUpdateFailure(failure, name), remedy, failure }]
 }

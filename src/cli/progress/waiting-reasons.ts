@@ -9,10 +9,17 @@ export const waitedMinMs = 3_000
 const stopWaitedMinMs = 20_000
 
 /** For whom the service's stops wait, and the override. */
-export function describeStopWait({ Spec: spec, Skep: extensions }: SwarmService): string | undefined {
+export function describeStopWait({
+  Spec: spec,
+  Skep: extensions,
+  UpdateStatus: update,
+}: SwarmService): string | undefined {
   const wait = extensions?.StopWait
   if (!wait || wait.Members.length === 0) return wait?.Message
-  return `${wait.Message} To risk the quorum, run "skep service proceed ${spec?.Name ?? ''}".`
+  const name = spec?.Name ?? ''
+  const back =
+    update?.State === 'updating' ? ` If the new version does not work, run "skep service rollback ${name}".` : ''
+  return `${wait.Message}${back} To risk the quorum, run "skep service proceed ${name}".`
 }
 
 /** Prints once why a task waits, if the line of the task cannot hold the reason: its end often says what to do. */
