@@ -1,10 +1,12 @@
 import { listSome } from '#base/list-some.js'
 import { proceedRemedy } from '#model/hosts/node-members.js'
+import { foreseeHostnames } from '#model/networks/task-hostnames.js'
 import { Availability, NodeState } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { clusterOf } from '#model/services/service-cluster.js'
-import { countSleepingSlots, maySleep } from '#model/services/sleep.js'
+import { maySleep } from '#model/services/sleep.js'
 import { findWait } from './stop-waits.js'
+import { formerSizeOf, majorityOf, sizeOf } from './rules/cluster-size.js'
 import { membersOf } from './rules/members.js'
 import { matchesPlacement } from './rules/placement.js'
 import { budgetOf, hasVolumeEach, type Budget } from './rules/stop-budget.js'
@@ -36,7 +38,9 @@ export class ClusterWarnings {
     if (this.checked.has(key)) return []
     this.checked.add(key)
     const known = flawsOf(this.before, key)
-    return flawsOf(this.after, key).filter((flaw) => !known.includes(flaw))
+    const shrinking = explainShrinking(this.before, this.after, key)
+    const flaws = flawsOf(this.after, key, shrinking !== undefined).filter((flaw) => !known.includes(flaw))
+    return shrinking === undefined ? flaws : [shrinking, ...flaws]
   }
 }
 
@@ -58,23 +62,55 @@ function warnOfSecondStop(tx: ReadTx, service: Service): string[] {
   ]
 }
 
-function flawsOf(tx: ReadTx, key: string): string[] {
+function flawsOf(tx: ReadTx, key: string, isShrinking = false): string[] {
   const [service] = tx.servicesInCluster(key)
   const budget = service && budgetOf(tx, service)
   if (!budget) return []
   const size = budget.services.reduce((sum, one) => sum + sizeOf(tx, one), 0)
   const flaws = [
     explainDisagreement(budget),
-    explainLostMajority(budget, size),
+    isShrinking ? undefined : explainLostMajority(budget, size),
     ...explainFewHosts(tx, budget, size),
     explainSleep(budget, size),
+    ...budget.services.map((one) => explainSharedHostname(tx, one)),
   ]
   return flaws.flatMap((flaw) => flaw ?? [])
 }
 
-function sizeOf(tx: ReadTx, service: Service): number {
+/** skep stops the members, but nothing tells their software, which goes on counting them. */
+function explainShrinking(before: ReadTx, after: ReadTx, key: string): string | undefined {
+  const [service] = after.servicesInCluster(key)
+  const budget = service && budgetOf(after, service)
+  if (!budget) return undefined
+  const size = budget.services.reduce((sum, one) => sum + sizeOf(after, one), 0)
+  const sizes = before.servicesInCluster(key).map((old) => {
+    const next = budget.services.find(({ id }) => id === old.id)
+    return { name: old.spec.name, was: sizeOf(before, old), full: formerSizeOf(before, old).size, next }
+  })
+  const full = sizes.reduce((sum, one) => sum + one.full, 0)
+  const isResized = size !== sizes.reduce((sum, one) => sum + one.was, 0)
+  if (!isResized || size === 0 || size >= full || size - budget.maxAway >= majorityOf(full)) return undefined
+  const effect =
+    size < majorityOf(full)
+      ? 'which is no majority. Its writes will hang or fail'
+      : 'so it has no majority in an update, drain or reboot. Its writes will pause then'
+  const replicas = sizes.flatMap((one) =>
+    one.next && sizeOf(after, one.next) < one.full ? `${one.name}=${one.full}` : [],
+  )
+  const remedy = sizes.every(({ next }) => next)
+    ? `To keep all members, run "skep service scale ${replicas.join(' ')}"`
+    : 'To keep all members, deploy their services again'
+  return `cluster ${budget.name} is left with ${size} of its ${full} members, ${effect}, unless its software is set up for ${size}. ${remedy}`
+}
+
+/** Members find each other by their host names, and often take their identity from them. */
+function explainSharedHostname(tx: ReadTx, service: Service): string | undefined {
   const { spec } = service
-  return spec.mode.kind === 'replicated' ? spec.mode.replicas + countSleepingSlots(spec) : membersOf(tx, service).length
+  const [name, ...others] = foreseeHostnames(spec)
+  if (name === undefined || name.includes('{{') || sizeOf(tx, service) < 2) return undefined
+  if (others.some((other) => other !== name)) return undefined
+  const template = spec.mode.kind === 'global' ? '{{.Node.Hostname}}' : '{{.Task.Slot}}'
+  return `all members of ${spec.name} have the host name ${name}, so they cannot tell each other apart. Give them the host name ${name}-${template}`
 }
 
 function explainDisagreement({ name, maxAway, services }: Budget): string | undefined {

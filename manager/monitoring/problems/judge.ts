@@ -27,6 +27,7 @@ import { scheduleFaults } from './schedule-faults.js'
 import { wakeFaults } from './wake-faults.js'
 import { routeFaults } from './route-faults.js'
 import { deploymentFaults, serviceFaults } from './service-faults.js'
+import { shrunkFaults } from './shrunk-faults.js'
 import { sourceFaults } from './source-faults.js'
 import type { ServiceFacts } from './task-faults.js'
 import { freezeFaults, mismatchFaults } from './round-faults.js'
@@ -41,6 +42,7 @@ const storeChecks: readonly ((tx: ReadTx, nowMs: number) => Fault[])[] = [
   authorityFaults,
   graceFaults,
   crowdingFaults,
+  shrunkFaults,
   deploymentFaults,
   sourceFaults,
   directoryFaults,

@@ -223,6 +223,12 @@ export const problemCodes = {
     meaning: 'A host runs half of a cluster, or more members than may be away.',
     remedy: 'Run "skep swarm rebalance", after adding a node if needed.',
   },
+  'cluster-shrunk': {
+    section: 'services',
+    check: 'cluster',
+    meaning: 'A cluster was scaled down to less than a majority of its members.',
+    remedy: 'Scale it up again, or remove the volumes of the former members.',
+  },
   'data-left-behind': {
     section: 'services',
     check: 'data',

@@ -517,7 +517,7 @@ describe('scaling a cluster down', () => {
   it('refuses a deployment that removes more members than may be away', async () => {
     await using swarm = await Swarm.start(...trio())
     assert.match(await swarm.warnings(...trio().slice(0, 1)), /b, c cannot be removed at once/)
-    assert.match(await swarm.warnings(...trio().slice(0, 2)), /^cluster s_etcd has 2 members[^\n]*$/)
+    assert.match(await swarm.warnings(...trio().slice(0, 2)), /^cluster s_etcd is left with 2 of its 3 members[^\n]*$/)
     await swarm.lose('a.1')
     assert.match(await swarm.warnings(...trio().slice(0, 2)), /c cannot be removed while a.1 is away/)
     assert.doesNotMatch(await swarm.warnings(...trio().slice(1)), /cannot be removed/)
