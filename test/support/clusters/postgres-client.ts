@@ -5,18 +5,24 @@ import type { Connection } from './connection.js'
 
 const protocolVersion = 3 << 16
 
-/** Runs SQL as the user `postgres`, and returns the first column of each row. */
-export function query(application: Application, host: string, password: string, sql: string): Promise<string[]> {
+/** Runs SQL in the database `postgres`, and returns the first column of each row. */
+export function query(
+  application: Application,
+  host: string,
+  password: string,
+  sql: string,
+  user = 'postgres',
+): Promise<string[]> {
   return application.talk(`${host}:5432`, async (connection, isNew) => {
-    if (isNew) await logIn(connection, password)
+    if (isNew) await logIn(connection, user, password)
     send(connection, 'Q', `${sql}\0`)
     return readRows(connection)
   })
 }
 
 /** SCRAM-SHA-256, as in RFC 5802. */
-async function logIn(connection: Connection, password: string): Promise<void> {
-  send(connection, '', int32(protocolVersion), 'user\0postgres\0\0')
+async function logIn(connection: Connection, user: string, password: string): Promise<void> {
+  send(connection, '', int32(protocolVersion), `user\0${user}\0database\0postgres\0\0`)
   await receive(connection)
   const first = `n=,r=${randomUUID()}`
   send(connection, 'p', 'SCRAM-SHA-256\0', int32(first.length + 3), `n,,${first}`)
