@@ -191,7 +191,7 @@ function advise(context: Context, failed: Target, remaining: readonly Target[], 
     ...(remaining.some(isManager)
       ? []
       : [
-          `Once the swarm has used a feature of the new release, a manager cannot go back, as "skep info" shows. Then ${restore}: see docs/operate/upgrade.md#go-back.`,
+          `Once the swarm has used a feature of the new release, a manager cannot go back. Then ${restore}: see docs/operate/upgrade.md#go-back.`,
         ]),
   ].join('\n')
 }
