@@ -9,6 +9,7 @@ import { Sequencer } from '#base/sequencer.js'
 import type { NetworkPluginCalls } from '#manager/allocator/plugin-networks.js'
 import type { AcmeNetwork } from '#manager/http/acme/acme-network.js'
 import type { GitHost } from '#manager/sources/git-host.js'
+import type { NoLeaderDeps } from '#manager/monitoring/alerts/no-leader-loop.js'
 import type { AlertSender } from '#manager/monitoring/alerts/notification.js'
 import { OpenReports } from '#manager/monitoring/alerts/open-reports.js'
 import { isSilenced } from '#manager/monitoring/alerts/silences.js'
@@ -41,6 +42,7 @@ export interface ManagerRoleDeps {
   otherManagers: () => readonly string[]
   /** Whether this node has a session with a leader, which then reports that its manager has failed. */
   hasSession?: () => boolean
+  findDateFault?: NoLeaderDeps['findDateFault']
   /** Aborted when this node stops taking part. */
   signal: AbortSignal
   /** Called for each manager that this node becomes, and when it ends. */

@@ -22,6 +22,7 @@ import { NodeRole } from '#model/node.js'
 import { Answers } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { keyDigestOf } from '#pki/return-proof.js'
+import type { DateFault } from '#wire/grpc/date-faults.js'
 import { agentLimits, ConnectionPool } from '#wire/grpc/grpc-client.js'
 import { PeerNode } from '#wire/peer/peer-node.js'
 import type { PeerAddress } from '#wire/peer/peer-protocol.js'
@@ -85,6 +86,8 @@ export class SwarmMembership {
   readonly managers: ManagerList
   readonly connections: SessionConnections
   readonly session: Session
+  /** Says why this node refuses a manager, if the dates of that one's certificate are the reason. */
+  readonly findDateFault: () => DateFault | undefined
   readonly wayBack: WayBack
   private readonly scope = new Scope()
   private readonly role: ManagerRole
@@ -96,6 +99,7 @@ export class SwarmMembership {
     const { state, identity, disk, agent, clock, rng, ids, log } = deps
     this.managers = new ManagerList(rng, state.managers)
     const pool = this.scope.use(new ConnectionPool(identity, clock, agentLimits))
+    this.findDateFault = () => pool.findDateFault()
     const listenAddress = deps.outside ? joinAddress('0.0.0.0', this.listening.port) : state.listenAddress
     // A host may not reach the address that it advertises: behind NAT, or while its VPN is down. One with a backup of
     // another's state has to, so that it runs no tasks beside the original.
@@ -194,6 +198,7 @@ export class SwarmMembership {
       mayLackAddress: this.hasHad(listenAddress) && !listenAddress.startsWith('127.'),
       identity,
       otherManagers,
+      findDateFault: this.findDateFault,
       hasSession: () => this.session.state.connected,
       // The known managers may all have been dropped too.
       onRemovedBy: ({ nodeId, address }) => {

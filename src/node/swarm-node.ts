@@ -70,6 +70,7 @@ export class SwarmNode implements AsyncDisposable {
         | 'managerFailure'
         | 'wayBack'
         | 'quorumFlappingSinceMs'
+        | 'findDateFault'
       >
     | undefined {
     return this.node.membership

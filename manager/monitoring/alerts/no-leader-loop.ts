@@ -33,6 +33,8 @@ export interface NoLeaderDeps extends DeliveryDeps, HoldDeps {
   hasLeader(): boolean
   /** Why the manager has stopped. Empty while it runs. */
   whyStopped(): string
+  /** Says why this node refuses another manager, if the dates of that one's certificate are the reason. */
+  findDateFault?: (() => { cause: string; remedy: string } | undefined) | undefined
   outage: Outage
   openReports: OpenReports
 }
@@ -127,11 +129,16 @@ class NoLeaderLoop implements LoopHandler {
     const problem = { code: 'no-leader', subject: { kind: 'node', id: nodeId, name } } as const
     const managers = view.managers().map(nodeName).sort().join(', ')
     const failure = this.deps.whyStopped()
+    const dateFault = this.deps.findDateFault?.()
     return {
       ...problem,
       id: problemId(problem),
       message: `${name} finds no leader among the managers (${managers}). Either it is cut off, or the swarm has lost its quorum and cannot replace failed tasks.`,
       remedy: problemCodes['no-leader'].remedy,
+      ...(dateFault && {
+        message: `${name} finds no leader among the managers (${managers}). ${dateFault.cause}`,
+        remedy: dateFault.remedy,
+      }),
       ...(failure !== '' && {
         message: `The manager on ${name} has stopped. ${asSentence(failure)}`,
         remedy: 'Fix what "skep doctor" reports there. The manager then starts automatically.',

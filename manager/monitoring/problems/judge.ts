@@ -12,6 +12,7 @@ import { authorityFaults } from '../../trust/rules/authority-faults.js'
 import { findMissingNode, linkCauses, type JudgedFault } from './causes.js'
 import { channelFaults } from './channel-faults.js'
 import { dataPathFactsOf } from './data-path-fault.js'
+import { explainByDates } from './date-causes.js'
 import { explainExpiry, graceFaults } from './expiry-faults.js'
 import { keyFaults } from './key-faults.js'
 import { crowdingFaults } from './crowding-faults.js'
@@ -87,6 +88,7 @@ export function* judgeSwarm({ tx, nowMs, answers, requests, services }: Evidence
   for (const fault of faults) if (fault.code === 'node-silent') Object.assign(fault, explainSilence(tx, fault))
   for (const fault of faults)
     if (fault.code === 'node-down') Object.assign(fault, explainExpiry(tx, nodes, fault, nowMs))
+  for (const fault of faults) Object.assign(fault, explainByDates(tx, fault, answers, nowMs))
   linkCauses(tx, faults, nowMs)
   linkTrafficToDependencies(tx, faults)
   linkResults(tx, faults)

@@ -1,6 +1,11 @@
 import { authorityLevel, describeExpiry } from '#model/monitoring/expiry.js'
 import type { Fault } from '#model/monitoring/problem.js'
-import type { DatedCertificate } from '#pki/certificate-dates.js'
+import { lastToEnd, readDated, type DatedCertificate } from '#pki/certificate-dates.js'
+import type { ReadTx } from '../../store/store.js'
+
+export function swarmRootEndMs(tx: ReadTx): number {
+  return lastToEnd(readDated(tx.list('cluster')[0]?.rootCa.certPem ?? ''))?.notAfterMs ?? Infinity
+}
 
 /** The words for a root of the nodes that ends soon. The leader and each node use the same. */
 export function judgeSwarmRoot(

@@ -152,7 +152,8 @@ export class Doctor {
         unavailable('this manager does not hear from the leader'),
       )
     } catch (thrown) {
-      return { Hosts: [own], Between: [noLeaderFinding(manager, thrown, remedyByAddress(swarm.missingAddresses))] }
+      const remedy = remedyByAddress(swarm.missingAddresses)
+      return { Hosts: [own], Between: [noLeaderFinding(manager, thrown, remedy, swarm.membership?.findDateFault())] }
     }
     const tx = store.view()
     answers = reviewLosses(tx, answers, clock.nowMs()).answers
@@ -283,11 +284,13 @@ export class Doctor {
           ...this.deps.lastSwarmBackup.listFindings(membership.manager.store.view(), membership.identity.nodeId),
         )
       const { state } = membership.session
+      const dateFault = membership.findDateFault()
       if (!state.connected && !lockout)
         findings.push(
           membershipProblem(
-            `This node cannot reach the leader. ${asSentence(state.error)}`,
-            remedyByAddress(swarm.missingAddresses) ??
+            `This node cannot reach the leader. ${dateFault?.cause ?? asSentence(state.error)}`,
+            dateFault?.remedy ??
+              remedyByAddress(swarm.missingAddresses) ??
               (ofLoad.length > 0
                 ? 'Reduce the load of this host first. The node then reconnects by itself.'
                 : 'Start the managers. If addresses have changed, run "skep swarm join MANAGER" here, which keeps the tasks. Add --advertise-addr to choose this host\'s own.'),

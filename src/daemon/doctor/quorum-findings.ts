@@ -7,13 +7,15 @@ import { swarmSubject } from '#model/monitoring/problem.js'
 import { findingOf } from '#model/monitoring/problem-json.js'
 import { describeTime } from '#model/monitoring/problem-text.js'
 import { nodeName } from '#model/node.js'
+import type { DateFault } from '#wire/grpc/date-faults.js'
 import { problem, withCode } from './finding.js'
 
 /** Why a manager cannot check the swarm, with the managers that it does not reach. */
 export function noLeaderFinding(
   { raft, store }: Pick<Manager, 'raft' | 'store'>,
   thrown: unknown,
-  remedy?: string,
+  remedyOfHost?: string,
+  dateFault?: DateFault,
 ): Finding {
   const voters = raft.members().filter(({ learner }) => !learner)
   const missing = voters
@@ -26,7 +28,8 @@ export function noLeaderFinding(
     missing.length === 0
       ? asSentence(messageOf(thrown))
       : `This manager cannot reach ${listSome(missing.sort())}, and needs ${Math.floor(voters.length / 2) + 1} of ${voters.length} managers for a quorum.`
-  const message = `The swarm cannot be checked. ${cause}`
+  const message = `The swarm cannot be checked. ${dateFault?.cause ?? cause}`
+  const remedy = dateFault?.remedy ?? remedyOfHost
   return findingOf({
     code: 'no-leader',
     subject: swarmSubject,

@@ -17,9 +17,15 @@ export function controlOf(node: Participation): Control {
 
 function translate(node: Participation, thrown: unknown): unknown {
   if (isDemotion(node, thrown)) return managerNeeded.worker()
-  // The certificate is why this manager has no leader.
-  const lockout = thrown instanceof NotAppliedError ? node.membership?.wayBack.lockout : undefined
-  return lockout ? new NotAppliedError(lockoutText(lockout)) : thrown
+  if (!(thrown instanceof NotAppliedError)) return thrown
+  // A certificate is why this manager has no leader: its own, or another manager's.
+  const lockout = node.membership?.wayBack.lockout
+  if (lockout) return new NotAppliedError(lockoutText(lockout))
+  const dateFault = node.membership?.manager?.hasLeader ? undefined : node.membership?.findDateFault()
+  // Scripts match on the beginning of Docker's text.
+  return dateFault
+    ? new NotAppliedError(`The swarm does not have a leader. ${dateFault.cause} ${dateFault.remedy}`)
+    : thrown
 }
 
 /** Throws `unavailable` with Docker's text if this node is not a manager. */

@@ -17,6 +17,8 @@ export class BoundedCredentials extends ChannelCredentials {
     private readonly inner: ChannelCredentials,
     private readonly clock: Clock,
     private readonly handshakeMs: number,
+    /** Gets the error of each handshake, or undefined after a success. */
+    private readonly onHandshake: (thrown?: unknown) => void = () => undefined,
   ) {
     super()
   }
@@ -47,6 +49,7 @@ export class BoundedCredentials extends ChannelCredentials {
   private bound(socket: Socket, connecting: Promise<SecureConnectResult>): Promise<SecureConnectResult> {
     this.sockets.add(socket)
     socket.once('close', () => this.sockets.delete(socket))
+    connecting.then(() => this.onHandshake(), this.onHandshake)
     return withTimeout(this.clock, this.handshakeMs, connecting, () => {
       socket.destroy()
       return new StatusError('deadline', `no TLS handshake within ${this.handshakeMs} ms`)

@@ -14,6 +14,7 @@ import { identityOfSubject } from '#pki/node-certificate.js'
 import { BatchClient } from '../batch/batch-client.js'
 import { exchangePath } from '../batch/batch-messages.js'
 import { BoundedCredentials } from './bounded-credentials.js'
+import { DateFaults, type DateFault } from './date-faults.js'
 import { messageBytesMax } from '../encoding/codec.js'
 import { DirectClient } from '../direct/direct-client.js'
 import { asBuffer, frameContent, type EncodedMessage } from '../encoding/encoded-message.js'
@@ -67,8 +68,9 @@ export class GrpcConnection implements Transport, Disposable {
     channelCredentials: ChannelCredentials,
     private readonly clock: Clock,
     private readonly limits: ConnectLimits = connectLimits,
+    onHandshake?: (thrown?: unknown) => void,
   ) {
-    this.channelCredentials = new BoundedCredentials(channelCredentials, clock, limits.handshakeMs)
+    this.channelCredentials = new BoundedCredentials(channelCredentials, clock, limits.handshakeMs, onHandshake)
     this.channel = this.open()
     this.batches = new BatchClient({
       address,
@@ -298,12 +300,14 @@ export class ConnectionPool implements Disposable {
   /** Kept, because reading the key and the certificates takes as long as a handshake. */
   private current: ChannelCredentials | undefined
   private extraMs = 0
+  private readonly dateFaults: DateFaults
 
   constructor(
     private readonly identity: IdentitySource,
     private readonly clock: Clock,
     private readonly limits = connectLimits,
   ) {
+    this.dateFaults = new DateFaults(clock)
     this.direct = new DirectClient({ identity, clock, managerOf, indirect: (address) => this.connection(address) })
     this.stop = identity.onChange(() => {
       this.current = undefined
@@ -343,6 +347,11 @@ export class ConnectionPool implements Disposable {
     return this.connections.get(address)?.isConnected === true
   }
 
+  /** Undefined unless this node refuses a manager because of the dates of its certificate. */
+  findDateFault(): DateFault | undefined {
+    return this.dateFaults.find()
+  }
+
   /** A manager did not answer in time: its connection is broken unless it answers a check. */
   check(address: string): void {
     for (const connection of [this.connections.get(address), ...this.retired])
@@ -370,7 +379,9 @@ export class ConnectionPool implements Disposable {
     if (!connection) {
       const { handshakeMs, connectMs } = this.limits
       const limits = { ...this.limits, handshakeMs: handshakeMs + this.extraMs, connectMs: connectMs + this.extraMs }
-      connection = new GrpcConnection(address, (this.current ??= this.credentials()), this.clock, limits)
+      connection = new GrpcConnection(address, (this.current ??= this.credentials()), this.clock, limits, (thrown) =>
+        this.dateFaults.noteHandshake(address, thrown),
+      )
       this.connections.set(address, connection)
     }
     return connection

@@ -82,7 +82,21 @@ describe('a swarm whose root ends', function () {
 
     await skepAsUser('context', 'join', 'prod', await h1.skep('user', 'invite', 'ada'))
     assert.match(await skepAsUser('--context', 'prod', 'whoami'), /^User: +ada/)
-    h2.wallClock.setDay(0)
+  })
+
+  it('names the clock of a host that stood still while it was off, and takes the host back once that is set', async () => {
+    await h2.stop()
+    const readEnd = async (): Promise<unknown> => /valid until \S+/.exec(await doctor(h1))?.[0]
+    const oldEnd = await readEnd()
+    h1.wallClock.setDay(21 * 365 + 10)
+    await eventually('h1 has renewed its certificate', async () => (await readEnd()) !== oldEnd, { timeoutMs })
+    await h2.startDaemon()
+    const cause = /manager at \S+ is not valid yet by this host's clock, which shows .* Set this host's clock/
+    await eventually('doctor names the clock', async () => cause.test((await doctor(h2)).replace(/\s+/g, ' ')), {
+      timeoutMs,
+    })
     await assert.rejects(skepAsUser('--context', 'prod', 'whoami'), /not valid yet: this machine's clock is behind/)
+    h2.wallClock.setDay(21 * 365 + 10)
+    await waitForBoth()
   })
 })
