@@ -70,6 +70,6 @@ async function readmitWorker({ first }: Servers): Promise<void> {
     timeoutMs: 120_000,
     everyMs: 3_000,
   })
-  await followAdvice(first, report, 'node-faults.ts: swarm ca --readmit')
+  await followAdvice(first, report, 'expiry-faults.ts: swarm ca --readmit')
   await allWell(first, 90_000)
 }
