@@ -48,6 +48,9 @@ const ofTheMachine: readonly (ProblemCode | undefined)[] = ['disk-filling', 'dat
 /** Doctor must name a problem of each of the `troubled` applications, and no other problem. */
 export async function checkDoctor(servers: Servers, troubled: readonly Application[]): Promise<void> {
   const isAbout = ({ Subject }: Finding, { name }: Application): boolean => Subject?.Name.split(/[_.]/)[0] === name
+  // WireGuard keeps the machine's clock, so the first handshake that a daemon reads on a later date looks old.
+  const isArtefact = ({ Code }: Finding): boolean =>
+    ofTheMachine.includes(Code) || (Code === 'tunnel-down' && servers.isAged)
   const agrees = async (): Promise<true> => {
     const { code, stdout } = await servers.first.trySkep('doctor', '--format', 'json')
     const { Hosts, Between, Services = [] } = JSON.parse(stdout) as DoctorReport
@@ -55,7 +58,7 @@ export async function checkDoctor(servers: Servers, troubled: readonly Applicati
     const problems = all.filter(({ Level }) => Level === 'problem')
     assert.equal(code, problems.length > 0 ? 1 : 0)
     const unfounded = problems.filter(
-      (problem) => !ofTheMachine.includes(problem.Code) && !troubled.some((one) => isAbout(problem, one)),
+      (problem) => !isArtefact(problem) && !troubled.some((one) => isAbout(problem, one)),
     )
     assert.ok(unfounded.length === 0, `it reports ${JSON.stringify(unfounded)}`)
     for (const one of troubled)

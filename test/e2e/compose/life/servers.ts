@@ -65,6 +65,10 @@ export class Servers {
     await allWell(this.first)
   }
 
+  get isAged(): boolean {
+    return (this.day ?? 0) > 0
+  }
+
   passDays(days: number): void {
     this.day = (this.day ?? 0) + days
     for (const { wallClock } of this.lab.hosts) wallClock.setDay(this.day)

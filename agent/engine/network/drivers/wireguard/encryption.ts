@@ -13,6 +13,7 @@ import {
   type Handshakes,
   type Paths,
 } from './handover.js'
+import { HandshakeAges } from './handshake-ages.js'
 import type { Tunnels } from './host-tunnels.js'
 import { interfaceMtuOf, type OpenTunnel } from './tunnel.js'
 import { KeyStore, type StoredKey } from './key-store.js'
@@ -73,6 +74,7 @@ export class Encryption implements Disposable {
   /** The tunnel for packets to each other node's key, by public key. Unchanged ones are not touched. */
   private readonly routed = new Map<string, OpenTunnel>()
   private handshakes: Handshakes = () => 0
+  private readonly ages: HandshakeAges
   private readonly users = new Set<string>()
   private readonly awaitingAnnouncement = new Set<() => void>()
   private listener: EncryptionListener | undefined
@@ -92,6 +94,8 @@ export class Encryption implements Disposable {
   private handshakeTimer: Timer | undefined
 
   constructor(private readonly deps: EncryptionDeps) {
+    this.ages = new HandshakeAges(deps.clock)
+
     this.store = KeyStore.open(deps.keyFile, deps.log)
   }
 
@@ -144,9 +148,8 @@ export class Encryption implements Disposable {
     return this.exclusively(async () => {
       if (this.tunnels.length === 0) return []
       await this.readHandshakes()
-      const oldestSeconds = this.deps.clock.nowMs() / 1000 - handshakeGoodForSeconds
       const hasHandshake = (peerKey: string): boolean =>
-        this.tunnels.some(({ key }) => this.handshakes(key.publicKey, peerKey) > oldestSeconds)
+        this.tunnels.some(({ key }) => this.ages.ageMs(`${key.publicKey} ${peerKey}`) < handshakeGoodForSeconds * 1_000)
       return this.nodes
         .filter(({ keys }) => !keys.some(({ publicKey }) => hasHandshake(publicKey)))
         .map(({ nodeId }) => nodeId)
@@ -409,6 +412,7 @@ export class Encryption implements Disposable {
       for (const { publicKey, lastHandshakeSeconds } of (await tunnel.read()).peers)
         seen.set(`${tunnel.key.publicKey} ${publicKey}`, lastHandshakeSeconds)
     }
+    this.ages.update(seen)
     this.handshakes = (tunnel, peerKey) => seen.get(`${tunnel} ${peerKey}`) ?? 0
   }
 
