@@ -89,7 +89,7 @@ async function assertEvidence({ lab }: ClusterSwarm, { cluster, limit }: Limited
   const lines = `${stdout}${stderr}`.split('\n')
   for (const pattern of limit.evidence) {
     const line = lines.find((one) => pattern.test(one))
-    assert.ok(line, `no log line matches ${pattern}, so ${limit.name} was not passed:\n${lines.slice(-60).join('\n')}`)
+    assert.ok(line, `the next member has stopped, and no log line matches ${pattern}:\n${lines.slice(-60).join('\n')}`)
     const loggedAt = new Date(line.slice(0, line.indexOf(' ')))
     assert.ok(loggedAt <= to, `the next member stopped at ${to.toISOString()}, before this line: ${line}`)
   }
