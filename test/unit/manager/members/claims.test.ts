@@ -11,7 +11,7 @@ describe('a task that claims to be the primary beside another', () => {
   let first: string
 
   beforeEach(async () => {
-    db = await Database.start({})
+    db = await Database.start({ check: 'http=80/primary,primary' })
     first = db.task(1).nodeId
   })
   afterEach(() => db[Symbol.asyncDispose]())
