@@ -58,17 +58,18 @@ function judgeKey(user: User, key: UserKey, nowMs: number): Fault | undefined {
   if (leftMs > Math.min(noticeMaxMs, Math.max(dayMs, lifetimeMs / 4)) || leftMs < -keptAfterExpiryMs) return undefined
   const { id, subject } = describeKey(user, key)
   const time = new Date(expiresAtMs).toISOString().replace(/\.\d+/, '')
-  const remove = `"skep user update ${user.id} --key-rm ${id}"`
-  const remedy =
+  const action =
     renewalOf(key) !== undefined && leftMs > 0
-      ? `Run "skep user renew" with that key. If it is not needed, run ${remove}.`
-      : `If it is needed, replace it with "skep user invite ${user.id}". Then remove it with ${remove}.`
+      ? 'Run "skep user renew" with that key'
+      : `Replace it with "skep user invite ${user.id}"`
+  // A new key takes the place of an expired one, but a valid one stays until it is removed.
+  const when = renewalOf(key) === undefined && leftMs > 0 ? 'Afterwards, or if' : 'If'
   return {
     code: 'key-expiring',
     subject: swarmSubject,
     key: id,
     level: leftMs > 0 && leftMs <= dayMs ? 'problem' : 'warning',
     message: leftMs > 0 ? `${subject} is in use, and expires at ${time}.` : `${subject} expired at ${time}.`,
-    remedy,
+    remedy: `${action}. ${when} it is not needed, run "skep user update ${user.id} --key-rm ${id}".`,
   }
 }

@@ -72,7 +72,8 @@ export function describeRelease({ kind, name }: PortHolder): string {
   return {
     container: `run "skep rm -f ${name}" on that host`,
     'docker-container': `run "docker rm -f ${name}" on that host`,
-    service: `run "skep service rm ${name}"`,
+    // A protected stack refuses the removal of a service, and any stack's next deployment would bring it back.
+    service: `remove the port from the service ${name}, in its Compose file if it has one`,
     'docker-service': `remove the port from its service in Docker`,
     unit: `run "systemctl disable --now ${name}" on that host`,
     program: `stop ${name} on that host`,
