@@ -10,6 +10,7 @@ import { clientId, OidcIssuer } from '../../support/api/oidc-issuer.js'
 import { launchBrowser } from '../../support/dashboard/dashboard.js'
 import { eventually, stretchByLoad } from '../../support/eventually.js'
 import { labApiPort, openApiPort } from '../../support/hosts/lab-users.js'
+import { followAdvice } from '../../support/advice.js'
 
 describe('signing in with OpenID Connect', function () {
   this.bail(true)
@@ -28,6 +29,34 @@ describe('signing in with OpenID Connect', function () {
     lab.outside.run(process.execPath, [program, ...line.split(' ')], { env })
   const runOk = (line: string, env: NodeJS.ProcessEnv = {}): Promise<string> =>
     lab.outside.runOk(process.execPath, [program, ...line.split(' ')], { env })
+
+  /** Runs a command that opens the browser, where the person 1001 signs in. */
+  async function signIn(words: string[]): Promise<Outcome> {
+    const args = [program, '-H', follower, ...words]
+    const login = lab.outside.spawn(process.execPath, args)
+    const ended = once(login, 'close')
+    let printed = ''
+    login.stderr?.on('data', (chunk) => (printed += String(chunk)))
+    const url = await eventually(
+      'the address is printed',
+      () => /^(https:\S+)\n/m.exec(printed)?.[1] ?? assert.fail(printed),
+    )
+    const browser = await launchBrowser(lab.outside)
+    try {
+      const page = await browser.newPage({ ignoreHTTPSErrors: true })
+      page.setDefaultTimeout(stretchByLoad(60_000))
+      await page.goto(url)
+      await page.locator('[name=login]').fill('1001')
+      await page.locator('[name=password]').fill('any')
+      await page.getByRole('button', { name: 'Sign-in' }).click()
+      await page.getByRole('button', { name: 'Continue' }).click()
+      await page.getByText('You can close this page').waitFor()
+    } finally {
+      await browser.close()
+    }
+    await ended
+    return { code: login.exitCode, signal: null, stdout: '', stderr: printed }
+  }
 
   before(async () => {
     lab = await startSwarm({ hosts: 2, managers: 2 })
@@ -54,36 +83,21 @@ describe('signing in with OpenID Connect', function () {
   it('gives a person the role of her group through the browser, until the rule is removed', async () => {
     const rule = await admin('issuer allow corp --claim groups=shop --role deployer --stack shop')
     issuer.people.set('1001', { email: 'ada@example.com', email_verified: true, groups: ['staff', 'shop'] })
-    const args = [program, '-H', follower, 'context', 'login', 'prod', address, '--key-name', 'laptop']
-    const login = lab.outside.spawn(process.execPath, args)
-    const ended = once(login, 'close')
-    let printed = ''
-    login.stderr?.on('data', (chunk) => (printed += String(chunk)))
-    const url = await eventually(
-      'the address is printed',
-      () => /^(https:\S+)\n/m.exec(printed)?.[1] ?? assert.fail(printed),
-    )
-    const browser = await launchBrowser(lab.outside)
-    try {
-      const page = await browser.newPage({ ignoreHTTPSErrors: true })
-      page.setDefaultTimeout(stretchByLoad(60_000))
-      await page.goto(url)
-      await page.locator('[name=login]').fill('1001')
-      await page.locator('[name=password]').fill('any')
-      await page.getByRole('button', { name: 'Sign-in' }).click()
-      await page.getByRole('button', { name: 'Continue' }).click()
-      await page.getByText('You can close this page').waitFor()
-    } finally {
-      await browser.close()
-    }
-    assert.deepEqual(await ended, [0, null], printed)
+    const first = await signIn(['context', 'login', 'prod', address, '--key-name', 'laptop'])
+    assert.equal(first.code, 0, first.stderr)
     assert.match(await runOk('-c prod whoami'), /^User: +ada@example.com\nRole: +deployer\nStacks: +shop\n/)
     assert.equal(await admin('user keys ada@example.com --format {{.Name}}'), 'laptop')
     assert.equal(await admin('audit --user ada@example.com --format {{.Action}}/{{.Subject}}'), 'user sign-in/1001')
 
     await admin(`issuer revoke corp ${rule}`)
-    assert.match((await run('-c prod whoami')).stderr, /does not know your key.*skep context login/)
+    const { stderr: refusal } = await run('-c prod whoami')
+    assert.match(refusal, /does not know your key/)
     assert.equal(await admin('user ls -q'), '')
+
+    const next = await admin('issuer allow corp --claim groups=staff --role viewer')
+    await followAdvice(signIn, refusal, 'user-sessions.ts: context login', { fill: { CONTEXT: 'prod' } })
+    assert.match(await runOk('-c prod whoami'), /^User: +ada@example.com\nRole: +viewer\n/)
+    await admin(`issuer revoke corp ${next}`)
   })
 
   it('lets a job run several commands with one token, refuses it elsewhere, and audits the job', async () => {

@@ -17,6 +17,8 @@ import { busyboxArchive } from '../../support/images/busybox-image.js'
 import { eventually } from '../../support/eventually.js'
 import { Pgbench } from '../../support/data/pgbench.js'
 import { postgresImage } from '../../support/images/postgres-image.js'
+import { followAdvice } from '../../support/advice.js'
+import { waitForFinding, waitForNoFinding } from '../../support/hosts/doctor-findings.js'
 
 const slowly = { timeoutMs: 240_000, everyMs: 500 }
 const stores = ['store1', 'store2', 'store3']
@@ -157,13 +159,15 @@ describe('a swarm of 50 services that is backed up under load and restored on ne
 
   it('takes an old worker back: its only copy is used, and its newer database is set aside', async () => {
     const [manager, worker] = [lab.host(3), lab.host(2)]
-    assert.match((await manager.trySkep('doctor')).stdout, /h2 is down\.\n +-> Run "skep swarm join MANAGER" there/)
+    const finding = await waitForFinding(manager, /h2 is down\./)
     await worker.startDaemon()
-    await worker.skep('swarm', 'join', `${manager.ipv4}:2377`)
+    await followAdvice(worker, finding, 'node-faults.ts: swarm join', { fill: { MANAGER: manager.ipv4 } })
     assert.equal(await execIn(manager, 'unsaved', 'cat /data/file'), 'unsaved')
     const isNamed = async (): Promise<boolean> =>
       /Volume pgdata\.old-\w+ is kept aside.*only it has those writes/.test((await manager.trySkep('doctor')).stdout)
     await eventually('doctor names the old data', isNamed, slowly)
+    await followAdvice(manager, await waitForFinding(manager, /h1 is down\./), 'node-faults.ts: node rm')
+    await waitForNoFinding(manager, /h\d is down\./)
     await load?.assertIntact()
   })
 
@@ -174,8 +178,12 @@ describe('a swarm of 50 services that is backed up under load and restored on ne
     await manager.docker('swarm', 'update', '--task-history-limit', '3')
     await manager.restart()
     await eventually('info names the hold', isHeld, slowly)
-    assert.match((await manager.trySkep('doctor')).stdout, /skep swarm resume/)
-    await eventually('the swarm resumes', () => manager.skep('swarm', 'resume'), slowly)
+    const finding = await waitForFinding(manager, /skep swarm resume/)
+    await eventually(
+      'the swarm resumes',
+      () => followAdvice(manager, finding, 'schedule-hold.ts: swarm resume'),
+      slowly,
+    )
     assert.equal(await isHeld(), false)
   })
 })

@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join } from 'node:path'
 import type { Plugin } from '#model/engine-api/plugin.js'
 import { mountsBelow } from '#engine/kernel/mount.js'
+import { describeLackingPlugins } from '#cli/migrate/docker-settings.js'
 import { cgroupsBelow, cgroupsOf, processesOf } from '../../lab/lab-paths.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
@@ -12,6 +13,7 @@ import { eventually } from '../../support/eventually.js'
 import { registryProgram } from '../../support/registries/registry-process.js'
 import { volumePluginConfig, writeVolumePlugin } from '../../support/data/volume-plugin.js'
 import { printLogs, removeContainers, startLab } from '../../lab/swarm.js'
+import { followAdvice } from '../../support/advice.js'
 
 const port = 5000
 const name = `127.0.0.1:${port}/team/folders:1`
@@ -222,6 +224,14 @@ describe('managed plugins', function () {
       [plugin?.Name, plugin?.Enabled, plugin?.PluginReference, plugin?.Settings.Env[0]],
       ['mine:latest', true, name, 'DEBUG=5'],
     )
+    // A migration finds the same record in Docker, and says how skep gets the plugin.
+    const inDocker = await list()
+    await host.skep('plugin', 'rm', '-f', 'mine')
+    const note = describeLackingPlugins(inDocker, await list()).join()
+    await followAdvice((words) => skepWith('y\n', ...words), note, 'docker-settings.ts: plugin install --alias', {
+      add: ['DEBUG=5'],
+    })
+    assert.deepEqual(describeLackingPlugins(inDocker, await list()), [])
     await host.docker('volume', 'create', '-d', 'mine', 'data')
     assert.equal(await host.docker('volume', 'inspect', '-f', '{{.Driver}}', 'data'), 'mine:latest')
     await host.docker('volume', 'rm', 'data')

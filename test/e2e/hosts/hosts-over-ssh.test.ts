@@ -17,6 +17,9 @@ import { busyboxArchive } from '../../support/images/busybox-image.js'
 import { earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
 import { eventually } from '../../support/eventually.js'
 import { skipBecause, skipWithout } from '../../support/skip.js'
+import { followAdvice, type Terminal } from '../../support/advice.js'
+import { waitForFinding, waitForNoFinding } from '../../support/hosts/doctor-findings.js'
+import type { Outcome } from '../../lab/run-program.js'
 
 describe('bare hosts, managed over ssh', function () {
   this.timeout(600_000)
@@ -25,6 +28,10 @@ describe('bare hosts, managed over ssh', function () {
   let ssh: SshHosts
   let older: string
   let newer: string
+  /** What `swarm init` has printed. */
+  let created: string
+  /** The command that installs the previous package on a host. */
+  let back: string
 
   before(async function () {
     const sshd = backupToolOrSkip(this, 'sshd')
@@ -50,6 +57,8 @@ describe('bare hosts, managed over ssh', function () {
     assert.equal(code, expectedCode, `${stdout}${stderr}`)
     return `${stdout}${stderr}`
   }
+  const onLaptop = (words: string[]): Promise<Outcome> =>
+    lab.outside.run('skep', words, { env: ssh.env, input: 'a long passphrase', timeoutMs: 500_000 })
   const listNodes = async (format: string): Promise<string[]> =>
     (await lab.host(1).skep('node', 'ls', `--format={{.Hostname}} ${format}`)).split('\n').sort()
   const isUntouched = (host: LabHost): boolean => !existsSync(ssh.path(host, 'var/cache/skep'))
@@ -86,12 +95,17 @@ describe('bare hosts, managed over ssh', function () {
     ssh.beforeRestart = () => interrupted.kill('SIGINT')
     assert.deepEqual(await once(interrupted, 'exit'), [130, null])
     const init = (): Promise<string> => laptop(0, 'swarm', 'init', older, '--autolock', 'ssh://root@host1')
-    assert.match(await init(), /host1: creating the swarm\n[^]*SWMKEY-[^]*host1: ready as a manager/)
+    created = await init()
+    assert.match(created, /host1: creating the swarm\n[^]*SWMKEY-[^]*host1: ready as a manager/)
     const id = await laptop(0, 'node', 'ls', '-q')
     assert.doesNotMatch(await init(), /installing|creating/)
     assert.equal(await laptop(0, '--context=host1', 'node', 'ls', '-q'), id)
     const stranger = `--config=${join(lab.folder, 'stranger')}`
-    assert.match(await laptop(1, stranger, 'swarm', 'init', 'ssh://root@host1'), /host1: it manages another swarm/)
+    const refusal = await laptop(1, stranger, 'swarm', 'init', 'ssh://root@host1')
+    assert.match(refusal, /host1: it manages another swarm/)
+    const asStranger: Terminal = (words) => onLaptop([stranger, ...words])
+    await followAdvice(asStranger, refusal, 'init-host.ts: context create --docker', { fill: { NAME: 'theirs' } })
+    assert.equal(await laptop(0, stranger, '--context=theirs', 'node', 'ls', '-q'), id)
   })
 
   it("reaches the host's daemon although a shared home directory gives it the same context", async () => {
@@ -115,7 +129,9 @@ describe('bare hosts, managed over ssh', function () {
   })
 
   it('names all faults of all hosts at once, and changes nothing', async () => {
-    await laptop(0, `--config=${join(lab.folder, 'stranger')}`, 'swarm', 'init', older, 'ssh://host4')
+    const asStranger: Terminal = (words) => onLaptop([`--config=${join(lab.folder, 'stranger')}`, ...words])
+    const bare = await laptop(1, '-H', 'ssh://host4', 'info')
+    await followAdvice(asStranger, bare, 'shared-ssh.ts: swarm init', { fill: { HOST: 'host4' }, add: [older] })
     await drop(lab.host(1), 'ip saddr 10.77.0.3 udp dport 4789')
     await drop(lab.host(2), 'tcp dport 2377', 'udp dport 51820')
     ssh.write(lab.host(3), { 'usr/local/bin/dpkg': '#!/bin/sh\necho riscv64' })
@@ -140,7 +156,7 @@ describe('bare hosts, managed over ssh', function () {
     assert.ok(isUntouched(lab.host(2)) && isUntouched(lab.host(3)))
     for (const n of [1, 2]) await lab.host(n).runOk('nft', ['delete table inet wall'])
     rmSync(ssh.path(lab.host(3), 'usr/local/bin/dpkg'))
-    await lab.host(4).skep('swarm', 'leave', '--force')
+    await followAdvice(lab.host(4), said, 'new-hosts.ts: swarm leave --force')
   })
 
   it('installs hosts side by side, goes on after a failure, and puts no token on a command line', async () => {
@@ -155,6 +171,10 @@ describe('bare hosts, managed over ssh', function () {
     ssh.beforeRestart = () => undefined
     assert.doesNotMatch(await laptop(0, ...add), /host2: (installing|joining)/)
     assert.match(await laptop(0, 'node', 'add', older, 'ssh://host4'), /host4: ready as a worker/)
+    await lab.host(1).skep('node', 'rm', '--force', 'h4')
+    const refusal = await laptop(1, 'node', 'add', older, 'ssh://host4')
+    await followAdvice(lab.host(4), refusal, 'new-hosts.ts: swarm leave')
+    await followAdvice(onLaptop, created, 'init-host.ts: node add', { fill: { HOST: 'host4' }, add: [older] })
     assert.deepEqual(await listNodes('{{.Status}}'), ['h1 Ready', 'h2 Ready', 'h3 Ready', 'h4 Ready'])
     assert.match(await lab.host(1).skep('node', 'inspect', 'h3'), /"skep.ssh": "ssh:\/\/host3"/)
     assert.doesNotMatch(ssh.commands, /SWMTKN/)
@@ -164,6 +184,9 @@ describe('bare hosts, managed over ssh', function () {
     await lab.host(1).skep('node', 'update', '--label-add=skep.ssh=ssh://host2', 'h4')
     const said = await laptop(1, 'swarm', 'upgrade', newer, '--passphrase-file=/missing')
     assert.match(said, /Nothing was changed.*\n {2}backup: .*\n {2}h4: .*\n.*host2: this host is not the node/)
+    const fill = { USER: 'root', HOST: 'host4' }
+    await followAdvice(onLaptop, said, 'node-hosts.ts: node update --label-add', { fill })
+    assert.doesNotMatch(await laptop(1, 'swarm', 'upgrade', newer, '--passphrase-file=/missing'), /h4:/)
     // From here on, it is found as a node that was joined by hand is.
     await lab.host(1).skep('node', 'update', '--label-rm=skep.ssh', 'h4')
   })
@@ -197,7 +220,7 @@ describe('bare hosts, managed over ssh', function () {
       new RegExp(`Backed up [^]*Stopped at ${failed}: [^]*Not upgraded yet: h\\d, h4.\nTo continue, find`),
     )
 
-    const back = /To go back, run "(.*?)"/.exec(said)?.[1] ?? 'false'
+    back = /To go back, run "(.*?)"/.exec(said)?.[1] ?? 'false'
     await lab.outside.runOk('ssh', [failed, back], { env: ssh.env })
     const key = await eventually('the swarm answers', () =>
       lab.host(Number(upgraded[1])).skep('swarm', 'unlock-key', '-q'),
@@ -234,6 +257,14 @@ describe('bare hosts, managed over ssh', function () {
   it('finds a port open while the kernel uses it for VXLAN', async () => {
     assert.match(await lab.host(1).runOk('ss', ['-Hlnu']), /:4789 /)
     assert.match(await laptop(0, 'node', 'add', 'ssh://host4'), /Checking the ports between 4 hosts/)
+  })
+
+  it("upgrades the worker that the swarm's MTU waits for", async () => {
+    await lab.outside.runOk('ssh', ['h4', back], { env: ssh.env })
+    await lab.host(1).skep('swarm', 'update', '--data-path-mtu=1400')
+    const finding = await waitForFinding(lab.host(1), /MTU of 1400 waits for skep \S+ on h4/)
+    await followAdvice(onLaptop, finding, 'mtu-faults.ts: swarm upgrade', { add: [newer] })
+    await waitForNoFinding(lab.host(1), /MTU of 1400 waits/)
   })
 
   it('leaves an upgraded swarm alone, and refuses an older package', async () => {

@@ -10,6 +10,7 @@ import { environment, type LabHost } from '../../lab/lab-host.js'
 import { programsFolder } from '../../lab/lab-paths.js'
 import { eventually } from '../../support/eventually.js'
 import { rebootingDaemon, RebootingHosts } from '../../support/hosts/rebooting-hosts.js'
+import { followAdvice } from '../../support/advice.js'
 
 const waiting = { timeoutMs: 90_000 }
 /** For the moments at which the command is to be interrupted. Their checks ask no daemon. */
@@ -112,7 +113,8 @@ describe('node reboot, on three managers', function () {
     let command = start('--all')
     const [, name = ''] = await waitForOutput(/(h\d): takes no new tasks/)
     await command.kill('SIGKILL')
-    assert.match((await anyHost().trySkep('doctor')).stdout, new RegExp(`${name} takes no tasks until it has rebooted`))
+    const { stdout: report } = await anyHost().trySkep('doctor')
+    assert.match(report, new RegExp(`${name} takes no tasks until it has rebooted`))
 
     command = start('--all')
     const first = await shutDownNext()
@@ -128,12 +130,16 @@ describe('node reboot, on three managers', function () {
     command = start('--all')
     const second = await shutDownNext()
     await command.kill('SIGKILL')
-    command = start('--all')
+    const inBackground = async ([, , ...args]: string[]) => {
+      command = start(...args)
+      return { code: (await command.ended) as number | null, stdout: output, stderr: '' }
+    }
+    const followed = followAdvice(inBackground, report, 'node-faults.ts: node reboot', { add: ['--all'] })
     await waitForOutput(/it may still be rebooting/)
     await hosts.boot(second)
     const third = await shutDownNext()
     await hosts.boot(third)
-    assert.equal(await command.ended, 0)
+    await followed
 
     assert.deepEqual([new Set([first, second, third]).size, hosts.ordered], [3, []])
     for (const host of lab.hosts) assert.equal(await stateOf(host.name), 'active done')

@@ -6,6 +6,7 @@ import type { LabHost } from '../../lab/lab-host.js'
 import { earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
 import { eventually } from '../../support/eventually.js'
 import { skipBecause } from '../../support/skip.js'
+import { followAdvice } from '../../support/advice.js'
 
 /** Each test goes on with the swarm of the one before. */
 describe('a manager and a worker of 0.3.0 that skip a release', function () {
@@ -86,7 +87,11 @@ describe('a manager and a worker of 0.3.0 that skip a release', function () {
 
   it('refuse the old worker under a manager that was forced to start, and leave it its task', async () => {
     await manager.upgrade()
-    await manager.skep('swarm', 'init', '--force-new-cluster')
+    await followAdvice(
+      manager,
+      (await manager.trySkep('node', 'ls')).stderr,
+      'release-check.ts: swarm init --force-new-cluster',
+    )
     await waitForWorker('disconnected')
     await waitForError(worker, /runs skep 0\.3\.0, but this swarm needs 0\.4\.0 or later: install/)
     await eventually('it is a problem', async () =>

@@ -12,6 +12,7 @@ import { rebootingDaemon } from '../../support/hosts/rebooting-hosts.js'
 import type { ImageRecipe } from '../../support/images/busybox-image.js'
 import { fromCondaForge, skipWithout } from '../../support/skip.js'
 import { cutPower, mountDisks, powerOn, syncDisks } from './power.js'
+import { followAdvice } from '../../support/advice.js'
 
 const waiting = { timeoutMs: 90_000, everyMs: 200 }
 const words = (line: string): string[] => line.split(' ')
@@ -172,7 +173,7 @@ describe('Compose projects and a plain proxy that move from Docker on a host wit
     ])
       assert.match(printed, obstacle)
     await inDocker('rm -f brief flaky')
-    await inSkep('volume rm blog_data')
+    await followAdvice(swarms, printed, 'migrate/plan.ts: volume rm')
     assert.equal(await inSkep('image ls -q'), '')
     assert.match(
       await swarms.migrate(0, 'plan'),
@@ -235,8 +236,9 @@ describe('Compose projects and a plain proxy that move from Docker on a host wit
     await ended
     await reboot()
     assert.match(await swarms.migrate(1, 'plan', ...all), /unfinished/)
-    assert.match((await skep.trySkep('doctor')).stdout, /migration of blog proxy stats was interrupted/)
-    await swarms.migrate(0, 'compose', ...all)
+    const { stdout: report } = await skep.trySkep('doctor')
+    assert.match(report, /migration of blog proxy stats was interrupted/)
+    await followAdvice(swarms, report, 'hosts/migration.ts: migrate compose')
     await checkServedBy(skep)
 
     writeFileSync(fileOf('blog'), blogFile('second'))
@@ -250,19 +252,22 @@ describe('Compose projects and a plain proxy that move from Docker on a host wit
     await inDocker(`swarm init --advertise-addr ${skep.ipv4}`)
     await inSkep(`swarm init --advertise-addr ${skep.ipv4}`)
     await inDocker('network create -d overlay --attachable front')
-    await inDocker('service create -d --no-resolve-image --name site --endpoint-mode dnsrr --network front rows:1')
+    await inDocker(`config create page ${fileOf('blog')}`)
+    await inSkep(`config create page ${fileOf('stats')}`)
+    await inDocker(
+      'service create -d --no-resolve-image --name site --endpoint-mode dnsrr --network front --config page rows:1',
+    )
     await inDocker('run -d --name gate --network front -p 8081:80 rows:1 nc -ll -p 80 -e nc site 80')
     const isUp = async (): Promise<boolean> =>
       (await swarms.lab.outside.http(`http://${skep.ipv4}:8081/`)).body === 'up'
     await eventually('the site answers', isUp, waiting)
-    assert.match(
-      await swarms.migrate(1, 'stack', 'site'),
-      /share the network front: run "skep migrate stack gate site"/,
-    )
-    await swarms.migrate(0, 'stack', 'gate', 'site')
+    const refusal = await swarms.migrate(1, 'stack', 'site')
+    assert.match(refusal, /share the network front/)
+    await followAdvice(swarms, await swarms.migrate(1, 'stack', 'gate', 'site'), 'objects.ts: config rm')
+    await followAdvice(swarms, refusal, 'selection.ts: migrate stack')
     assert.deepEqual(await listRunning(docker), [])
     await eventually('the site answers from skep', isUp, waiting)
-    await swarms.migrate(0, 'back', 'gate', 'site')
+    await followAdvice(swarms, await swarms.migrate(1, 'back', 'site'), 'selection.ts: migrate back')
     assert.deepEqual(await listRunning(skep), running)
     await eventually('the site answers from Docker', isUp, waiting)
   })
@@ -282,8 +287,12 @@ describe('Compose projects and a plain proxy that move from Docker on a host wit
     await inSkep(`stack deploy --yes -c ${file} notes`)
     await add('stack')
     await inSkep('service scale notes_db=0')
-    assert.match(await swarms.migrate(1, 'back', '--force', 'door', 'notes'), /notes has become a stack/)
-    assert.match((await skep.trySkep('stack', 'rm', 'notes')).stderr, /notes_default is in use/)
+    const refusal = await swarms.migrate(1, 'back', '--force', 'door', 'notes')
+    assert.match(refusal, /notes has become a stack.*may fail to remove a network/)
+    await assert.rejects(
+      followAdvice(swarms, refusal, 'containers/return-plan.ts: stack rm'),
+      /notes_default is in use/,
+    )
     assert.match(await swarms.migrate(1, 'back', 'door', 'notes'), /notes-db-1 is gone from skep.*--force/)
     await swarms.migrate(0, 'back', '--force', 'door', 'notes')
     await add('docker')

@@ -12,6 +12,7 @@ import { eventually } from '../../support/eventually.js'
 import { TwoSwarms } from '../../support/hosts/docker-swarm.js'
 import { matchesPage, readBlocks } from '../../support/manual/console-page.js'
 import { skipWithout } from '../../support/skip.js'
+import { followAdvice } from '../../support/advice.js'
 
 const command = '$ skep migrate check\n'
 const [guideBefore = '', guideAfter = ''] = readBlocks(
@@ -82,8 +83,8 @@ describe('leaving Docker on hosts whose only runtime is its runc', function () {
 
   it('names the nodes that it could not examine, in either swarm', async () => {
     const [worker, inDocker] = [swarms.lab.host(2), swarms.engine(2).host]
-    await swarms.docker('secret', 'rm', 'spare')
-    await swarms.migrate(0, 'stack', '--all')
+    await followAdvice(swarms, await swarms.migrate(1, 'check'), 'removal/swarms.ts: migrate stack --all')
+    assert.match(await host.skep('secret', 'ls'), /spare/)
     const { code, stdout } = await worker.trySkep('migrate', 'check', '--from', inDocker.socketPath)
     assert.equal(code, 1)
     assert.match(stdout, /^h2\n.*unknown +The services and other nodes of skep's swarm were not examined/s)

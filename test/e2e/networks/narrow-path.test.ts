@@ -4,6 +4,7 @@ import type { LabHost } from '../../lab/lab-host.js'
 import { converged, joinSwarm, printLogs, startLab } from '../../lab/swarm.js'
 import { eventually } from '../../support/eventually.js'
 import { askProxy, waitForRoute } from '../../support/http/http-lab.js'
+import { followAdvice } from '../../support/advice.js'
 
 describe('a path between hosts that loses large packets', function () {
   this.bail(true)
@@ -51,8 +52,7 @@ describe('a path between hosts that loses large packets', function () {
     await dropOnWorker('meta l4proto udp meta length > 1400')
     const report = await doctorSays(/PROBLEM +mtu +Large packets are lost between h1 and h2, .* only 1400 bytes pass/)
     assert.doesNotMatch(report, /ok +mtu/)
-    const [, command = ''] = /Run "skep (swarm update --data-path-mtu \d+)"/.exec(report) ?? []
-    await manager.skep(...command.split(' '))
+    await followAdvice(manager, report, 'path-mtu.ts: swarm update --data-path-mtu')
     await eventually('the task follows', async () => (await taskMtu()) === 1258)
     await doctorSays(/ok +mtu +1400 on all hosts/)
     await waitForRoute(lab, manager, 'http://web.internal/')

@@ -16,6 +16,8 @@ import type { LabHost } from '../../lab/lab-host.js'
 import { converged, printLogs, startSwarm } from '../../lab/swarm.js'
 import { eventually } from '../../support/eventually.js'
 import { forgeToken, LabForge, quickService, type Files } from '../../support/sources/lab-forge.js'
+import { followAdvice, type Terminal } from '../../support/advice.js'
+import { skepProgram } from '../../lab/skep-in-process.js'
 
 describe('a followed repository with bad input', function () {
   this.timeout(300_000)
@@ -50,6 +52,14 @@ describe('a followed repository with bad input', function () {
     await forge.git('app', ['reset', '-q', '--hard', good])
     assert.match(stderr, reason)
     assert.deepEqual([code, (await inspect()).Revisions.length, await taskId()], [1, ...before])
+  }
+
+  /** Pushes a commit that is refused, and returns the reason. */
+  async function pushRefused(push: () => Promise<unknown>): Promise<string> {
+    await push()
+    const { code, stderr } = await host.trySkep('stack', 'sync', '-q', 'app')
+    assert.equal(code, 1)
+    return stderr
   }
 
   async function pushSubmodule(url: string, commit: string, files: Files = {}): Promise<string> {
@@ -118,6 +128,38 @@ describe('a followed repository with bad input', function () {
     for (const [reason, files] of rows) await assertRefused(reason, () => forge.push('app', files))
   })
 
+  it('deploys a refused commit once the commands in its refusal have run', async () => {
+    const read = (name: string): Promise<string> => host.skep('exec', 'app_web.1', 'sh', '-c', `echo $${name}`)
+    const follow = ['stack', 'follow', '-q', 'app']
+    await host.skep(...follow, '--env-rm=KEY')
+    const withoutFile = await pushRefused(() => forge.push('app', withWeb({ env_file: '.env' })))
+    const inFolder: Terminal = (words) =>
+      host.run('env', ['-C', host.folder, process.execPath, skepProgram, '-H', `unix://${host.socketPath}`, ...words])
+    writeFileSync(join(host.folder, '.env'), 'FROM_FILE=1\n')
+    await followAdvice(inFolder, withoutFile, 'load-checkout.ts: stack follow --env-file')
+    assert.equal(await read('FROM_FILE'), '1')
+
+    const unset = await pushRefused(() => forge.push('app', withWeb({ environment: ['A=${LATE}'] })))
+    await followAdvice(host, unset, 'load-checkout.ts: stack follow --env', { fill: { NAME: 'LATE', VALUE: '2' } })
+    assert.equal(await read('A'), '2')
+
+    const other = await LabForge.start(lab.outside)
+    try {
+      const commit = await other.push('public', { 'settings.env': 'STEP=3\n' })
+      const reads = withWeb({ env_file: 'lib/settings.env' })
+      const refusal = await pushRefused(() => pushSubmodule(other.urlOf('public'), commit, reads))
+      await followAdvice(host, refusal, 'submodule-access.ts: stack grant --allow')
+      // The manager now connects to the other host, whose certificate it does not know.
+      const { stderr } = await host.trySkep('stack', 'sync', '-q', 'app')
+      assert.match(stderr, /certificate/)
+      assert.doesNotMatch(stderr, /--allow Download/)
+    } finally {
+      other[Symbol.dispose]()
+    }
+    await forge.git('app', ['reset', '-q', '--hard', good])
+    await sync()
+  })
+
   it('follows a forced push, and reports a deleted branch', async () => {
     await forge.git('app', ['reset', '-q', '--hard', 'HEAD~'])
     good = await forge.push('app', withWeb({ environment: ['STEP=rewritten'] }))
@@ -142,7 +184,7 @@ describe('a followed repository with bad input', function () {
     await assertRefused(remedy, () => forge.push('app', withWeb({ image: undefined, build })))
     assert.ok(!forge.gotToken.has('library'))
     good = await forge.push('app', reads)
-    await host.skep('stack', 'follow', '-q', 'app', '--submodule', forge.urlOf('library'))
+    await followAdvice(host, await pushRefused(async () => undefined), 'submodule-access.ts: stack follow --submodule')
     assert.equal(await host.skep('exec', 'app_web.1', 'sh', '-c', 'echo $STEP'), 'submodule')
   })
 

@@ -10,6 +10,7 @@ import type { LabHost } from '../../lab/lab-host.js'
 import { eventually } from '../../support/eventually.js'
 import { ask, loadNetworkImages, netnsOf } from '../networks/network-support.js'
 import { converged, printLogs, startLab, startSwarm } from '../../lab/swarm.js'
+import { followAdvice } from '../../support/advice.js'
 
 const ip = (host: LabHost, command: string): Promise<string> => host.runOk('ip', command.split(' '))
 
@@ -186,11 +187,14 @@ describe('addresses of nodes', function () {
     await eventually('the old address is gone', async () => !(await ip(manager, 'address')).includes('10.77.0.11/'))
     await eventually('the manager is back', async () => (await manager.docker('node', 'ls')).includes('Leader'))
     await worker.startDaemon()
-    assert.match((await worker.trySkep('doctor')).stdout, /cannot reach the leader[^]*run "skep swarm join/)
+    const { stdout: report } = await worker.trySkep('doctor')
+    assert.match(report, /cannot reach the leader/)
     const foreign = createJoinToken(`sha256:${'1'.repeat(64)}`)
     const refused = await worker.tryDocker('swarm', 'join', '--token', foreign, '10.77.0.31')
     assert.match(refused.stderr, /already part of a swarm/)
-    await eventually('the worker is told', () => worker.docker('swarm', 'join', '--token', token, '10.77.0.31'))
+    await eventually('the worker is told', () =>
+      followAdvice(worker, report, 'doctor.ts: swarm join', { fill: { MANAGER: '10.77.0.31' } }),
+    )
     await nodesAt(manager, ['10.77.0.31', '10.77.0.32'])
 
     manager.freeze()
@@ -203,7 +207,9 @@ describe('addresses of nodes', function () {
     await Promise.all([manager.stop(), copy.stop()])
     await copy.startDaemon()
     assert.match(await state(), refusal)
-    await copy.docker('swarm', 'init', '--force-new-cluster', '--advertise-addr', copy.ipv4)
+    await followAdvice(copy, await state(), 'swarm-resumer.ts: swarm init --force-new-cluster --advertise-addr', {
+      fill: { ADDRESS: copy.ipv4 },
+    })
     assert.match(await state(), /^active/)
   })
 

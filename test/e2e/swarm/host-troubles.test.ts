@@ -8,6 +8,7 @@ import { programsFolder } from '../../lab/lab-paths.js'
 import { busyboxArchive } from '../../support/images/busybox-image.js'
 import { eventually } from '../../support/eventually.js'
 import { converged, nodes, printLogs, spread, tasks } from '../../lab/swarm.js'
+import { followAdvice } from '../../support/advice.js'
 
 /** Ends with 0 when it is asked to stop, as servers do. */
 const server = ['busybox', 'sh', '-c', 'trap "exit 0" TERM; sleep 1000 & wait']
@@ -184,7 +185,7 @@ describe('what happens to the hosts of a swarm', function () {
     await clone.restart()
     assert.match(await state(), refusal)
     await worker.startDaemon()
-    await clone.skep('swarm', 'leave', '--force')
+    await followAdvice(clone, await state(), 'swarm-resumer.ts: swarm leave --force')
     await joinSwarm(clone)
     await eventually('all three are ready', async () => {
       return (await nodes(manager)).map(({ status }) => status).join() === 'Ready,Ready,Ready'

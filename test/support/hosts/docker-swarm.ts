@@ -10,6 +10,7 @@ import type { LabHost } from '../../lab/lab-host.js'
 import { programsFolder } from '../../lab/lab-paths.js'
 import { busyboxArchive, type ImageRecipe } from '../images/busybox-image.js'
 import { eventually } from '../eventually.js'
+import type { Outcome } from '../../lab/run-program.js'
 
 const flagsOfDocker = process.env['DOCKERD_FLAGS']?.match(/\S+/g) ?? []
 /** Without this, Docker asks a registry before each task, also for an image that it has. */
@@ -85,6 +86,11 @@ export class TwoSwarms {
     const { code, output } = await this.startMigrate(args).ended
     assert.equal(code, wantedCode, output)
     return output
+  }
+
+  /** Runs a command on the first host, as `followAdvice` needs it. `skep migrate` is led to the lab's engines. */
+  trySkep(...words: string[]): Promise<Outcome> {
+    return this.lab.host(1).trySkep(...words, ...(words.includes('migrate') ? this.from : []))
   }
 
   async waitForNodes(): Promise<void> {

@@ -1,8 +1,16 @@
 import { strict as assert } from 'node:assert'
+import { PassThrough } from 'node:stream'
+import { messageOf } from '#base/errors.js'
+import { moveReplicas } from '#cli/commands/node/reboot/evacuate.js'
+import type { Context } from '#cli/context.js'
+import type { NodeHost } from '#cli/hosts/node-hosts.js'
+import { Client } from '#client/client.js'
+import { EngineApi } from '#client/engine.js'
 import { formatRebootMark, rebootLabel } from '#model/hosts/reboot.js'
 import type { Node } from '#model/node.js'
 import { followAdvice } from '#test/support/advice.js'
 import { testNode } from '#test/support/cluster/manager-loops.js'
+import { SwarmClock } from '../cli/support/run-line.js'
 import { AdvisedSwarm } from './advised-swarm.js'
 
 const cluster = (image = 'db:1'): object => ({
@@ -96,6 +104,29 @@ describe('the advice for nodes and clusters', function () {
     await followAdvice(swarm, problem, 'node-faults.ts: node update --availability --label-rm')
     await swarm.resolved('reboot-unfinished')
     assert.equal((await nodeOf('n1')).spec.availability, 'active')
+  })
+
+  it('lets a reboot go on whose replica starts on no other node', async () => {
+    const { host, manager } = swarm.daemon
+    const file = (more: object = {}): object => ({ services: { web: { image: 'web:1', ...more } } })
+    await swarm.found(file())
+    const own = places('shop_web')
+    manager.agent.behave = ({ nodeId }) => (nodeId === own ? 'run' : 'reject')
+    const mark = formatRebootMark({ startedAtMs: manager.clock.nowMs(), restore: 'active' })
+    await swarm.skep(`node update --availability pause --label-add ${rebootLabel}=${mark} ${own}`)
+    const stdout = new PassThrough().resume()
+    const [api, clock, { signal }] = [
+      new EngineApi(new Client({ host })),
+      new SwarmClock(manager),
+      new AbortController(),
+    ]
+    const context = { api, clock, signal, stdout, stderr: stdout } as unknown as Context
+    const evacuate = (): Promise<void> => moveReplicas(context, { name: own } as NodeHost, 60_000)
+    const refusal = await evacuate().then(() => assert.fail('the replica has moved'), messageOf)
+    await followAdvice(swarm, refusal, 'evacuate.ts: service update --rebalance', { fill: { SERVICE: 'shop_web' } })
+    await evacuate()
+    assert.match(refusal, /"x-rebalance: off"/)
+    assert.match(await swarm.deploy(file({ 'x-rebalance': 'off' })), /shop_web is unchanged/)
   })
 
   it('turns the cleanup on in a swarm that an earlier release has created', async () => {

@@ -7,6 +7,7 @@ import { failDisk, onHost, pullCable } from './faults.js'
 import type { Site } from './site.js'
 import { alertDelayMs, smallDisk, type SwarmShape } from './swarm.js'
 import { managers, type Break, type Lane } from './trial.js'
+import { followAdvice } from '../../../support/advice.js'
 
 /** Each host costs CPU time as long as its swarm runs, so there are few, with lanes of about the same length. */
 const workers: SwarmShape = { hosts: 3, managers: 1, disks: [undefined, smallDisk] }
@@ -42,7 +43,7 @@ async function failDiskAndDrain(site: Site): Promise<void> {
     const { stdout } = await manager.trySkep('doctor')
     assert.match(stdout, new RegExp(`read-only[^]*--availability drain ${host.name}`))
     assert.doesNotMatch(stdout, /cannot be checked/)
-    await manager.skep('node', 'update', '--availability', 'drain', host.name)
+    await followAdvice(manager, stdout, 'disk-problem.ts: node update --availability', { naming: host.name })
     await converged(manager, name, 1, 60_000)
     assert.equal(await manager.skep('service', 'exec', name, 'cat', '/www/row'), 'last')
   })

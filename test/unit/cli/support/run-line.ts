@@ -43,7 +43,7 @@ class Collector extends Writable {
 }
 
 /** A command's clock under which the swarm's time passes while the command waits. */
-class SwarmClock extends JumpingClock {
+export class SwarmClock extends JumpingClock {
   constructor(private readonly manager: TimedSwarm) {
     super()
   }
