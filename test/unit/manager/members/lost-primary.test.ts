@@ -70,6 +70,20 @@ describe('an update that leaves no primary', () => {
     assert.match(db.problems.join(), /^The update of db was rolled back. No task of .* for the primary.$/)
   })
 
+  it('is rolled back to the end if the primary fails just after the rollback has stopped a replica', async () => {
+    await using db = await Database.start({})
+    await db.deploy({ image: 'v2' }, 30)
+    const last = db.served
+    const { meta, spec } = db.service
+    await db.control.updateService('db', meta.version, spec, true)
+    await db.manager.quiet()
+    assert.equal(db.stopped.length, 4)
+    db.primaries.clear()
+    db.mayLead = (task) => task.slot === last && imageOf(task) === 'v1'
+    await db.pass(150, 6)
+    assert.deepEqual([db.state, db.served], ['rollback_completed', last])
+  })
+
   it('does not keep the next update from mending a cluster whose primary is dead', async () => {
     await using db = await Database.start({})
     db.mayLead = (task) => task.slot === 3 && imageOf(task) === 'v2'
