@@ -7,7 +7,7 @@ import type { ControlDeps } from './deps.js'
 import { findNodesWithVolume } from './present-volumes.js'
 import { MovePlanner } from '../data/moves/plan.js'
 import { createMove, endMove } from '../data/moves/transitions.js'
-import { resolve } from '../store/resolve.js'
+import { resolve, resolveLiveNode } from '../store/resolve.js'
 import type { ReadTx } from '../store/store.js'
 
 /** The control API's methods for moves of local volumes. */
@@ -22,7 +22,7 @@ export class VolumeMoveControl {
     const { store } = this.deps
     const { volume } = request
     if (volume === '' || volume.includes('/')) throw invalid(`invalid volume name ${JSON.stringify(volume)}`)
-    const targetId = resolve(store.view(), 'node', request.target).id
+    const targetId = resolveLiveNode(store.view(), request.target).id
     const sourceRef = request.source || (await this.findSource(volume, targetId))
     const id = await store.update((tx) => {
       const source = resolve(tx, 'node', sourceRef)

@@ -1,6 +1,6 @@
 import { invalid, notFound } from '#base/errors.js'
 import type { Network } from '#model/network.js'
-import { nodeName } from '#model/node.js'
+import { NodeState, nodeName, type Node } from '#model/node.js'
 import type { ServiceSpec } from '#model/service.js'
 import type { ReadTx, TableName, Tables } from './store.js'
 
@@ -21,6 +21,15 @@ export function resolve<K extends TableName>(tx: ReadTx, table: K, ref: string):
   const [one] = found
   if (!one) throw notFound(`${table} ${ref} not found`)
   return one
+}
+
+/**
+ * Finds a node to put data on, or to take it from. A host that has joined again, or has replaced another in a restored swarm,
+ * shares its name with a node that is down, which cannot be meant.
+ */
+export function resolveLiveNode(tx: ReadTx, ref: string): Node {
+  const [only, second] = tx.allByName('node', ref).filter(({ status }) => status.state !== NodeState.down)
+  return tx.get('node', ref) ?? (only && !second ? only : resolve(tx, 'node', ref))
 }
 
 /** What a command must call a node: its name, or its id if another node has that name. A removed one has `formerName`. */

@@ -9,13 +9,11 @@ import {
   type VolumeCopies,
   type VolumeCopy,
 } from '#model/data/volume-copy.js'
-import { NodeState } from '#model/node.js'
 import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { askUntilAnswered } from './ask-again.js'
 import { planTakeOver } from '../../control/restored-volumes.js'
-import { resolve } from '../../store/resolve.js'
-import type { ReadTx } from '../../store/store.js'
+import { resolveLiveNode } from '../../store/resolve.js'
 import { listNodeCopies, type CopiesDeps } from '../copies/list-copies.js'
 import { groupsOn, groupWith } from '../moves/groups.js'
 
@@ -40,12 +38,6 @@ export function findNamedCopy(
   )
 }
 
-/** A host that has joined again shares its name with its former node, which is down and so has no copy in reach. */
-function findHolderId(tx: ReadTx, reference: string): string {
-  const [only, second] = tx.allByName('node', reference).filter(({ status }) => status.state !== NodeState.down)
-  return (only && !second ? only : resolve(tx, 'node', reference)).id
-}
-
 /** Makes a kept or unused volume the live one, and has the leader `record` that its tasks follow it. */
 export async function restoreCopy(
   deps: CopiesDeps,
@@ -56,7 +48,7 @@ export async function restoreCopy(
   const { volume, id, node, isAlone } = request
   const list = await listNodeCopies(deps, volume, signal)
   const { tx, answers, homeIds } = list.lineage
-  const copy = findNamedCopy(list, request, node === undefined ? undefined : findHolderId(tx, node))
+  const copy = findNamedCopy(list, request, node === undefined ? undefined : resolveLiveNode(tx, node).id)
   const homeId = copy.HomeID || (homeIds[0] ?? '')
   const beside = isAlone ? [] : groupWith(groupsOn(tx, homeId), [volume]).volumes
   const order = { volume, id, beside, labels: answers.get(homeId)?.labels ?? {} }

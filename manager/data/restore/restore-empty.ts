@@ -9,7 +9,7 @@ import { questions } from '#model/questions/questions.js'
 import { askUntilAnswered } from './ask-again.js'
 import { findVolumesBeside } from '../../control/backups.js'
 import { findVolumeHomes, planTakeOver } from '../../control/restored-volumes.js'
-import { resolve } from '../../store/resolve.js'
+import { resolveLiveNode } from '../../store/resolve.js'
 import type { ReadTx } from '../../store/store.js'
 import type { CopiesDeps } from '../copies/list-copies.js'
 import { findMemberTasks } from '../rules/member-restores.js'
@@ -25,7 +25,7 @@ export async function restoreEmpty(
   record: (restored: RestoredVolumes) => Promise<void>,
 ): Promise<EmptyRestoreResult> {
   const tx = deps.store.view()
-  const named = node === undefined ? undefined : resolve(tx, 'node', node)
+  const named = node === undefined ? undefined : resolveLiveNode(tx, node)
   const homeId = findHome(tx, volume, named)
   const target = named ?? tx.get('node', homeId)
   if (!target || target.status.state === NodeState.down) {

@@ -24,6 +24,7 @@ import {
 import { recordRestoredVolumes } from '../../control/restored-volumes.js'
 import { nodeCount, type Refusal } from '../../scheduler/filters/filter.js'
 import { batch } from '../../store/batch.js'
+import { nodeReference } from '../../store/resolve.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { Loop } from '../../store/loop-scope.js'
 import type { Jobs } from '../../store/loop-jobs.js'
@@ -206,7 +207,7 @@ class RestoreLoop implements LoopHandler {
       const name = nodeName(target)
       const back = target.id === group.sourceId ? '' : `bring ${group.sourceName} back, or `
       throw new LackingError(
-        `${waitsFor({ volumes: missing })}, which ${name} neither has nor finds a backup of: ${back}go on with an empty one by "skep --node ${name} volume create ${missing[0]}"`,
+        `${waitsFor({ volumes: missing })}, which ${name} neither has nor finds a backup of: ${back}go on with an empty one by "skep --node ${nodeReference(store.view(), target.id, name)} volume create ${missing[0]}"`,
       )
     }
     await store.update((tx) => signal.aborted || this.finish(tx, job, momentMs))

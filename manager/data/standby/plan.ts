@@ -1,6 +1,6 @@
 import { copyEveryMsOf, mountsWithCopies } from '#model/data/copy-labels.js'
 import { volumeUserOf } from '#model/data/local-volumes.js'
-import { volumeLocationId } from '#model/data/volume-location.js'
+import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
 import type { VolumeStandby } from '#model/data/volume-standby.js'
 import type { NodeId } from '#model/ids.js'
 import { Availability, diskObstacleOf, hasFailedDisk, NodeState, nodeName, type Node } from '#model/node.js'
@@ -60,11 +60,11 @@ export function listWanted(tx: ReadTx, services: readonly Service[]): WantedStan
   })
 }
 
-/** The name of another node, if services use the volume of this name there and not on this node. */
-function findOtherHome(tx: ReadTx, nodeId: string, volume: string): string | undefined {
+/** The location on another node, if services use the volume of this name there and not on this node. */
+function findOtherHome(tx: ReadTx, nodeId: string, volume: string): VolumeLocation | undefined {
   const records = tx.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity)
   if (records.some((record) => record.nodeId === nodeId)) return undefined
-  return records.find(({ serviceId }) => tx.get('service', serviceId))?.nodeName
+  return records.find(({ serviceId }) => tx.get('service', serviceId))
 }
 
 /** A node reports a volume that has gone to another node until it has set its data aside. */
@@ -79,7 +79,7 @@ function isLeftBehind(tx: ReadTx, node: Node, volume: string): boolean {
 function findProblem(tx: ReadTx, node: Node, volume: string): string {
   const home = findOtherHome(tx, node.id, volume)
   if (home === undefined) return ''
-  return `services use the volume ${volume} of ${home}, not this one. Run "skep --node ${nodeReference(tx, node.id, '')} volume update --copies 1 ${volume}" and "skep --node ${home} volume update --copies 2 ${volume}"`
+  return `services use the volume ${volume} of ${home.nodeName}, not this one. Run "skep --node ${nodeReference(tx, node.id, '')} volume update --copies 1 ${volume}" and "skep --node ${nodeReference(tx, home.nodeId, home.nodeName)} volume update --copies 2 ${volume}"`
 }
 
 export type Target = Pick<VolumeStandby, 'targetId' | 'targetName'>

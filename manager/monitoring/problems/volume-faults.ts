@@ -133,6 +133,6 @@ function standbyRemedy(
   if (primary.isDown) return lostNodeRemedy(tx, volume, primary)
   if (status.State === 'overdue') return 'A copy may still be running. If copies take this long, raise --copy-every.'
   if (receivedErrorCode(errorCode, status.Error ?? '') === 'pause-limit')
-    return `Run "skep --node ${primary.name} volume create --label skep.max-pause-seconds=SECONDS ${volume}". Otherwise the next attempt is in an hour or more.`
+    return `Run "skep --node ${nodeReference(tx, primary.id, primary.name)} volume create --label skep.max-pause-seconds=SECONDS ${volume}". Otherwise the next attempt is in an hour or more.`
   return problemCodes['standby-late'].remedy
 }

@@ -11,7 +11,7 @@ import { findRepositories, findStackHomes, findVolumesBeside, hasSeries } from '
 import { findStopCommand } from '#manager/data/rules/stop-command.js'
 import { findNodesWithVolume } from '#manager/control/present-volumes.js'
 import { findVolumeHomes, planTakeOver } from '#manager/control/restored-volumes.js'
-import { resolve } from '#manager/store/resolve.js'
+import { resolve, resolveLiveNode } from '#manager/store/resolve.js'
 import type { ReadTx } from '#manager/store/store.js'
 import type { MemberStop } from '#model/data/volume-restore.js'
 import { NodeState, nodeName } from '#model/node.js'
@@ -124,7 +124,7 @@ export function backupsBackend(
         findStopCommand: (volume) => findStopCommand(store.view(), volume),
         hasSeries: (volume, series) => hasSeries(store.view(), volume, series),
         findNode: (ref) =>
-          describeNode(store.view(), ref === 'self' ? identity.nodeId : resolve(store.view(), 'node', ref).id),
+          describeNode(store.view(), ref === 'self' ? identity.nodeId : resolveLiveNode(store.view(), ref).id),
         async locateVolume(volume) {
           let ids = findVolumeHomes(store.view(), volume)
           if (ids.length === 0 && volumes.has(volume)) ids = [identity.nodeId]

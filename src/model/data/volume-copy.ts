@@ -162,8 +162,9 @@ export function describeCopy(copy: VolumeCopy): string {
 /** The command that goes on with the copy, in quotes. */
 export function commandForCopy(copy: VolumeCopy): string {
   if (copy.Kind === 'standby') return `"skep volume promote ${copy.Volume}"`
-  const node = copy.NodeID === '' ? '' : ` --node ${copy.Kind === 'backup' ? 'NODE' : copy.NodeName}`
-  return `"skep volume restore ${copy.Volume} --id ${shortCopyId(copy)}${node}"`
+  const [volume, id] = [copy.Volume, shortCopyId(copy)]
+  if (copy.NodeID === '') return `"skep volume restore ${volume} --id ${id}"`
+  return `"skep volume restore ${volume} --id ${id} --node ${copy.Kind === 'backup' ? 'NODE' : copy.NodeName}"`
 }
 
 /** The command that restores the last backup of a volume whose node is lost, in quotes. */
