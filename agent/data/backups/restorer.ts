@@ -56,8 +56,10 @@ export class Restorer {
 
   /** As `checkReplaceable`. Members of clusters are not in the way, if the leader is willing to stop them. */
   async checkMayBegin(names: readonly string[]): Promise<void> {
-    const { runningUsers, stopMembers } = this.deps
-    const isInUse = names.some((name) => runningUsers(name).length > 0)
+    const { runningUsers, stopMembers, volumes } = this.deps
+    // A container holds its volumes from before its start until after its end. A crashing member is often caught there.
+    const isHeld = (name: string): boolean => volumes.holdersOf(name).some((holder) => !isCapture(holder))
+    const isInUse = names.some((name) => runningUsers(name).length > 0 || isHeld(name))
     const memberIds = isInUse ? await stopMembers?.({ volumes: [...names], isDryRun: true }) : undefined
     for (const name of names) this.checkReplaceable(name, false, memberIds)
   }

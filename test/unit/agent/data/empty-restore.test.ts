@@ -76,6 +76,17 @@ describe('volumes that are restored empty', () => {
       assert.deepEqual(volumes.labelsOf('data'), { own: 'yes' }, 'its backups begin a new series')
     })
 
+  it('are replaced although the container of a member is just starting', async () => {
+    const copies = await startDaemon({
+      async stopMembers({ isDryRun }) {
+        if (!isDryRun) await volumes.release('data', 'starting')
+        return ['task']
+      },
+    })
+    await volumes.acquire('data', 'starting')
+    assert.deepEqual(await copies.restoreEmpty(order), answer)
+  })
+
   it('stay as they are if the leader refuses to stop their task', async () => {
     const copies = await startDaemon({ stopMembers: () => Promise.reject(conflict('waits for db.3')) })
     await assert.rejects(copies.restoreEmpty(order), /waits for db\.3/)
