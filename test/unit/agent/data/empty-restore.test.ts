@@ -87,6 +87,12 @@ describe('volumes that are restored empty', () => {
     assert.deepEqual(await copies.restoreEmpty(order), answer)
   })
 
+  it("do not take a service's schedule from a leader of the previous release", async () => {
+    const labels = { 'skep.backup.schedule': '@daily', 'skep.backup.to': '/backups', 'skep.backup.secret': 'restic' }
+    await (await startDaemon()).restoreEmpty({ ...order, volumes: [{ name: 'data', labels }] })
+    assert.deepEqual(volumes.labelsOf('data'), { own: 'yes' })
+  })
+
   it('stay as they are if the leader refuses to stop their task', async () => {
     const copies = await startDaemon({ stopMembers: () => Promise.reject(conflict('waits for db.3')) })
     await assert.rejects(copies.restoreEmpty(order), /waits for db\.3/)
