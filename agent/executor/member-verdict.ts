@@ -4,6 +4,8 @@ import type { TrafficStatus } from '#model/task.js'
 import { TrafficVerdict } from './traffic-verdict.js'
 
 const passed: TrafficStatus = { passes: true, reason: '' }
+/** A former primary may answer for a while before it closes its port. That says nothing about its replicas. */
+const steppingDownMs = 60_000
 
 /**
  * The status of a task with a traffic check. A check for the primary has three verdicts, each with the check's retries:
@@ -13,6 +15,8 @@ export class MemberVerdict {
   private readonly passing: TrafficVerdict
   private readonly answering: TrafficVerdict
   private caughtUp: TrafficVerdict
+  private hasAnswered: boolean
+  private passedAtMs = -Infinity
 
   /** `last` is the status of an earlier daemon, if there is one. */
   constructor(
@@ -22,6 +26,7 @@ export class MemberVerdict {
     const { retries } = check
     const verdict = last && { passes: last.passes, reason: last.reason }
     const isReplica = last?.passes === false && last.away === undefined
+    this.hasAnswered = last?.hasAnswered === true
     this.passing = new TrafficVerdict(retries, verdict)
     this.answering = new TrafficVerdict(retries, last?.away === 'silent' ? verdict : last && passed)
     this.caughtUp = new TrafficVerdict(retries, last?.away === 'behind' ? verdict : isReplica ? passed : undefined)
@@ -30,9 +35,10 @@ export class MemberVerdict {
   get status(): TrafficStatus | undefined {
     const { status } = this.passing
     if (!status || status.passes || !this.check.selectsPrimary) return status
-    if (this.answering.status?.passes === false) return { ...this.answering.status, away: 'silent' }
-    if (!this.check.replica || this.caughtUp.status?.passes) return status
-    return { passes: false, reason: this.caughtUp.status?.reason ?? 'there is no result yet', away: 'behind' }
+    const failed = { ...status, ...(this.hasAnswered && { hasAnswered: true }) }
+    if (this.answering.status?.passes === false) return { ...failed, ...this.answering.status, away: 'silent' }
+    if (!this.check.replica || this.caughtUp.status?.passes) return failed
+    return { ...failed, reason: this.caughtUp.status?.reason ?? 'there is no result yet', away: 'behind' }
   }
 
   /** Whether the task answers that it is not the primary. */
@@ -45,6 +51,8 @@ export class MemberVerdict {
     return this.changesBy(() => {
       this.passing.note({ passes: result.passes, reason: result.reason }, nowMs)
       this.answering.note(result.away ? result : passed, nowMs)
+      if (result.passes) [this.hasAnswered, this.passedAtMs] = [false, nowMs]
+      else this.hasAnswered ||= !result.away && nowMs - this.passedAtMs > steppingDownMs
     })
   }
 

@@ -3,7 +3,8 @@ import type { Logger } from '#base/log.js'
 import { reportsEqual } from '#model/schema/equality.js'
 import type { Task, TaskStatus } from '#model/task.js'
 import { clusterOf } from '#model/services/service-cluster.js'
-import { isPrimary, trafficCheckOf, whyAway } from '#model/services/traffic.js'
+import { isPrimary, trafficCheckOf } from '#model/services/traffic.js'
+import { reviewSilentTasks, withAbsence } from './away-members.js'
 import { BatchWriter } from './batch-writer.js'
 import { firstClaimOf } from './primary-claims.js'
 import { withRejection } from '../orchestrator/rules/reject-task.js'
@@ -59,7 +60,9 @@ export class StatusBatcher {
   private decide(tx: WriteTx, taskId: string, reported: TaskStatus): void {
     const task = tx.get('task', taskId)
     if (!task || !isNews(reported, task.status)) return
-    tx.update('task', { ...task, status: statusToRecord(tx, task, reported, this.managerId, this.clock.nowMs()) })
+    const nowMs = this.clock.nowMs()
+    tx.update('task', { ...task, status: statusToRecord(tx, task, reported, this.managerId, nowMs) })
+    if (reported.traffic?.hasAnswered || task.status.traffic?.hasAnswered) reviewSilentTasks(tx, task.serviceId, nowMs)
   }
 }
 
@@ -78,9 +81,7 @@ export function statusToRecord(
   // A node's failures have no causes. Without a limit to their depth, the entry of the log might not be readable.
   if (status.failure?.cause) delete status.failure
   if (status.traffic) setPrimaryClaim(tx, task, status)
-  delete status.awaySinceMs
-  if (whyAway({ ...task, status }) !== undefined) status.awaySinceMs = task.status.awaySinceMs ?? status.appliedAtMs
-  return status
+  return withAbsence(tx, task, status, status.appliedAtMs)
 }
 
 /** Outside a cluster, a health check means nothing until it has used its retries. Nodes do not know what is a cluster. */

@@ -20,7 +20,15 @@ type CopiedTask = Lists<
 >
 type CopiedStatus = Lists<
   TaskStatus,
-  'container' | 'appliedAtMs' | 'restarts' | 'traffic' | 'primaryClaim' | 'awaySinceMs' | 'failure' | 'mark'
+  | 'container'
+  | 'appliedAtMs'
+  | 'restarts'
+  | 'traffic'
+  | 'primaryClaim'
+  | 'awaySinceMs'
+  | 'isPassive'
+  | 'failure'
+  | 'mark'
 >
 
 /** Most lists of tasks are empty, and each would be an object for the garbage collector to visit. */

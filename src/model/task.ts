@@ -83,6 +83,8 @@ export interface TaskStatus {
   primaryClaim?: number
   /** Set by the leader while the task runs, and a check says that it does not do its part. */
   awaySinceMs?: number
+  /** Set by the leader while the task gives no answer, and its program may be one in which only the primary listens. */
+  isPassive?: boolean
   /** The manager or node that wrote this, or `ofEarlierBoot`. */
   appliedBy: string
   appliedAtMs?: number
@@ -98,6 +100,8 @@ export interface TrafficStatus {
    * fails the check for replicas. `reason` is then about that check.
    */
   away?: 'silent' | 'behind'
+  /** Set if the task has answered that it is not the primary, and has not passed since. */
+  hasAnswered?: boolean
 }
 
 /** The message of a pending task without a node. */

@@ -94,7 +94,7 @@ export function reportsEqual(a: TaskStatus, b: TaskStatus): boolean {
 }
 
 const unstableFields: (keyof Task)[] = ['meta', 'status']
-const leaderFields: (keyof TaskStatus)[] = ['appliedBy', 'appliedAtMs', 'primaryClaim', 'awaySinceMs']
+const leaderFields: (keyof TaskStatus)[] = ['appliedBy', 'appliedAtMs', 'primaryClaim', 'awaySinceMs', 'isPassive']
 
 function equalExcept<T extends object>(a: T, b: T, ignored: readonly (keyof T)[]): boolean {
   for (const key in a) if (!ignored.includes(key) && !deepEqual(a[key], b[key])) return false

@@ -46,8 +46,8 @@ export function isBack(task: Checked): boolean {
 /** Why a member that runs does not do its part. Undefined for all other tasks. */
 export function whyAway(task: Checked): string | undefined {
   if (!isUp(task)) return undefined
-  const { traffic, container } = task.status
-  if (traffic?.away === 'silent') return `its traffic check gets no answer (${traffic.reason})`
+  const { traffic, container, isPassive } = task.status
+  if (traffic?.away === 'silent' && !isPassive) return `its traffic check gets no answer (${traffic.reason})`
   if (traffic?.away === 'behind') return `it fails the check for replicas (${traffic.reason})`
   return container?.failsHealthCheck ? 'its health check keeps failing' : undefined
 }

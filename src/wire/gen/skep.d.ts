@@ -14319,6 +14319,9 @@ export namespace skep {
             /** TaskStatus awaySinceMs. */
             awaySinceMs?: (number|null);
 
+            /** TaskStatus isPassive. */
+            isPassive?: (boolean|null);
+
             /**
              * Creates a new TaskStatus instance using the specified properties.
              * @param [properties] Properties to set
@@ -14393,6 +14396,9 @@ export namespace skep {
                 /** TaskStatus awaySinceMs */
                 awaySinceMs?: (number|null);
 
+                /** TaskStatus isPassive */
+                isPassive?: (boolean|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -14428,6 +14434,9 @@ export namespace skep {
 
             /** TrafficStatus away. */
             away?: (string|null);
+
+            /** TrafficStatus hasAnswered. */
+            hasAnswered?: (boolean|null);
 
             /**
              * Creates a new TrafficStatus instance using the specified properties.
@@ -14469,6 +14478,9 @@ export namespace skep {
 
                 /** TrafficStatus away */
                 away?: (string|null);
+
+                /** TrafficStatus hasAnswered */
+                hasAnswered?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -22100,6 +22100,7 @@ export const skep = $root.skep = (() => {
             TaskStatus.prototype.failure = null;
             TaskStatus.prototype.mark = null;
             TaskStatus.prototype.awaySinceMs = null;
+            TaskStatus.prototype.isPassive = null;
 
             let $oneOfFields;
 
@@ -22130,6 +22131,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(TaskStatus.prototype, "_awaySinceMs", {
                 get: $util.oneOfGetter($oneOfFields = ["awaySinceMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(TaskStatus.prototype, "_isPassive", {
+                get: $util.oneOfGetter($oneOfFields = ["isPassive"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -22173,6 +22180,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(106).string(message.mark);
                 if (message.awaySinceMs != null)
                     writer.uint32(113).double(message.awaySinceMs);
+                if (message.isPassive != null)
+                    writer.uint32(120).bool(message.isPassive);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22312,6 +22321,13 @@ export const skep = $root.skep = (() => {
                             message._awaySinceMs = "awaySinceMs";
                             continue;
                         }
+                    case 15: {
+                            if (wireType !== 0)
+                                break;
+                            message.isPassive = reader.bool();
+                            message._isPassive = "isPassive";
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -22344,12 +22360,19 @@ export const skep = $root.skep = (() => {
             TrafficStatus.prototype.passes = false;
             TrafficStatus.prototype.reason = "";
             TrafficStatus.prototype.away = null;
+            TrafficStatus.prototype.hasAnswered = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(TrafficStatus.prototype, "_away", {
                 get: $util.oneOfGetter($oneOfFields = ["away"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(TrafficStatus.prototype, "_hasAnswered", {
+                get: $util.oneOfGetter($oneOfFields = ["hasAnswered"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -22370,6 +22393,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(18).string(message.reason);
                 if (message.away != null)
                     writer.uint32(26).string(message.away);
+                if (message.hasAnswered != null)
+                    writer.uint32(32).bool(message.hasAnswered);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22426,6 +22451,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.away = reader.stringVerify();
                             message._away = "away";
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            message.hasAnswered = reader.bool();
+                            message._hasAnswered = "hasAnswered";
                             continue;
                         }
                     }

@@ -79,6 +79,48 @@ describe('a member that runs, but does not do its part', () => {
   })
 })
 
+describe('a member that gives no answer', () => {
+  const check = 'http=80/primary,primary'
+
+  async function start(listens: Database['listens'], replicas = 3): Promise<Database> {
+    const db = await Database.start()
+    db.listens = listens
+    await db.deploy({ check, replicas }, 8)
+    return db
+  }
+
+  it('is a replica if only the primary listens, also after a former one has answered for a moment', async () => {
+    await using db = await start(() => false)
+    db.primaries = new Set([2])
+    db.listens = ({ slot }) => slot === 1
+    await db.pass(6)
+    db.listens = () => false
+    await db.pass(120, 20)
+    assert.deepEqual([db.verdict, db.problems, db.served], ['completed', [], 2])
+    await db.deploy({ check, image: 'v2' }, 30)
+    assert.deepEqual([db.verdict, db.stopped], ['completed', [1, 3, 2]])
+  })
+
+  it('is away from the moment when another replica answers', async () => {
+    await using db = await start(() => false)
+    db.listens = ({ slot }) => slot === 2
+    await db.pass(120, 20)
+    assert.match(db.problems.join(), /^db has a member that is away. db.3 .* gets no answer/)
+  })
+
+  it('is away if it has answered before, or the task that it replaces has', async () => {
+    await using db = await start(() => true, 2)
+    db.listens = () => false
+    await db.pass(120, 20)
+    assert.match(db.problems.join(), /^db has a member that is away. db.2 /)
+    db.listens = (task) => imageOf(task) === 'v1'
+    await db.pass(4)
+    await db.deploy({ check, replicas: 2, image: 'v2' }, 4)
+    await db.pass(150, 30)
+    assert.deepEqual([db.state, db.stopped, db.served], ['paused', [2], 1])
+  })
+})
+
 describe('the first deployment of a cluster', () => {
   /** It has a primary once all members run. */
   async function startSlowly(nodes: number, isSlow: (slot: number) => boolean, check = 'http=80/primary,primary') {

@@ -28,12 +28,19 @@ export interface Wish {
   check?: string
   update?: Partial<UpdateConfig>
   isCluster?: boolean
+  replicas?: number
 }
 
-export function specOf({ image = 'v1', check = rightCheck, update, isCluster = true }: Wish = {}): ServiceSpec {
+export function specOf({
+  image = 'v1',
+  check = rightCheck,
+  update,
+  isCluster = true,
+  replicas = 3,
+}: Wish = {}): ServiceSpec {
   return serviceSpec('db', {
     labels: isCluster ? { 'skep.cluster': 'true' } : {},
-    mode: { kind: 'replicated', replicas: 3 },
+    mode: { kind: 'replicated', replicas },
     update: { ...defaultUpdateConfig, ...update },
     task: taskSpec({
       container: containerSpec({ image, labels: check === '' ? {} : { 'skep.traffic-check': check } }),
@@ -59,6 +66,8 @@ export class Database implements AsyncDisposable {
   primaries = new Set([1])
   /** Whether a task takes the role when the primary has stopped. */
   mayLead: (task: Task) => boolean = () => true
+  /** Whether a task has its port open although it is not the primary. */
+  listens: (task: Task) => boolean = () => true
   lags: (task: Task) => boolean = () => false
   failsHealthCheck: (task: Task) => boolean = () => false
   /** The nodes that neither report nor answer. */
@@ -191,11 +200,13 @@ export class Database implements AsyncDisposable {
 
   private answer(task: Task, probe: TrafficProbe): TrafficStatus {
     if (probe.kind === 'command') return { passes: false, reason: 'the command exits with code 1' }
-    if (probe.port !== 80) return { passes: false, reason: `port ${probe.port} refuses connections`, away: 'silent' }
-    const path = probe.kind === 'http' ? probe.path : ''
     const isPrimary = this.primaries.has(task.slot)
+    if (probe.port !== 80 || !(isPrimary || this.listens(task)))
+      return { passes: false, reason: `port ${probe.port} refuses connections`, away: 'silent' }
+    const path = probe.kind === 'http' ? probe.path : ''
     if (path === '/primary' || (path === '/leader' && imageOf(task) !== 'v1')) return withStatus(isPrimary ? 200 : 503)
     if (path === '/replica') return withStatus(!isPrimary && this.primaries.size > 0 && !this.lags(task) ? 200 : 503)
-    return withStatus(404)
+    // No task passes `/never`, and each fails it just as a replica fails the right check.
+    return withStatus(path === '/never' ? 503 : 404)
   }
 }
