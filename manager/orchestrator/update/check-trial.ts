@@ -14,12 +14,17 @@ import type { Loop } from '../../store/loop-scope.js'
 import type { ReadTx } from '../../store/store.js'
 import { listCandidates } from '../rules/primary-peers.js'
 
-/** `open` until the nodes have answered. A trial that proves nothing has `passed`. */
-export type TrialResult = 'open' | 'passed' | Failure
+/**
+ * `open` until the nodes have answered. A trial that proves nothing has `passed`. `suspectAnswer` is how the primary fails
+ * the new check, if the rest of the update may change that. A new task that answers the same shows that it has not.
+ */
+export type TrialResult = 'open' | 'passed' | Failure | { suspectAnswer: string }
 
 interface Trial {
   service: Service
   tasks: Task[]
+  /** How replicas have failed the old check. Undefined if the update changes nothing but the check. */
+  usualAnswers?: string[]
   result: TrialResult
 }
 
@@ -31,8 +36,8 @@ const tasksMax = 20
 
 /**
  * Tries a new check for the primary on the tasks that run, before an update stops any. Replicas cannot show that the check
- * is wrong, because they fail the right one too. The trial proves something only if the update changes nothing else,
- * since another image or configuration may bring what the check asks for.
+ * is wrong, because they fail the right one too. The trial is a proof only if the update changes nothing else, since
+ * another image or configuration may bring what the check asks for. Otherwise the first new task decides.
  */
 export class CheckTrials {
   private readonly trials = new Map<string, Trial>()
@@ -55,8 +60,8 @@ export class CheckTrials {
   resultOf(tx: ReadTx, service: Service): TrialResult {
     let trial = this.trials.get(service.id)
     if (!trial) {
-      const tasks = listTried(tx, service)
-      trial = { service, tasks, result: tasks.length > 0 ? 'open' : 'passed' }
+      const plan = planTrial(tx, service)
+      trial = { service, tasks: [], ...plan, result: plan ? 'open' : 'passed' }
       this.trials.set(service.id, trial)
     }
     // The job of an earlier version may have had the key until now.
@@ -68,7 +73,7 @@ export class CheckTrials {
     if (this.trials.delete(serviceId)) this.jobs.cancel(serviceId)
   }
 
-  private async run({ service, tasks }: Trial, signal: AbortSignal): Promise<TrialResult> {
+  private async run({ service, tasks, usualAnswers }: Trial, signal: AbortSignal): Promise<TrialResult> {
     const check = service.spec.task.container?.labels[trafficCheckLabel]
     const tryOn = ({ id: taskId, nodeId }: Task) =>
       ask(this.deps, nodeId, questions.trafficCheck, { taskId, check }, signal).catch(() => null)
@@ -76,7 +81,9 @@ export class CheckTrials {
       const results = await Promise.all(tasks.map(tryOn))
       const ofServing = tasks.flatMap((task, at) => (getsTraffic(task) ? [results[at]] : []))
       if (results.some((result) => result?.passes) || ofServing.some((result) => !result)) return 'passed'
-      if (round === rounds) return { kind: 'no-primary', detail: ofServing[0]?.reason ?? '' }
+      const detail = ofServing[0]?.reason ?? ''
+      if (usualAnswers) return usualAnswers.includes(detail) ? 'passed' : { suspectAnswer: detail }
+      if (round === rounds) return { kind: 'no-primary', detail }
       await delay(this.deps.clock, roundPauseMs, signal)
     }
   }
@@ -87,14 +94,21 @@ export function asksOtherwise(old: TaskSpec, next: TaskSpec): boolean {
   return !deepEqual(trafficCheckOf({ spec: old })?.probe, trafficCheckOf({ spec: next })?.probe)
 }
 
-/** The tasks of which one has to pass the service's new check. Empty if they can prove nothing. */
-function listTried(tx: ReadTx, { id, spec }: Service): Task[] {
-  const running = listCandidates(tx, id).filter(({ status }) => status.state === TaskState.running)
+/** One of the tasks has to pass the service's new check. Undefined if they can show nothing. */
+function planTrial(tx: ReadTx, { id, spec }: Service): Pick<Trial, 'tasks' | 'usualAnswers'> | undefined {
+  const candidates = listCandidates(tx, id)
+  const running = candidates.filter(({ status }) => status.state === TaskState.running)
   // A member without a check gets traffic, although the primary may be another service.
   const serving = running.filter((task) => task.serviceId === id).filter(isOneMember(spec) ? isPrimary : getsTraffic)
-  const differsInCheckAlone = (task: Task): boolean =>
-    asksOtherwise(task.spec, spec.task) && taskSpecsEqual(withoutCheck(task.spec), withoutCheck(spec.task))
-  return serving.length > 0 && serving.every(differsInCheckAlone) && running.length <= tasksMax ? running : []
+  const [first] = serving
+  if (!first || running.length > tasksMax || !serving.every((task) => asksOtherwise(task.spec, spec.task)))
+    return undefined
+  if (serving.every((task) => taskSpecsEqual(withoutCheck(task.spec), withoutCheck(spec.task))))
+    return { tasks: running }
+  const usualAnswers = candidates.flatMap(({ spec: asked, status: { traffic } }) =>
+    traffic?.hasAnswered && !traffic.away && !asksOtherwise(asked, first.spec) ? traffic.reason : [],
+  )
+  return usualAnswers.length > 0 ? { tasks: running, usualAnswers } : undefined
 }
 
 function withoutCheck(spec: TaskSpec): TaskSpec {

@@ -2,7 +2,7 @@ import type { Failure } from '#model/monitoring/failure.js'
 import { FailureAction, UpdateState, type Service, type UpdateConfig } from '#model/service.js'
 import { monitorMsOf } from '#model/services/lasting.js'
 import { switchMaxMs, waitingMaxMs } from '#model/services/start-limits.js'
-import { getsTraffic, passesTrafficCheck } from '#model/services/traffic.js'
+import { getsTraffic, isBack, passesTrafficCheck } from '#model/services/traffic.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { groupBySlot, isWanted, newestOf } from '../slots.js'
@@ -38,6 +38,7 @@ export class PrimaryGuard {
   private hadPrimary: boolean | undefined
   private missingSinceMs: number | undefined
   private allRunSinceMs: number | undefined
+  private suspectSinceMs: number | undefined
 
   constructor(
     private readonly service: Service,
@@ -66,7 +67,23 @@ export class PrimaryGuard {
     this.missingSinceMs = this.allRunSinceMs = undefined
     this.wakeAtMs = Infinity
     const trial = this.isActive ? view.trial() : 'passed'
-    return trial === 'open' ? 'wait' : trial === 'passed' ? 'go' : trial
+    if (typeof trial === 'string') return trial === 'open' ? 'wait' : 'go'
+    return 'suspectAnswer' in trial ? this.judgeAnswers(own, trial.suspectAnswer, view, nowMs) : trial
+  }
+
+  /** A new task may give the suspect answer only while its program starts. */
+  private judgeAnswers(
+    own: readonly Task[],
+    answer: string,
+    view: PrimaryView,
+    nowMs: number,
+  ): 'go' | 'wait' | Failure {
+    const fresh = own.filter((task) => !view.isDirty(task) && isBack(task))
+    this.isHeld = !fresh.some(getsTraffic) && fresh.some(({ status }) => status.traffic?.reason === answer)
+    this.suspectSinceMs = this.isHeld ? (this.suspectSinceMs ?? nowMs) : undefined
+    if (this.suspectSinceMs === undefined) return 'go'
+    this.wakeAtMs = this.suspectSinceMs + this.limitMs
+    return nowMs < this.wakeAtMs ? 'wait' : { kind: 'no-primary', detail: answer }
   }
 
   private wait(own: readonly Task[], view: PrimaryView, nowMs: number): 'wait' | Failure {

@@ -39,15 +39,29 @@ describe('an update that leaves no primary', () => {
     }
   })
 
+  for (const [replicas, check] of [
+    [2, 'http=80/wrong,primary'],
+    [3, rightCheck.replace('/primary', '/wrong')],
+  ] as const)
+    it(`stops at the first of ${replicas} members if the new image has not brought the new path, also under a new leader`, async () => {
+      await using db = await Database.start({ replicas })
+      await db.deploy({ replicas, image: 'v2', check }, 12)
+      await db.changeLeader()
+      await db.pass(60, 6)
+      assert.deepEqual([db.verdict, db.stopped, db.served], [`${noPrimary} (HTTP status 404)`, [2], 1])
+      await db.rollBack(12)
+      assert.deepEqual([db.state, db.stopped, db.served], ['rollback_completed', [2, 2], 1])
+    })
+
   it('stops where the primary is lost on the way', async () => {
     await using db = await Database.start({ check: 'http=80/primary,primary' })
-    await db.deploy({ image: 'v2', check: 'http=80/wrong,primary' }, 0)
+    await db.deploy({ image: 'v2', check: 'http=80/never,primary' }, 0)
     db.primaries = new Set([2])
     await db.pass(60)
     assert.deepEqual([db.verdict, db.stopped], [noPrimary, [2]])
   })
 
-  for (const check of ['http=80/wrong,primary', rightCheck.replace('/primary', '/wrong')])
+  for (const check of ['http=80/never,primary', rightCheck.replace('/primary', '/never')])
     it(`fails within a minute after the last member, also under a new leader, and is rolled back: ${check}`, async () => {
       await using db = await Database.start({})
       await db.deploy({ image: 'v2', check }, 0)
@@ -96,8 +110,8 @@ describe('an update that leaves no primary', () => {
 
   it('is not the version that a rollback returns to, although its replicas have run', async () => {
     await using db = await Database.start({})
-    await db.deploy({ image: 'v2', check: 'http=80/wrong,primary' }, 30)
-    await db.deploy({ image: 'v3', check: 'http=80/wrong,primary' }, 0)
+    await db.deploy({ image: 'v2', check: 'http=80/never,primary' }, 30)
+    await db.deploy({ image: 'v3', check: 'http=80/never,primary' }, 0)
     assert.equal(db.service.previousSpec?.task.container?.image, 'v1')
   })
 })
