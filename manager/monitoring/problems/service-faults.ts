@@ -1,10 +1,11 @@
+import { deepEqual } from '#model/schema/equality.js'
 import { listSome } from '#base/list-some.js'
 import { asSentence } from '#base/sentence.js'
 import { hasActivity } from '#model/services/activity.js'
 import { stopCauseOf } from '#model/jobs/job-runs.js'
 import { isOneOff } from '#model/jobs/one-off.js'
 import { serviceSubject, type Fault } from '#model/monitoring/problem.js'
-import { UpdateState, type Service } from '#model/service.js'
+import { UpdateState, type Service, type ServiceSpec } from '#model/service.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { isBack } from '#model/services/traffic.js'
 import { settingFaults } from '#model/settings/faults.js'
@@ -112,8 +113,13 @@ function holdFaults(facts: ServiceFacts): ServiceFault[] {
 function offerRollback(service: Service, tasks: readonly Task[]): string | undefined {
   const { spec, specVersion, previousSpec, updateStatus } = service
   const isOpen = updateStatus?.state === UpdateState.updating || updateStatus?.state === UpdateState.paused
-  const isBroken = (task: Task): boolean => task.specVersion === specVersion && isWanted(task) && !isBack(task)
-  if (!isOpen || !previousSpec || !clusterOf(spec) || !tasks.some(isBroken)) return undefined
+  if (!isOpen || !previousSpec || !clusterOf(spec)) return undefined
+  // A member that waits for its drained node would wait with the earlier version too.
+  const needsOf = ({ task, endpoint }: ServiceSpec): unknown => [task.placement, task.resources, endpoint]
+  const mayBeAtFault = (task: Task): boolean => task.nodeId !== '' || !deepEqual(needsOf(spec), needsOf(previousSpec))
+  const isBroken = (task: Task): boolean =>
+    task.specVersion === specVersion && isWanted(task) && !isBack(task) && mayBeAtFault(task)
+  if (!tasks.some(isBroken)) return undefined
   return `If the new version does not work, go back with "skep service rollback ${spec.name}".`
 }
 
