@@ -45,7 +45,11 @@ export class WayBack {
   consent(): Disposable {
     this.consents++
     this.deps.identity.retryNow()
-    return { [Symbol.dispose]: () => void this.consents-- }
+    return {
+      [Symbol.dispose]: () => {
+        this.consents--
+      },
+    }
   }
 
   /** One attempt. Throws the reason if it fails. */

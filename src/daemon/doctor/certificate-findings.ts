@@ -136,7 +136,7 @@ async function judgeRegistry(folder: string, nowMs: number): Promise<Finding[]> 
   })
 }
 
-const listNames = async (folder: string): Promise<string[]> => (await readdir(folder).catch(() => [])).sort()
+const listNames = async (folder: string): Promise<string[]> => (await readdir(folder).catch((): string[] => [])).sort()
 
 /** A swarm's only manager issues certificates for whatever time it has, so nothing else would show its wrong clock. */
 export function clockFindings(nowMs: number): Finding[] {

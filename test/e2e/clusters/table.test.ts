@@ -1,3 +1,4 @@
+import { strict as assert } from 'node:assert'
 import { existsSync } from 'node:fs'
 import { Scope } from '#base/scope.js'
 import { printLogs } from '../../lab/swarm.js'
@@ -59,7 +60,7 @@ describe('clustered software under a writer', function () {
 
       for (const [index, { name }] of programs.entries())
         it(`${name} keeps its quorum and its writes, and is whole afterwards`, () => {
-          if (failures[index] !== undefined) throw failures[index]
+          assert.ifError(failures[index])
         })
     })
 })

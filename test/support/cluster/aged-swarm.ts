@@ -127,7 +127,7 @@ export class AgedSwarm implements AsyncDisposable {
   }
 
   changeNode(host: LoopbackHost, change: (node: Node) => Node): Promise<void> {
-    return this.leader.store.update((tx) => void tx.update('node', change(must(tx.get('node', host.id), 'a member'))))
+    return this.leader.store.update((tx) => tx.update('node', change(must(tx.get('node', host.id), 'a member'))))
   }
 
   /** Switches hosts off, as if they had got their certificates so many days ago. */

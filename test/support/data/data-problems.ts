@@ -10,7 +10,7 @@ const patiently = { timeoutMs: 90_000, everyMs: 2_000 }
 
 /** The findings of `doctor` with one of these codes, about a volume or service of this name. */
 export async function listFindings(host: LabHost, name: string, ...codes: ProblemCode[]): Promise<Finding[]> {
-  const { Hosts, Between = [], Services = [] } = await host.getJson<DoctorReport>('/skep/v1/doctor')
+  const { Hosts, Between, Services = [] } = await host.getJson<DoctorReport>('/skep/v1/doctor')
   return [...Hosts.flatMap(({ Findings }) => Findings), ...Between, ...Services].filter(
     ({ Code, Subject }) => Code !== undefined && codes.includes(Code) && (Subject?.Name ?? '').startsWith(name),
   )

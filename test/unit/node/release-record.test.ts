@@ -27,7 +27,7 @@ async function storeWith(record: Partial<Cluster>): Promise<{ store: MemoryStore
     return entries.length
   }
   const store: MemoryStore = new MemoryStore({ propose }, wireChangeCodec, systemClock)
-  await store.update((tx) => void tx.create('cluster', cluster('cluster', record)))
+  await store.update((tx) => tx.create('cluster', cluster('cluster', record)))
   return { store, entries }
 }
 

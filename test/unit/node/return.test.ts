@@ -25,7 +25,7 @@ describe('a node whose certificate has ended', function () {
   beforeEach(() => void (swarm = new AgedSwarm()))
   afterEach(() => swarm[Symbol.asyncDispose]())
 
-  const allAreBack = async (): Promise<void> => void (await Promise.all(swarm.hosts.map((host) => host.isBack())))
+  const allAreBack = (): Promise<unknown> => Promise.all(swarm.hosts.map((host) => host.isBack()))
   const certificateEvents = (host: LoopbackHost): string[] =>
     swarm.leader.store
       .view()

@@ -114,7 +114,7 @@ describe('the control API for nodes', () => {
     const refusedDays = ((blacklistedCertificates['w1' as NodeId]?.expiryMs ?? 0) - clock.nowMs()) / (24 * 3600_000)
     assert.ok(refusedDays >= 90, `${refusedDays} days`)
     await clock.advance(1000 * 24 * 3600_000)
-    await store.update((tx) => void tx.create('node', node('w9')))
+    await store.update((tx) => tx.create('node', node('w9')))
     await control.removeNode('w9', true)
     assert.deepEqual(Object.keys((await control.getCluster()).blacklistedCertificates).sort(), ['w1', 'w9'])
   })

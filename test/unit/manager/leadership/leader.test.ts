@@ -47,7 +47,14 @@ function recorder(faults: Record<string, () => Promise<void>> = {}) {
 describe('the leader', () => {
   it('tells the loops of its term that the clock was set', async () => {
     let calls = 0
-    const loop = { name: 'a', start: () => undefined, clockWasSet: () => void calls++, [Symbol.asyncDispose]: settle }
+    const loop = {
+      name: 'a',
+      start: () => undefined,
+      clockWasSet: () => {
+        calls++
+      },
+      [Symbol.asyncDispose]: settle,
+    }
     const { leader, clock } = leaderOf(() => [loop])
     await leader.lead()
     await clock.advance(60_000)

@@ -56,7 +56,7 @@ describe('the return of a node', () => {
 
   const stored = (): Node => must(store.view().get('node', 'n'), 'it is a member')
   const changeNode = (change: (node: Node) => Partial<Node>): Promise<void> =>
-    store.update((tx) => void tx.update('node', { ...stored(), ...change(stored()) }))
+    store.update((tx) => tx.update('node', { ...stored(), ...change(stored()) }))
   const changeCluster = (change: (cluster: Cluster) => Partial<Cluster>): Promise<void> =>
     store.update((tx) => {
       const cluster = must(tx.list('cluster')[0], 'a cluster')
