@@ -105,7 +105,7 @@ export class Dispatcher {
       askNode: (...question) => this.ask(...question),
       onWait: (id) => this.liveness.extendDeadline(id),
     })
-    this.statuses = new StatusBatcher(store, clock, nodeId, deps.log)
+    this.statuses = new StatusBatcher(store, clock, nodeId, deps.log, (...question) => this.ask(...question))
     const areAssignmentsPaced = (): boolean => this.assignmentStreams.restMs > 0
     this.networkTables = new NetworkDispatch({ store, clock, sessions: this.sessions, areAssignmentsPaced })
     this.attachments = new Attachments({ store, clock, ids })

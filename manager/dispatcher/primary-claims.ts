@@ -38,9 +38,17 @@ export function winningClaim(claimants: readonly Task[]): number {
   return claimants.reduce((highest, { status }) => Math.max(highest, status.primaryClaim ?? 0), 0) + 1
 }
 
-/** The claim of a task that has just begun to pass. */
-export function firstClaimOf(tx: ReadTx, task: Task): number {
-  const rivals = listClaimants(tx, task.serviceId).filter(({ id }) => id !== task.id)
-  const primary = findPrimary(tx, rivals)
-  return primary && !isKnownToBeGone(tx, primary) ? waitingClaim : winningClaim(rivals)
+/** The primary that keeps its role against the task, unless it is found to fail. */
+export function findHolder(tx: ReadTx, task: Task): Task | undefined {
+  const primary = findPrimary(tx, listRivalsOf(tx, task))
+  return primary && !isKnownToBeGone(tx, primary) ? primary : undefined
 }
+
+/** The claim of a task that has just begun to pass. `failedId` is a primary that was asked, and no longer passes. */
+export function firstClaimOf(tx: ReadTx, task: Task, failedId: string | undefined): number {
+  const holder = findHolder(tx, task)
+  return holder && holder.id !== failedId ? waitingClaim : winningClaim(listRivalsOf(tx, task))
+}
+
+const listRivalsOf = (tx: ReadTx, task: Task): Task[] =>
+  listClaimants(tx, task.serviceId).filter(({ id }) => id !== task.id)

@@ -16,6 +16,8 @@ export interface PrimaryQuestionDeps extends AskDeps {
 const probesOfSilentHost = 4
 /** A host that lives gets 10 s. Its node may be busy, or may be looking for a new leader. */
 const probesOfLivingHost = 50
+/** A node's reports wait so long for the answer. */
+const quickAnswerMs = 100
 
 /**
  * Whether the task still passes its check, as its node says now. Undefined if the node gives no answer. An older node
@@ -35,6 +37,16 @@ export async function askWhetherPrimary(
   } catch (thrown) {
     return kindOf(thrown) === 'notFound' ? false : undefined
   }
+}
+
+/** Whether the primary says at once that it no longer passes, as in a switchover. The loop of primaries waits longer. */
+export async function hasSteppedDown(deps: AskDeps, node: Node, taskId: string): Promise<boolean> {
+  if (!runsAtLeast(node, trafficCheckQuestionSince)) return false
+  const late = new AbortController()
+  const timer = deps.clock.setTimer(quickAnswerMs, () => late.abort())
+  const passes = await askWhetherPrimary(deps, node, taskId, late.signal)
+  timer.cancel()
+  return passes === false
 }
 
 /** Whether the primary is reachable and still passes. A node that does not answer in time has lost the role. */

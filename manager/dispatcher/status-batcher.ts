@@ -1,12 +1,14 @@
 import type { Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
+import type { AskNode } from '#model/questions/question.js'
 import { reportsEqual } from '#model/schema/equality.js'
 import type { Task, TaskStatus } from '#model/task.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { isPrimary, trafficCheckOf } from '#model/services/traffic.js'
 import { reviewSilentTasks, withAbsence } from './away-members.js'
 import { BatchWriter } from './batch-writer.js'
-import { firstClaimOf } from './primary-claims.js'
+import { findHolder, firstClaimOf } from './primary-claims.js'
+import { hasSteppedDown } from './primary-question.js'
 import { withRejection } from '../orchestrator/rules/reject-task.js'
 import type { ReadTx, Store, WriteTx } from '../store/store.js'
 
@@ -14,6 +16,12 @@ import type { ReadTx, Store, WriteTx } from '../store/store.js'
 export interface TaskReport {
   taskId: string
   status: TaskStatus
+}
+
+/** A report that waits for its write. */
+interface Recorded {
+  status: TaskStatus
+  failedPrimaryId: string | undefined
 }
 
 /**
@@ -24,7 +32,7 @@ const writersMax = 3
 
 /** Writes the agents' task reports, many in one transaction, the newest for each task. */
 export class StatusBatcher {
-  private readonly writer: BatchWriter<TaskStatus>
+  private readonly writer: BatchWriter<Recorded>
 
   constructor(
     private readonly store: Store,
@@ -32,8 +40,9 @@ export class StatusBatcher {
     /** The id of this manager's node, which the statuses name as their source. */
     private readonly managerId: string,
     private readonly log: Logger,
+    private readonly askNode?: AskNode,
   ) {
-    this.writer = new BatchWriter(store, newest, (tx, taskId, status) => this.decide(tx, taskId, status), writersMax)
+    this.writer = new BatchWriter(store, newest, (tx, taskId, report) => this.decide(tx, taskId, report), writersMax)
   }
 
   /**
@@ -54,14 +63,24 @@ export class StatusBatcher {
       // A node may repeat a report in a new session.
       return task?.nodeId === nodeId && isNews(withoutStrayHealth(view, task, status), task.status)
     })
-    await Promise.all(news.map(({ taskId, status }) => this.writer.add(taskId, status)))
+    await Promise.all(news.map((report) => this.record(view, report)))
   }
 
-  private decide(tx: WriteTx, taskId: string, reported: TaskStatus): void {
+  /** A task that claims the role of a primary which has stepped down gets it in the same write, so that clients wait for only one. */
+  private async record(view: ReadTx, { taskId, status }: TaskReport): Promise<void> {
+    const { clock, askNode } = this
+    const task = status.traffic?.passes ? view.get('task', taskId) : undefined
+    const holder = task && !isPrimary(task) && isPrimary({ ...task, status }) ? findHolder(view, task) : undefined
+    const node = holder && view.get('node', holder.nodeId)
+    const hasFailed = node && askNode && (await hasSteppedDown({ clock, askNode }, node, holder.id))
+    await this.writer.add(taskId, { status, failedPrimaryId: hasFailed ? holder.id : undefined })
+  }
+
+  private decide(tx: WriteTx, taskId: string, { status: reported, failedPrimaryId }: Recorded): void {
     const task = tx.get('task', taskId)
     if (!task || !isNews(reported, task.status)) return
     const nowMs = this.clock.nowMs()
-    tx.update('task', { ...task, status: statusToRecord(tx, task, reported, this.managerId, nowMs) })
+    tx.update('task', { ...task, status: statusToRecord(tx, task, reported, this.managerId, nowMs, failedPrimaryId) })
     if (reported.traffic?.hasAnswered || task.status.traffic?.hasAnswered) reviewSilentTasks(tx, task.serviceId, nowMs)
   }
 }
@@ -73,6 +92,7 @@ export function statusToRecord(
   reported: TaskStatus,
   appliedBy: string,
   nowMs: number,
+  failedPrimaryId?: string,
 ): TaskStatus {
   const status = Object.assign({}, withRejection(task, withoutStrayHealth(tx, task, reported)), {
     appliedBy,
@@ -80,7 +100,7 @@ export function statusToRecord(
   })
   // A node's failures have no causes. Without a limit to their depth, the entry of the log might not be readable.
   if (status.failure?.cause) delete status.failure
-  if (status.traffic) setPrimaryClaim(tx, task, status)
+  if (status.traffic) setPrimaryClaim(tx, task, status, failedPrimaryId)
   return withAbsence(tx, task, status, status.appliedAtMs)
 }
 
@@ -94,9 +114,10 @@ function withoutStrayHealth(tx: ReadTx, task: Task, status: TaskStatus): TaskSta
 }
 
 /** A node's own number does not count. */
-function setPrimaryClaim(tx: WriteTx, task: Task, status: TaskStatus): void {
+function setPrimaryClaim(tx: WriteTx, task: Task, status: TaskStatus, failedPrimaryId: string | undefined): void {
   delete status.primaryClaim
-  if (isPrimary({ ...task, status })) status.primaryClaim = task.status.primaryClaim ?? firstClaimOf(tx, task)
+  if (isPrimary({ ...task, status }))
+    status.primaryClaim = task.status.primaryClaim ?? firstClaimOf(tx, task, failedPrimaryId)
 }
 
 /** A task only moves forward: a late report of an earlier state changes nothing. */
@@ -104,6 +125,6 @@ function isNews(reported: TaskStatus, stored: TaskStatus): boolean {
   return reported.state >= stored.state && !reportsEqual(reported, stored)
 }
 
-function newest(waiting: TaskStatus, status: TaskStatus): TaskStatus {
-  return status.state >= waiting.state ? status : waiting
+function newest(waiting: Recorded, report: Recorded): Recorded {
+  return report.status.state >= waiting.status.state ? report : waiting
 }

@@ -52,7 +52,11 @@ describe('the managers, with tasks that have a traffic check', () => {
   }
   const report = async (name: string, passes: boolean, ...some: number[]): Promise<void> => {
     const traffic = { passes, reason: passes ? '' : 'HTTP status 503' }
-    for (const slot of some) await agents[slot - 1]?.report(`${name}${slot}`, { state: TaskState.running, traffic })
+    for (const slot of some) {
+      const reported = agents[slot - 1]?.report(`${name}${slot}`, { state: TaskState.running, traffic })
+      // A second claim waits for the primary's node, which answers no questions here.
+      await Promise.all([reported, fixture.clock.advance(100)])
+    }
   }
   const setNode = (id: string, state: Node['status']['state']) =>
     fixture.store.update((tx) => {

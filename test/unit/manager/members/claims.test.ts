@@ -43,6 +43,15 @@ describe('a task that claims to be the primary beside another', () => {
     assert.equal(db.served, 3)
   })
 
+  it('takes over in the same write from a primary that says at once that it has stepped down', async () => {
+    db.manager.leaveOut('primaries')
+    db.primaries.clear()
+    await claim(2)
+    assert.equal(db.served, 2)
+    await claim(3)
+    assert.equal(db.served, 2)
+  })
+
   it('takes over within a second from a host that is dead, but not yet down, and keeps the role', async () => {
     db.silent.add(first)
     await claim(2)

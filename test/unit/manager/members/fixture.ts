@@ -80,7 +80,7 @@ export class Database implements AsyncDisposable {
   private constructor(readonly manager: TestManager) {
     const { store, clock, ids, raft: cluster } = manager
     this.control = controlFixture({ store, clock, ids, cluster }).control
-    this.reports = new StatusBatcher(store, clock, 'm1', nullLogger)
+    this.reports = new StatusBatcher(store, clock, 'm1', nullLogger, (...question) => manager.askNode(...question))
     const never = (): Promise<never> => new Promise(() => undefined)
     const answers = new Answers(never)
       .set(questions.clock, () => clock.nowMs())
@@ -191,7 +191,10 @@ export class Database implements AsyncDisposable {
     const health = this.failsHealthCheck(task) && { failsHealthCheck: true }
     const container = { containerId: task.id, pid: 1, exitCode: 0, ...health }
     const status = { ...task.status, container, ...(verdict?.status && { traffic: verdict.status }) }
-    await this.reports.report(task.nodeId, [{ taskId: task.id, status }])
+    const isAnswerLate = this.silent.size > 0 || this.answerMs > 0
+    const reported = this.reports.report(task.nodeId, [{ taskId: task.id, status }])
+    if (isAnswerLate) await this.manager.pass(100)
+    await reported
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
