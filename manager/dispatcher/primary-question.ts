@@ -14,8 +14,10 @@ export interface PrimaryQuestionDeps extends AskDeps {
 
 /** A host without any sign of life gets 0.8 s, because its clients wait for the failover. */
 const probesOfSilentHost = 4
-/** A host that lives gets 10 s. Its node may be busy, or may be looking for a new leader. */
+/** A host gets 10 s from each sign of life. Its node may be busy, may be looking for a new leader, or may be restarting. */
 const probesOfLivingHost = 50
+/** After 30 s, programs such as Sentinel have ended a false claim, so the primary has probably failed unseen. */
+const probesMax = 150
 /** A node's reports wait so long for the answer. */
 const quickAnswerMs = 100
 
@@ -58,16 +60,19 @@ export async function confirmPrimary(
 ): Promise<boolean> {
   const ended = new AbortController()
   using until = anySignal(signal, ended.signal)
-  const known = { isAlive: false, isAsked: false, passes: undefined as boolean | undefined }
-  const noteLife = (sign: Promise<boolean> | undefined): void =>
+  const known = { aliveAt: -Infinity, isAsked: false, passes: undefined as boolean | undefined }
+  const noteLife = (sign: Promise<boolean> | undefined, sent: number): void =>
     void sign?.then(
-      (isAlive) => (known.isAlive ||= isAlive),
+      (isAlive) => isAlive && (known.aliveAt = Math.max(known.aliveAt, sent)),
       () => undefined,
     )
-  const probe = async (): Promise<boolean> => {
-    if (!known.isAlive) {
-      noteLife(ask(deps, node.id, questions.clock, undefined, until).then(() => true))
-      noteLife(deps.probeHost?.(portsOf(node), until))
+  const probe = async (one: AbortSignal, sent: number): Promise<boolean> => {
+    if (sent - known.aliveAt >= probesOfLivingHost / 2) {
+      noteLife(
+        ask(deps, node.id, questions.clock, undefined, one).then(() => true),
+        sent,
+      )
+      noteLife(deps.probeHost?.(portsOf(node), one), sent)
     }
     if (known.isAsked) return false
     known.isAsked = true
@@ -75,7 +80,8 @@ export async function confirmPrimary(
     known.isAsked = known.passes !== undefined
     return known.isAsked
   }
-  const goesOn = (sent: number): boolean => sent < (known.isAlive ? probesOfLivingHost : probesOfSilentHost)
+  const goesOn = (sent: number): boolean =>
+    sent < Math.min(Math.max(probesOfSilentHost, known.aliveAt + probesOfLivingHost), probesMax)
   try {
     await probeRepeatedly(probe, goesOn, deps.clock, signal)
     return known.passes === true

@@ -89,19 +89,20 @@ describe('a task that claims to be the primary beside another', () => {
     assert.equal(db.served, 1)
   })
 
-  it('waits up to ten seconds for a node without a session, if its host answers', async () => {
+  it('waits up to 30 seconds for a node without a session, while its host answers', async () => {
     const { clock, store } = db.manager
-    for (const [awayMs, isHostUp, isConfirmed] of [
-      [8_000, true, true],
-      [8_000, false, false],
-      [11_000, true, false],
+    for (const [awayMs, hostUpMs, isConfirmed] of [
+      [28_000, Infinity, true],
+      [8_000, 0, false],
+      [12_000, 2_000, false],
+      [31_000, Infinity, false],
     ] as const) {
-      const backAtMs = clock.monotonicMs() + awayMs
+      const [backAtMs, diesAtMs] = [clock.monotonicMs() + awayMs, clock.monotonicMs() + hostUpMs]
       const askNode: AskNode = (...question) =>
         clock.monotonicMs() < backAtMs ? Promise.reject(noSessionError('no session')) : db.manager.askNode(...question)
-      const deps = { clock, askNode, probeHost: () => Promise.resolve(isHostUp) }
+      const deps = { clock, askNode, probeHost: () => Promise.resolve(clock.monotonicMs() < diesAtMs) }
       const answer = confirmPrimary(deps, store.view().get('node', first)!, db.task(1).id, new AbortController().signal)
-      await db.manager.pass(12_000, 200)
+      await db.manager.pass(awayMs + 1_000, 200)
       assert.equal(await answer, isConfirmed)
     }
   })
