@@ -29,7 +29,7 @@ import { createBody } from '../networks/shape.js'
 import { rawAuthHeader, withAuth } from '../registry-auth.js'
 import { completeSpec, type CompletionDeps } from '../services/completed-spec.js'
 import { decodeServiceSpec } from '../services/empty-objects.js'
-import { explainStrippedSettings } from '../services/older-commands.js'
+import { explainStrippedOptions, keepLaterSettings } from '../services/older-commands.js'
 import { findLostImages } from './revision-images.js'
 
 export type RequestDeps = Pick<ApiDeps, 'swarm' | 'networks'> & CompletionDeps
@@ -145,15 +145,16 @@ export async function completeRequest(
   // The leader refuses the others. Until then, their images and registry logins must not be used.
   const allowed = services.filter(({ spec }) => coversStack(rights, spec.labels[stackLabel]))
   const stored = new Map(allowed.map((service) => [service.spec.name, service]))
-  const stripped = sent.services.flatMap((spec) => {
-    const old = sent.rolledBackServices?.includes(spec.name) ? undefined : stored.get(spec.name)
-    return (old && explainStrippedSettings({ headers }, 'deployment', old.spec, spec)) ?? []
+  const wanted = sent.services.map((written) => {
+    const old = sent.rolledBackServices?.includes(written.name) ? undefined : stored.get(written.name)?.spec
+    const { spec, warnings } = keepLaterSettings({ headers }, old, written)
+    return { spec, warnings, error: old && explainStrippedOptions({ headers }, 'deployment', old, spec) }
   })
   // Each service that waits for its turn listens.
   setMaxListeners(0, signal)
   const turns = new Semaphore(completedAtOnce)
   const completed = await Promise.all(
-    sent.services.map((spec) => {
+    wanted.map(({ spec }) => {
       const planned = plannedImages.find((name) => isSameImageName(name, spec.task.container?.image ?? ''))
       const intent = {
         wasLookedUp: false,
@@ -164,10 +165,15 @@ export async function completeRequest(
       return turns.run(() => completeSpec(deps, spec, stored.get(spec.name), intent), signal)
     }),
   )
-  const warningsOf = new Map(completed.map(({ spec, warnings, notices }) => [spec.name, [...warnings, ...notices]]))
+  const warningsOf = new Map(
+    completed.map(({ spec, warnings, notices }, at) => [
+      spec.name,
+      [...(wanted[at]?.warnings ?? []), ...warnings, ...notices],
+    ]),
+  )
   return {
     request: { ...sent, networks: sent.networks.map(decodeNetworkSpec), services: completed.map(({ spec }) => spec) },
-    errors: [...errors, ...lostImages, ...stripped],
+    errors: [...errors, ...lostImages, ...wanted.flatMap(({ error }) => error ?? [])],
     withWarnings: (change) =>
       change.kind === 'service'
         ? { ...change, warnings: [...(warningsOf.get(change.name) ?? []), ...change.warnings] }

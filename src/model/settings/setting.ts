@@ -29,7 +29,7 @@ export interface Setting<Value = unknown> extends DeclaredLabel {
   /** A wrong value gets a warning instead of a refusal, because earlier releases have accepted it. */
   acceptsWrongValue?: true
   flag?: SettingFlag
-  /** A key of services in Compose files. It takes what the flag takes. A command before `since` may not remove the label. */
+  /** A key of services in Compose files. It takes what the flag takes. A command before `since` leaves the label as it is. */
   composeKey?: `x-${string}`
   /** Whether this value of the flag or Compose key removes the label. */
   isRemovedBy?(text: string): boolean

@@ -45,9 +45,10 @@ describe('the real commands of earlier releases, against a service with later se
     const [node = '', ...program] = await earlierCommand(release)
     return exec(node, [...program, '-H', daemon.host, ...line.split(' ')], { input, cwd: home, env: { HOME: home } })
   }
-  async function assertWorks(release: EarlierRelease, line: string, input = ''): Promise<void> {
-    const { code, stderr } = await runEarlier(release, line, input)
+  async function assertWorks(release: EarlierRelease, line: string, input = ''): Promise<string> {
+    const { code, stdout, stderr } = await runEarlier(release, line, input)
     assert.equal(code, 0, stderr)
+    return stdout + stderr
   }
   async function assertRefused(release: EarlierRelease, line: string, input: string, message: RegExp): Promise<void> {
     const before = spec()
@@ -59,11 +60,18 @@ describe('the real commands of earlier releases, against a service with later se
 
   it('do not strip a cluster from an unchanged file', async () => {
     await runCurrent(deploy, file(ofCluster))
-    const message = /db would lose x-cluster and x-traffic-check, .*: upgrade the command/
-    await assertRefused('0.3.0', deploy, file(ofCluster), message)
-    await assertRefused('0.3.0', `${deploy} --plan`, file(ofCluster), message)
-    await assertWorks('0.4.0', deploy, file(ofCluster, 'db:2'))
-    assert.equal(spec().task.container?.image, 'db:2')
+    const before = spec()
+    const warning = /db keeps x-cluster and x-traffic-check, .* upgrade the command/
+    assert.match(await assertWorks('0.3.0', `${deploy} --plan`, file(ofCluster)), /Nothing to do/)
+    const output = await assertWorks('0.3.0', deploy, file(ofCluster))
+    assert.match(output, warning)
+    assert.match(output, /Service pg_db is unchanged/)
+    assert.deepEqual(spec(), before)
+    assert.doesNotMatch(await assertWorks('0.4.0', deploy, file(ofCluster, 'db:2')), /keeps/)
+    assert.match(await assertWorks('0.4.0', deploy, file('', 'db:3')), warning)
+    assert.equal(spec().task.container?.image, 'db:3')
+    assert.equal(spec().labels['skep.cluster'], before.labels['skep.cluster'])
+    assert.match(trafficCheck(), /primary/)
     await runCurrent(deploy, file(''))
     assert.equal(trafficCheck(), '')
   })
@@ -74,6 +82,8 @@ describe('the real commands of earlier releases, against a service with later se
     await assertRefused('0.4.0', deploy, file(ofCluster), message)
     await assertRefused('0.4.0', deploy, file(withReplica), /replica/)
     await assertRefused('0.4.0', 'service update -d --traffic-check tcp=5432,primary=true pg_db', '', message)
+    await assertWorks('0.3.0', deploy, file(withReplica, 'db:2'))
+    assert.match(trafficCheck(), /replica/)
   })
 
   it('keep later settings in an update of something else, and roll back', async () => {
