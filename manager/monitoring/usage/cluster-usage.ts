@@ -73,7 +73,8 @@ export class ClusterUsage implements AsyncDisposable {
     const { usageDirectory: directory } = deps
     const listOtherManagers = (): Map<string, ReadHours> => this.listWeekSources()
     this.week = directory === undefined ? undefined : new UsageWeek({ ...deps, directory, listOtherManagers })
-    const recorder = (this.recorder = this.week && new WeekRecorder({ ...deps, week: this.week }))
+    const recorder = (this.recorder =
+      this.week && new WeekRecorder({ ...deps, current: this.current, week: this.week }))
     this.requests = new RequestFigures({ ...deps, recorder, oldestFreshMs: () => this.current.oldestFreshMs() })
     this.hosts = new HostFigures({ ...deps, recorder, current: this.current })
     this.history = new UsageHistory({ ...deps, recorder, current: this.current, requests: this.requests })

@@ -6,7 +6,7 @@ import { localMinute } from '../units.js'
 import { missing, percent, size } from './usage-listing.js'
 
 /** The table of `service stats --since` and `node stats --since`. Times are those of this machine's time zone. */
-export function weekListing(scope: WeekScope, noTrunc: boolean, hasRequests: boolean): Listing<WeekItemJson> {
+export function weekListing(scope: WeekScope, noTrunc: boolean, rows: readonly WeekItemJson[]): Listing<WeekItemJson> {
   return {
     columns: {
       ID: { header: 'ID', value: ({ ID }) => (noTrunc ? ID : shortId(ID)) },
@@ -22,6 +22,7 @@ export function weekListing(scope: WeekScope, noTrunc: boolean, hasRequests: boo
       },
       HostMemPeak: { header: 'HOST MEM PEAK', value: ({ PeakHostMemoryBytes }) => size(PeakHostMemoryBytes) },
       Restarts: { header: 'RESTARTS', value: ({ Restarts }) => String(Restarts) },
+      OOMKills: { header: 'OOM KILLS', value: ({ OutOfMemoryKills }) => String(OutOfMemoryKills) },
       Requests: { header: 'REQUESTS', value: ({ Requests }) => String(Requests) },
       Errors: { header: 'ERRORS', value: ({ FailedRequests }) => String(FailedRequests) },
       Measured: {
@@ -37,7 +38,8 @@ export function weekListing(scope: WeekScope, noTrunc: boolean, hasRequests: boo
       'MemPeakAt',
       ...(scope === 'nodes' ? ['HostMemPeak'] : []),
       'Restarts',
-      ...(hasRequests ? ['Requests', 'Errors'] : []),
+      ...(rows.some(({ OutOfMemoryKills }) => OutOfMemoryKills > 0) ? ['OOMKills'] : []),
+      ...(rows.some(({ Requests }) => Requests > 0) ? ['Requests', 'Errors'] : []),
       'Measured',
       ...(scope === 'services' ? ['Deployed'] : []),
     ],

@@ -38,12 +38,11 @@ export async function printWeek(
   const query = { scope, names, sinceMs: readTime(flags.since), untilMs: readTime(flags.until), history: false }
   const { Since, Until, Items, IsIncomplete } = await context.api.swarm.usageWeek(query, context.signal)
   const rows = Items.sort((a, b) => (sortKey(b) ?? -1) - (sortKey(a) ?? -1) || naturalOrder(a.Name, b.Name))
-  const hasRequests = rows.some(({ Requests }) => Requests > 0)
   const period = `from ${localMinute(Date.parse(Since))} to ${localMinute(Date.parse(Until))}`
   const say = (line: string): void => void context.stderr.write(`${escapeControls(line)}\n`)
 
   say(rows.length > 0 || names.length > 0 ? `Usage ${period}` : `Nothing was measured ${period}`)
-  printListing(context, rows, weekListing(scope, flags['no-trunc'], hasRequests), flags)
+  printListing(context, rows, weekListing(scope, flags['no-trunc'], rows), flags)
   if (IsIncomplete) say(`WARNING: in some hours, more ${scope} have run than are kept`)
   const unknown = names.filter((name) => !rows.some(({ ID, Name }) => Name === name || ID.startsWith(name)))
   for (const name of unknown) say(`${name} has no figures in that period: check the name, or choose another period`)

@@ -25,6 +25,8 @@ export interface PeriodUsageJson {
   PeakMemoryBytes: number | null
   /** Tasks that have ended by themselves, and were replaced. */
   Restarts: number
+  /** Tasks that the kernel has killed for lack of memory, often before a reading has seen their peak. */
+  OutOfMemoryKills: number
   /** A node counts those that its proxy has taken. */
   Requests: number
   FailedRequests: number

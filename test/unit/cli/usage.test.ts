@@ -58,6 +58,7 @@ describe('service stats and node stats', () => {
         PeakCPUs: 1,
         MemoryBytes: 2 ** 20,
         PeakMemoryBytes,
+        OutOfMemoryKills: Deployments.length,
       },
       ...{ PeakMemoryAt: at(3), Restarts: 4, Requests: 0, FailedRequests: 0, PeakHostMemoryBytes: null, Deployments },
     })
@@ -68,9 +69,9 @@ describe('service stats and node stats', () => {
     assert.deepEqual(
       stdout.split('\n', 3).map((line) => line.trimEnd().split(/ {2,}/).join('|')),
       [
-        'NAME|CPU MEAN / PEAK|MEM MEAN / PEAK|MEM PEAK AT|RESTARTS|MEASURED|DEPLOYED',
-        'report|10.00% / 100.00%|1MiB / 2GiB|Jan 5 03:10|4|2 hours|Jan 5 02:10 and 1 before',
-        'db|10.00% / 100.00%|1MiB / 2MiB|Jan 5 03:10|4|2 hours',
+        'NAME|CPU MEAN / PEAK|MEM MEAN / PEAK|MEM PEAK AT|RESTARTS|OOM KILLS|MEASURED|DEPLOYED',
+        'report|10.00% / 100.00%|1MiB / 2GiB|Jan 5 03:10|4|2|2 hours|Jan 5 02:10 and 1 before',
+        'db|10.00% / 100.00%|1MiB / 2MiB|Jan 5 03:10|4|0|2 hours',
       ],
     )
     assert.equal(code, 1)

@@ -15,6 +15,7 @@ const figures = {
   Requests: 'sum',
   FailedRequests: 'sum',
   PeakHostMemoryBytes: 'peak',
+  OutOfMemoryKills: 'sum',
 } as const satisfies Record<keyof PeriodUsageJson, string>
 
 export type Figure = keyof typeof figures

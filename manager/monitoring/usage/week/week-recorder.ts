@@ -1,24 +1,34 @@
 import type { Clock } from '#base/clock.js'
+import { failureOfStatus } from '#model/monitoring/failure-of.js'
 import { failuresOf, requestsOf, type RequestCounts } from '#model/monitoring/request-figures.js'
 import type { HostUsage } from '#model/monitoring/usage.js'
 import type { WeekScope } from '#model/monitoring/usage-week.js'
 import { nodeName } from '#model/node.js'
+import { isTerminal } from '#model/task-state.js'
 import { ownerOf } from '../../../stacks/rules/owner.js'
 import type { Store, StoreEvent } from '../../../store/store.js'
-import type { UsageSum } from '../current-usage.js'
+import type { CurrentUsage, UsageSum } from '../current-usage.js'
 import type { Subject } from './hour.js'
 import { createPeriod, type Period } from './period.js'
 import type { UsageWeek } from './usage-week.js'
+
+interface WeekRecorderDeps {
+  store: Store
+  clock: Clock
+  current: Pick<CurrentUsage, 'freshUsageOn'>
+  week: Pick<UsageWeek, 'add'>
+}
 
 /** Turns what a manager learns into the figures of the week. */
 export class WeekRecorder implements Disposable {
   private readonly startMs: number
   private readonly watch: { close(): void }
 
-  constructor(private readonly deps: { store: Store; clock: Clock; week: Pick<UsageWeek, 'add'> }) {
+  constructor(private readonly deps: WeekRecorderDeps) {
     this.startMs = deps.clock.nowMs()
     this.watch = deps.store.watch((change) => {
       this.addRestarts(change)
+      this.addEndOfTask(change)
       return false
     })
   }
@@ -64,6 +74,21 @@ export class WeekRecorder implements Disposable {
     if (count <= 0 || meta.updatedAtMs < this.startMs) return
     this.add('services', id, createPeriod({ Restarts: count }))
     for (const { nodeId } of recent.slice(-count)) this.add('nodes', nodeId, createPeriod({ Restarts: 1 }))
+  }
+
+  /** A short job may run between two readings, and a task that runs out of memory has its peak at its end. */
+  private addEndOfTask(change: StoreEvent): void {
+    if (change.table !== 'task' || change.action === 'remove' || !change.old) return
+    const { id, serviceId, nodeId, meta, status } = change.object
+    if (!isTerminal(status.state) || isTerminal(change.old.status.state) || meta.updatedAtMs < this.startMs) return
+    const last = this.deps.current.freshUsageOn(nodeId)?.get(id)
+    const period = createPeriod({
+      PeakCPUs: last?.cpus,
+      PeakMemoryBytes: last?.memoryBytes,
+      OutOfMemoryKills: Number(failureOfStatus(status)?.kind === 'out-of-memory'),
+    })
+    this.add('services', serviceId, period)
+    this.add('nodes', nodeId, period)
   }
 
   private add(scope: WeekScope, id: string, period: Period): void {

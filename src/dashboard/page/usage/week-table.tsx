@@ -25,6 +25,7 @@ const figures: Column<Row>[] = [
   optional(figure('Peak CPU', (row) => row.PeakCPUs, formatPercent)),
   optional(figure('Mean CPU', (row) => row.CPUs, formatPercent)),
   optional(figure('Restarts', (row) => row.Restarts, formatWhole)),
+  optional(figure('OOM kills', (row) => row.OutOfMemoryKills, formatWhole)),
   optional(figure('Requests', (row) => row.Requests, formatWhole)),
   optional(figure('Measured', (row) => row.MeasuredSeconds * 1_000, formatDuration)),
 ]

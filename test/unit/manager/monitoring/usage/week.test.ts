@@ -111,6 +111,20 @@ describe('the usage of the last week', () => {
     assert.equal((await swarm.read({ scope: 'nodes', names: ['w2'] })).Items[0]?.PeakMemoryBytes, 90_000)
   })
 
+  it('has the last figures of a task that ends between two readings, and counts its kill for memory', async () => {
+    await using swarm = await startSwarm()
+    swarm.manager('m1').report('w1', { tasks: [{ taskId: 't1', cpus: 2, memoryBytes: 70_000 }] })
+    const end = { state: TaskState.failed, err: 'killed', failure: { kind: 'out-of-memory', exitCode: 137 } } as const
+    for (const message of ['first', 'again'])
+      await swarm.store.update((tx) => {
+        const ended = must(tx.get('task', 't1'), 'the task exists')
+        tx.update('task', { ...ended, status: { ...ended.status, ...end, message } })
+      })
+    await swarm.run(minuteMs, 1_000, { slots: [2] })
+    for (const item of [await swarm.readWeb(), (await swarm.read({ scope: 'nodes', names: ['w1'] })).Items[0]])
+      assert.deepEqual([item?.PeakMemoryBytes, item?.PeakCPUs, item?.OutOfMemoryKills], [70_000, 2, 1])
+  })
+
   it('outlives a restart, and has a gap for the time without a manager', async () => {
     await using swarm = await startSwarm()
     await swarm.run(2 * minuteMs, 1_000)
