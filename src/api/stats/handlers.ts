@@ -1,7 +1,7 @@
 import { invalid } from '#base/errors.js'
 import { usageScopes } from '#model/monitoring/usage.js'
 import { weekScopes } from '#model/monitoring/usage-week.js'
-import { filterUsage, filterWeek } from '../access/filters/services.js'
+import { filterUsage } from '../access/filters/services.js'
 import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
 
@@ -27,15 +27,16 @@ function currentRoutes(swarm: ApiDeps['swarm']): Route[] {
 function weekRoutes(swarm: ApiDeps['swarm']): Route[] {
   return weekScopes.map((scope) => {
     const handle: Handler = async (exchange) => {
-      const { query } = exchange
+      const { query, scope: visible } = exchange
       const week = await swarm.usageWeek({
         scope,
         names: query.all('name'),
         sinceMs: query.timeMs('since'),
         untilMs: query.timeMs('until'),
         history: query.flag('history'),
+        ...(visible && scope === 'services' && { seesStack: (stack) => visible.seesStack(stack || undefined) }),
       })
-      exchange.json(200, scope === 'nodes' ? week : exchange.filter(week, filterWeek))
+      exchange.json(200, week)
     }
     return { method: 'GET', path: `/skep/v1/stats/${scope}/week`, handle }
   })

@@ -13,6 +13,8 @@ export interface WeekQuery {
   sinceMs?: number | undefined
   untilMs?: number | undefined
   history: boolean
+  /** The daemon sets it for a user with limited rights. Other services count neither for the answer nor for its limits. */
+  seesStack?: (stack: string) => boolean
 }
 
 /** The figures of a period. Means and peaks are null if nothing was measured. Those of a node add up its tasks. */

@@ -34,8 +34,9 @@ export async function describeWeek(
   query: WeekQuery,
 ): Promise<WeekJson> {
   const range = chooseRange(query, clock.nowMs())
-  const isWanted = ({ id, name }: Subject): boolean =>
-    query.names.length === 0 || query.names.some((ref) => name === ref || isIdPrefix(ref, id))
+  const isWanted = ({ id, name, stack }: Subject): boolean =>
+    (query.seesStack?.(stack) ?? true) &&
+    (query.names.length === 0 || query.names.some((ref) => name === ref || isIdPrefix(ref, id)))
   const totals = new Map<string, Total>()
   let isIncomplete = false
   for await (const hour of week.read(hourOf(range.sinceMs), hourOf(range.untilMs - 1))) {

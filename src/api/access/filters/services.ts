@@ -1,7 +1,6 @@
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
 import type { RevisionJson, StackJson } from '#model/stacks/stack-history.js'
 import type { UsageJson } from '#model/monitoring/usage.js'
-import type { WeekJson } from '#model/monitoring/usage-week.js'
 import type { OwnedObjects } from '../backend.js'
 import type { Scope } from '../scope.js'
 import { filterLabels, filterMessages, filterTexts, pick } from './values.js'
@@ -37,11 +36,6 @@ export function filterHistory<T>(scope: Scope, json: T): T {
 /** Takes the usage of services or of tasks. */
 export function filterUsage(scope: Scope, usage: UsageJson): UsageJson {
   return { ...usage, Items: usage.Items.filter(({ ID, ServiceID = ID }) => scope.sees('service', ServiceID)) }
-}
-
-/** Takes the past of services. These may be gone, so each item names its stack. */
-export function filterWeek(scope: Scope, week: WeekJson): WeekJson {
-  return { ...week, Items: week.Items.filter(({ Stack }) => scope.seesStack(Stack)) }
 }
 
 export function filterService(scope: Scope, whole: SwarmService): SwarmService {

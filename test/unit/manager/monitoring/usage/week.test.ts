@@ -94,7 +94,10 @@ async function startSwarm() {
 const assertNear = (actual: number | null, expected: number): void =>
   assert.ok(Math.abs((actual ?? 0) - expected) <= expected * 0.03, `${actual} is not about ${expected}`)
 
-describe('the usage of the last week', () => {
+describe('the usage of the last week', function () {
+  // Some tests write a week of files.
+  this.timeout(120_000)
+
   it('has the peak of a short burst and its time, after the service is gone, without a write to the store', async () => {
     await using swarm = await startSwarm()
     const { index } = swarm.store.view()
@@ -244,6 +247,21 @@ describe('the usage of the last week', () => {
     await swarm.run(minuteMs, 2_000)
     await swarm.stop('m1')
     assert.equal(readdirSync(directory).length, 1)
+  })
+
+  it("does not count the services of other stacks for a user's limit of histories", async () => {
+    await using swarm = await startSwarm()
+    await swarm.store.update((tx) => {
+      for (let count = 0; count < 100; count++)
+        tx.create('service', service(`s${count}`, { spec: serviceSpec(`s${count}`) }))
+    })
+    await swarm.run(10_000, 1_000)
+    await assert.rejects(swarm.read({ history: true }), /at most 100 services/)
+    const { Items } = await swarm.read({ history: true, seesStack: (stack) => stack === 'shop' })
+    assert.deepEqual(
+      Items.map(({ Name }) => Name),
+      ['web'],
+    )
   })
 
   it('says so when an hour has more services than are kept', () => {
