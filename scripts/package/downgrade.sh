@@ -29,7 +29,8 @@ check_replacement() {
       ! is_at_least "$2" "$VERSION" || return 0
       ! check_downgrade "$2" || return 0
       # After a failed prerm, dpkg asks the prerm of the incoming package, and goes on if that succeeds (Debian Policy,
-      # 6.6). Before 0.5.0 it always does. Without that script in its staging directory, dpkg gives up.
+      # 6.6). Before 0.5.0 it always does. Without that script in its staging directory, dpkg gives up. The directory is no
+      # documented interface, but dpkg has no other veto. If it moves, the old manager still refuses to start.
       is_at_least "$2" 0.5.0 || rm -f "${DPKG_ADMINDIR:-/var/lib/dpkg}/tmp.ci/prerm"
       return 1
       ;;
