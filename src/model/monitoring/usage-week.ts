@@ -41,7 +41,7 @@ export interface WeekItemJson extends PeriodUsageJson {
   ID: string
   Name: string
   Stack?: string
-  /** The start of the five minutes with `PeakMemoryBytes`. */
+  /** The start of the five minutes with `PeakMemoryBytes`. Null if no use of memory was seen. */
   PeakMemoryAt: string | null
   /** When a service was created, or its settings were changed. Scaling does not count. */
   Deployments: string[]

@@ -85,7 +85,7 @@ function addRow(total: Total, row: Row, startMs: number, { sinceMs, untilMs, poi
     const atMs = startMs + step * stepMs
     const period = row.periodAt(step)
     if (atMs < sinceMs || atMs >= untilMs || isEmpty(period)) continue
-    const peakBefore = total.peakAtMs === undefined ? -1 : figureOf(total.whole, 'PeakMemoryBytes')
+    const peakBefore = total.peakAtMs === undefined ? 0 : figureOf(total.whole, 'PeakMemoryBytes')
     if (figureOf(period, 'PeakMemoryBytes') > peakBefore) total.peakAtMs = atMs
     addPeriod(total.whole, period)
     if (total.points) addPeriod((total.points[Math.floor((atMs - sinceMs) / pointMs)] ??= createPeriod()), period)
