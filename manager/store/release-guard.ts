@@ -31,9 +31,9 @@ interface Guard {
   id: ''
 }
 
-/** The newest release comes first. An older manager shows the table's name in its error. */
+/** The newest release comes first. An older manager shows the table's name in its error, and erases its log if it leaves. */
 const guardTables = [
-  { since: '0.5.0', table: 'that needs skep 0.5.0 or later' },
+  { since: '0.5.0', table: 'that needs skep 0.5.0 or later. Install that, and do not leave the swarm' },
   // Release 0.4.0 has added this table, and ignores the removal of a row that does not exist.
   { since: '0.4.0', table: 'usedToken' },
 ]

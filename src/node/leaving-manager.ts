@@ -58,3 +58,10 @@ export function leavingManager(manager: Manager): StatusError {
     `${start}${cost}The only way to restore a swarm that has lost consensus is to reinitialize it with \`--force-new-cluster\`. Use \`--force\` to suppress this message.`,
   )
 }
+
+/** A manager that does not run cannot know whether another one has the swarm's state. */
+export function leavingFailedManager(failure: string): StatusError {
+  return unavailable(
+    `You are attempting to leave the swarm on a manager that does not start. That erases its copy of the swarm's state, which may be the only one. Use \`--force\` to ignore this message, or mend the cause: ${failure}`,
+  )
+}

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import type { ReadmitOptions, SwarmInitOptions, SwarmJoinOptions } from '#api/swarm/backend.js'
 import type { SwarmRestoreOptions } from '#api/swarm/backups.js'
 import { must } from '#base/assert.js'
@@ -14,7 +15,7 @@ import { AddressWatch } from './address-watch.js'
 import { splitAddress } from './addresses.js'
 import type { FormerStates } from './former-states.js'
 import { KnownInterfaces } from './known-interfaces.js'
-import { leaveGroup, leavingManager } from './leaving-manager.js'
+import { leaveGroup, leavingFailedManager, leavingManager } from './leaving-manager.js'
 import type { SwarmNodeDeps } from './lifecycle/deps.js'
 import { controlOf, managerOf } from './lifecycle/node-control.js'
 import { Participation } from './lifecycle/participation.js'
@@ -167,6 +168,8 @@ export class SwarmNode implements AsyncDisposable {
         )
       const manager = this.node.membership?.manager
       if (manager && !force) throw leavingManager(manager)
+      const failure = this.node.membership?.managerFailure ?? this.node.failure
+      if (failure !== '' && !force && existsSync(this.node.disk.raftFolder)) throw leavingFailedManager(failure)
       if (manager && this.node.membership) await leaveGroup(this.node.membership, manager, this.deps)
       await this.node.stopMembership()
       await this.deps.agent.clear()

@@ -169,6 +169,7 @@ describe('a manager whose log is damaged', function () {
     const refused = await victim.tryDocker('node', 'ls')
     assert.equal(refused.code, 1)
     assert.match(refused.stderr, /This node cannot take part in its swarm as a manager: the Raft log is damaged/)
+    assert.match((await victim.tryDocker('swarm', 'leave')).stderr, /manager that does not start.* may be the only one/)
     // Its containers, API and tasks are not affected.
     assert.equal(await victim.docker('run', '--rm', 'busybox:latest', 'echo', 'alive'), 'alive')
     const leader = await leaderOf(lab, lab.host(1))
