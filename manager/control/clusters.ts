@@ -7,6 +7,7 @@ import type { TokenRotation } from '#model/control.js'
 import { checkHttpConfig } from '#model/http/http-settings.js'
 import { pathMtuFeature } from '#model/networks/path-mtu.js'
 import { parseCertificate, splitPem } from '#pki/root-ca.js'
+import { isOneRoot } from '#pki/root-renewal.js'
 import { nextApiCa, checkApiPort } from './api-port.js'
 import type { ControlDeps } from './deps.js'
 import { checkProxyPorts } from './http-routes.js'
@@ -108,8 +109,7 @@ function validateCluster(current: ClusterSpec, spec: ClusterSpec): void {
     if (protocol !== 'cfssl') throw invalid(`external CA ${url}: unknown protocol "${protocol}": use cfssl`)
     if (!url.startsWith('https://') || !URL.canParse(url))
       throw invalid(`external CA "${url}": its URL must begin with https://`)
-    if (caCertPem !== '' && splitPem(caCertPem).length !== 1)
+    if (caCertPem !== '' && !isOneRoot(caCertPem))
       throw invalid(`external CA ${url}: its root must be one certificate in PEM`)
-    if (caCertPem !== '') parseCertificate(caCertPem)
   }
 }

@@ -4,16 +4,15 @@ import { invalid } from '#base/errors.js'
 import type { Cluster, ClusterSpec, RootCa } from '#model/cluster.js'
 import { readPrivateKey } from '#pki/x509.js'
 import { lastToEnd, readDated } from '#pki/certificate-dates.js'
-import { createRootCa, crossSign, parseCertificate, splitPem, type SigningCa } from '#pki/root-ca.js'
-import { isSameAuthority, latestPemOf } from '#pki/root-renewal.js'
+import { createRootCa, crossSign, parseCertificate, type SigningCa } from '#pki/root-ca.js'
+import { isOneRoot, isSameAuthority, latestPemOf } from '#pki/root-renewal.js'
 
 /**
  * The root CA of a cluster after a change of its spec: unchanged, or with a rotation started, replaced or cancelled. A
  * rotation to a new root starts when `forceRotate` changes. A rotation to a given signing CA starts when the spec
  * contains it, with its key or with an external CA that names it. Giving the current root cancels a rotation, and
- * giving it with a later end renews it. Join
- * tokens, and the root that joining nodes get, stay until every node has moved. Throws `invalid` for a CA that
- * cannot sign.
+ * giving it with a later end renews it. Join tokens, and the root that joining nodes get, stay until every node has
+ * moved. Throws `invalid` for a CA that cannot sign.
  */
 export async function nextRootCa(
   { rootCa, spec: before }: Cluster,
@@ -102,9 +101,7 @@ async function rotateTo(rootCa: RootCa, to: SigningCa, nowMs: number): Promise<R
 }
 
 async function validateSigningCa({ certPem, keyPem }: SigningCa): Promise<void> {
-  const pems = splitPem(certPem)
-  // "skep swarm ca" prints all certificates of a root that was renewed.
-  if (pems.length === 0 || !pems.every((pem) => isSameRoot(pem, certPem)))
+  if (!isOneRoot(certPem))
     throw invalid('the signing CA must be one certificate in PEM: a chain cannot be the root of a swarm')
   const certificate = parseCertificate(latestPemOf(certPem))
   if (keyPem !== '') await readPrivateKey(keyPem)

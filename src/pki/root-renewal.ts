@@ -2,7 +2,7 @@ import { createHash, sign, X509Certificate } from 'node:crypto'
 import { must } from '#base/assert.js'
 import { lastToEnd, readDated } from './certificate-dates.js'
 import { readDer, splitDer, writeDer } from './der.js'
-import { rootValidity, rootValidityMs, type SigningCa } from './root-ca.js'
+import { parseCertificate, rootValidity, rootValidityMs, splitPem, type SigningCa } from './root-ca.js'
 
 /*
  * A root is renewed with its name and key, so all that it has signed is valid under each of its certificates. The
@@ -24,6 +24,12 @@ export function latestPemOf(certPem: string): string {
 /** Whether two certificates have the same name and key. */
 export function isSameAuthority(a: X509Certificate, b: X509Certificate): boolean {
   return a.subject === b.subject && a.publicKey.equals(b.publicKey)
+}
+
+/** Whether a PEM text is one root, perhaps with its renewals. Throws `invalid` for a damaged certificate. */
+export function isOneRoot(certPem: string): boolean {
+  const [first, ...others] = splitPem(certPem).map(parseCertificate)
+  return first !== undefined && others.every((one) => isSameAuthority(one, first))
 }
 
 /** Whether skep or Docker has created the swarm's root. The end of any other root is its owner's decision. */

@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto'
-import { readFileSync } from 'node:fs'
 import { delay } from '#base/clock.js'
-import { invalid, messageOf, StatusError } from '#base/errors.js'
+import { invalid, StatusError } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { listSome } from '#base/list-some.js'
 import type { Node, Swarm } from '#model/engine-api/swarm.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { ProgressLines } from '../../progress/lines.js'
+import { readPemFile } from './external-ca.js'
 import { readmit } from './readmit.js'
 import { applySwarmFlags, swarmSpecFlags } from './spec-flags.js'
 
@@ -17,6 +17,8 @@ const downMaxMs = 120_000
 const namedNodesMax = 5
 /** Flags that describe the new root. */
 const ofTheNewRoot = ['ca-cert', 'ca-key', 'cert-expiry', 'external-ca'] as const
+const unchangedRoot =
+  'WARNING: the root and its end stay as they are, because --ca-cert is the present root without a later end. Only a root with another key ends the trust in this one.\n'
 
 export const ca = verb({
   name: 'ca',
@@ -38,7 +40,7 @@ export const ca = verb({
     rotate: flag.bool('Rotate the swarm CA - if no certificate or key are provided, new ones will be generated'),
   },
   async run({ context, flags, given }) {
-    const { api, stdout } = context
+    const { api, stdout, stderr } = context
     if (given.has('readmit')) {
       const other = (['rotate', ...ofTheNewRoot] as const).find((name) => given.has(name))
       if (other !== undefined) throw invalid(`conflicting options: --readmit and --${other}`)
@@ -51,16 +53,18 @@ export const ca = verb({
       stdout.write(trustRoot(await api.swarm.inspect()))
       return
     }
+    const [SigningCACert = '', SigningCAKey = ''] = [flags['ca-cert'], flags['ca-key']].map((path) =>
+      path === undefined ? '' : readPemFile(path),
+    )
     const current = await api.swarm.inspect()
     const spec = structuredClone(current.Spec ?? {})
-    applySwarmFlags(spec, { 'cert-expiry': flags['cert-expiry'], 'external-ca': flags['external-ca'] }, given)
-    spec.CAConfig = {
-      ...spec.CAConfig,
-      ForceRotate: (spec.CAConfig?.ForceRotate ?? 0) + 1,
-      SigningCACert: pemFile(flags['ca-cert']),
-      SigningCAKey: pemFile(flags['ca-key']),
-    }
+    applySwarmFlags(spec, { 'cert-expiry': flags['cert-expiry'], 'external-ca': flags['external-ca'] }, given, stderr)
+    spec.CAConfig = { ...spec.CAConfig, SigningCACert, SigningCAKey }
+    // With a certificate that the managers have already, a higher count would make them create a root in its place.
+    if (SigningCACert === '') spec.CAConfig.ForceRotate = (spec.CAConfig.ForceRotate ?? 0) + 1
+    else if (given.has('external-ca')) for (const one of spec.CAConfig.ExternalCAs ?? []) one.CACert ??= SigningCACert
     await api.swarm.update(current.Version?.Index ?? 0, spec)
+    if (SigningCACert !== '' && hasSameRoot(current, await api.swarm.inspect())) stderr.write(unchangedRoot)
     if (flags.detach) return
     stdout.write(trustRoot(await followRotation(context, flags.quiet)))
   },
@@ -68,15 +72,8 @@ export const ca = verb({
 
 const trustRoot = ({ TLSInfo: info }: Swarm): string => `${(info?.TrustRoot ?? '').trimEnd()}\n`
 
-/** The content of a PEM file. Empty without a file, so that the managers create one. Throws `invalid`. */
-function pemFile(path: string | undefined): string {
-  if (path === undefined) return ''
-  try {
-    return readFileSync(path, 'utf8')
-  } catch (thrown) {
-    throw invalid(`unable to read ${path}: ${messageOf(thrown)}`, thrown)
-  }
-}
+const hasSameRoot = (before: Swarm, after: Swarm): boolean =>
+  !before.RootRotationInProgress && !after.RootRotationInProgress && trustRoot(before) === trustRoot(after)
 
 /**
  * Waits until every node has a certificate of the new root and trusts only that, and shows the progress. Throws if nodes

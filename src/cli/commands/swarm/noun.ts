@@ -80,7 +80,7 @@ const init = verb({
     } else {
       if (given.has('passphrase-file')) throw invalid('--passphrase-file needs --from FILE')
       const spec: SwarmSpec = {}
-      applySwarmFlags(spec, flags, given)
+      applySwarmFlags(spec, flags, given, context.stderr)
       warnOfCronjobZone(context, flags['cronjob-zone'])
       const request: SwarmInitRequest = {
         ListenAddr: flags['listen-addr'],

@@ -1,8 +1,9 @@
 import { invalid } from '#base/errors.js'
 import type { SwarmSpec } from '#model/engine-api/swarm.js'
 import { flag, type FlagValues } from '#base/flags.js'
-import { csvFields } from '../../options/csv.js'
+import type { OutputStream } from '../../context.js'
 import { applyCronjobFlags, cronjobFlags } from './cronjob-flags.js'
+import { parseExternalCa } from './external-ca.js'
 import { applyHttpFlags, httpFlags } from './http-flags.js'
 
 /** Flags that `init` and `update` share. */
@@ -34,6 +35,7 @@ export function applySwarmFlags(
   spec: SwarmSpec,
   flags: Partial<FlagValues<typeof swarmSpecFlags>>,
   given: ReadonlySet<string>,
+  stderr: OutputStream,
 ): void {
   applyHttpFlags(spec, flags, given)
   applyCronjobFlags(spec, flags, given)
@@ -54,7 +56,7 @@ export function applySwarmFlags(
   if (flags['dispatcher-heartbeat'] !== undefined) spec.Dispatcher = { HeartbeatPeriod: flags['dispatcher-heartbeat'] }
   if (flags['cert-expiry'] !== undefined) spec.CAConfig = { ...spec.CAConfig, NodeCertExpiry: flags['cert-expiry'] }
   if (flags['external-ca'] && flags['external-ca'].length > 0)
-    spec.CAConfig = { ...spec.CAConfig, ExternalCAs: flags['external-ca'].map(externalCa) }
+    spec.CAConfig = { ...spec.CAConfig, ExternalCAs: flags['external-ca'].map((text) => parseExternalCa(text, stderr)) }
   if (flags['snapshot-interval'] !== undefined)
     spec.Raft = { ...spec.Raft, SnapshotInterval: flags['snapshot-interval'] }
   if (flags['max-snapshots'] !== undefined) spec.Raft = { ...spec.Raft, KeepOldSnapshots: flags['max-snapshots'] }
@@ -63,12 +65,4 @@ export function applySwarmFlags(
 function autoOrOff(flagName: string, word: string): 'auto' | 'off' {
   if (word === 'auto' || word === 'off') return word
   throw invalid(`invalid --${flagName} ${JSON.stringify(word)}: use auto or off`)
-}
-
-function externalCa(text: string): { Protocol: 'cfssl'; URL: string; Options: Record<string, string> } {
-  const fields = Object.fromEntries(csvFields(text).map(({ key, value = '' }) => [key, value]))
-  const { protocol, url, cacert: _, ...options } = fields
-  if (protocol?.toLowerCase() !== 'cfssl') throw invalid(`unrecognized external CA protocol ${protocol ?? ''}`)
-  if (!url) throw invalid('the external-ca option needs an url= parameter')
-  return { Protocol: 'cfssl', URL: url, Options: options }
 }

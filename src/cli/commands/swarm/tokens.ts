@@ -61,7 +61,7 @@ export const update = verb({
     if (given.size === 0) throw invalid('nothing to update: give at least one flag (see `skep swarm update --help`)')
     const current = await api.swarm.inspect()
     const spec = structuredClone(current.Spec ?? {})
-    applySwarmFlags(spec, flags, given)
+    applySwarmFlags(spec, flags, given, context.stderr)
     warnOfCronjobZone(context, flags['cronjob-zone'])
     await api.swarm.update(current.Version?.Index ?? 0, spec)
     stdout.write('Swarm updated.\n')

@@ -85,7 +85,10 @@ describe('the end of a CA', function () {
       seen.push(swarm.levels())
     }
     assert.deepEqual(seen, [[], ['root warning'], ['root problem'], ['root problem']])
-    assert.match(swarm.faults()[0]?.message ?? '', /^The swarm's root CA \(corp\) expired on .*No node can join/)
+    assert.match(
+      swarm.faults()[0]?.message ?? '',
+      /^The swarm's root CA \(corp\) expired on .*No node can join.*trust its key/,
+    )
     assert.equal(swarm.cluster().rootCa.certPem, given.certPem)
 
     const next = await authority(900)
@@ -114,7 +117,39 @@ describe('the end of a CA', function () {
       fill: { FILE: swarm.write('root.pem', latestPemOf(renewed)) },
     })
     assert.deepEqual(swarm.levels(), [])
-    assert.deepEqual(swarm.cluster().rootCa, { ...rootCa, certPem: renewed, lastForcedRotation: 1 })
+    assert.deepEqual(swarm.cluster().rootCa, { ...rootCa, certPem: renewed })
+  })
+
+  it('stays if the root is given twice, with an earlier end, or as an empty file', async () => {
+    await using swarm = await startSwarm()
+    const given = await authority(30)
+    await swarm.setRoot(given)
+    const renewed = renewRoot(given, Date.now())
+    const rotate = (pem: string) => swarm.skep(`swarm ca --rotate -d --ca-cert ${swarm.write('root.pem', pem)}`)
+    assert.equal((await rotate(latestPemOf(renewed))).stderr, '')
+    const { rootCa } = swarm.cluster()
+    for (const pem of [latestPemOf(renewed), given.certPem])
+      assert.match((await rotate(pem)).stderr, /^WARNING: the root and its end stay as they are/)
+    assert.match((await rotate('')).stderr, /root.pem is not in PEM format/)
+    assert.deepEqual(swarm.cluster().rootCa, rootCa)
+  })
+
+  it('is avoided by a move to the root of an external CA, which cacert or --ca-cert names', async () => {
+    await using swarm = await startSwarm()
+    const [given, next] = [await authority(30), await authority(900)]
+    const renewed = renewRoot(given, Date.now())
+    await swarm.setRoot({ ...given, certPem: renewed })
+    const external = '--external-ca protocol=cfssl,url=https://ca.test/sign'
+    const readRoots = (): string[] => swarm.cluster().spec.ca.externalCas.map(({ caCertPem }) => caCertPem)
+    assert.match((await swarm.skep(`swarm update ${external},cacert=/nowhere.pem`)).stderr, /^WARNING: cacert= /)
+    assert.deepEqual(readRoots(), [''])
+    await swarm.skep(`swarm update ${external},cacert=${swarm.write('renewed.pem', renewed)}`)
+    assert.deepEqual(readRoots(), [renewed])
+    const two = swarm.write('two.pem', given.certPem + next.certPem)
+    assert.match((await swarm.skep(`swarm update ${external},cacert=${two}`)).stderr, /must be one certificate/)
+    await swarm.skep(`swarm ca --rotate -d ${external} --ca-cert ${swarm.write('next.pem', next.certPem)}`)
+    const { rotation } = swarm.cluster().rootCa
+    assert.deepEqual([readRoots(), rotation?.certPem, rotation?.keyPem], [[next.certPem], next.certPem, ''])
   })
 
   it('is watched for the ACME server, an issuer and a repository', async () => {
