@@ -8,6 +8,7 @@ import { nullLogger } from '#base/log.js'
 import { defaultClusterSpec } from '#model/defaults.js'
 import type { AgentSide } from '#node/agent-side.js'
 import { SwarmNode } from '#node/swarm-node.js'
+import { issuerOf } from '#pki/issuer.js'
 import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'
 import { HostPeers } from '#wire/peer/peers.js'
@@ -24,7 +25,11 @@ export function loopbackNode(dataRoot: string, clock: Clock = systemClock, engin
     begin: () => Promise.resolve(),
     end: () => Promise.resolve(),
     clear: () => Promise.resolve(),
-    describe: () => Promise.resolve(must(testNode('here').description, 'it is described')),
+    describe: async (certPem, trustRootPem) => {
+      const { subject, publicKey } = await issuerOf(certPem, trustRootPem)
+      const tls = { trustRootPem, issuerSubject: subject, issuerPublicKey: publicKey }
+      return { ...must(testNode('here').description, 'it is described'), tls }
+    },
     onNode: () => undefined,
     answer: () => Promise.reject(new Error('not expected')),
     publishLogs: () => Promise.resolve(),

@@ -141,10 +141,10 @@ describe('a node whose certificate has ended', function () {
     assert.deepEqual([...roles], ['worker'])
   })
 
-  it('returns during a rotation of the root, after which an old copy of its disk does not', async () => {
-    await swarm.found(['worker'])
-    const worker = swarm.host(2)
-    await swarm.offFor(100, [worker])
+  it('returns during a rotation of the root and lets it end, but an old copy of its disk does not return', async () => {
+    await swarm.found(['worker', 'worker'])
+    const [worker, last] = [swarm.host(2), swarm.host(3)]
+    await swarm.offFor(100, [worker, last])
     await cp(worker.dataRoot, `${worker.dataRoot}.copy`, { recursive: true })
     const { meta, spec } = await swarm.leader.control.getCluster()
     const rotate = { workerToken: false, managerToken: false, managerUnlockKey: false }
@@ -159,6 +159,9 @@ describe('a node whose certificate has ended', function () {
     await cp(`${worker.dataRoot}.copy`, worker.dataRoot, { recursive: true })
     await worker.on()
     await worker.error(/old copy of its disk/)
+    await last.on()
+    await last.isBack()
+    await eventually('the rotation ends', async () => !(await swarm.leader.control.getCluster()).rootCa.rotation)
   })
 
   it('returns if a wrong clock has dated its certificate, and waits if its own clock is wrong', async () => {
