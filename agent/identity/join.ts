@@ -12,6 +12,7 @@ import { keepVouchedFor } from '#pki/root-renewal.js'
 import { builtInAuthorities } from '#sys/built-in-authorities.js'
 import { caService, type CaMethods, type RootCaCertificateResponse } from '#wire/services/ca-service.js'
 import { dispatcherService } from '#wire/services/dispatcher-service.js'
+import { DateFaults } from '#wire/grpc/date-faults.js'
 import { joiningConnection, unverifiedConnection } from '#wire/grpc/grpc-client.js'
 import type { Client } from '#wire/service-table.js'
 import { clientOf } from '#wire/transport.js'
@@ -63,9 +64,10 @@ export async function joinCluster(options: JoinOptions): Promise<IssuedIdentity>
   if (options.managers.length === 0) throw new StatusError('invalid', 'the address of a manager to join is missing')
   await builtInAuthorities()
   const failures: string[] = []
+  const dateFaults = new DateFaults(options.clock)
   for (const manager of options.managers) {
     try {
-      return await joinThrough(manager, expected, options)
+      return await joinThrough(manager, expected, dateFaults, options)
     } catch (thrown) {
       options.signal.throwIfAborted()
       const kind = kindOf(thrown)
@@ -80,6 +82,8 @@ export async function joinCluster(options: JoinOptions): Promise<IssuedIdentity>
       failures.push(messageOf(thrown))
     }
   }
+  const dateFault = dateFaults.find()
+  if (dateFault) throw new StatusError('unavailable', `could not join. ${dateFault.cause} ${dateFault.remedy}`)
   throw new StatusError(
     'unavailable',
     `could not join: ${failures.join('; ')}. Check the address, and that its port is open on the manager`,
@@ -102,10 +106,15 @@ async function inTurn<T>(
   }
 }
 
-async function joinThrough(manager: string, expected: string, options: JoinOptions): Promise<IssuedIdentity> {
+async function joinThrough(
+  manager: string,
+  expected: string,
+  dateFaults: DateFaults,
+  options: JoinOptions,
+): Promise<IssuedIdentity> {
   const swarm = await inTurn(() => fetchRoot(manager, expected, options), options)
   const rootsPem = swarm.certificatePem
-  using connection = joiningConnection(manager, rootsPem, options.clock)
+  using connection = joiningConnection(manager, rootsPem, options.clock, dateFaults)
   if (await isOutdatedManager(swarm.release, clientOf(dispatcherService, connection), options.signal))
     throw outdatedManagersError(manager)
   options.onSwarm?.(swarm)

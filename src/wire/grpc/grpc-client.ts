@@ -396,11 +396,18 @@ export class ConnectionPool implements Disposable {
 }
 
 /** A connection of a node without a certificate to a manager whose root it trusts. */
-export function joiningConnection(address: string, rootsPem: string, clock: Clock): GrpcConnection {
+export function joiningConnection(
+  address: string,
+  rootsPem: string,
+  clock: Clock,
+  dateFaults?: DateFaults,
+): GrpcConnection {
   const channelCredentials = credentials.createSsl(Buffer.from(rootsPem), null, null, {
     checkServerIdentity: managerOf(undefined),
   })
-  return new GrpcConnection(address, channelCredentials, clock)
+  return new GrpcConnection(address, channelCredentials, clock, connectLimits, (thrown) =>
+    dateFaults?.noteHandshake(address, thrown),
+  )
 }
 
 /** A connection without verification, only to request the root, which is then compared with the join token's digest. */

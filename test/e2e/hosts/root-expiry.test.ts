@@ -69,9 +69,14 @@ describe('a swarm whose root ends', function () {
     await h1.skep('user', 'create', 'ada', '--role', 'admin')
     const joining = ['swarm', 'join', '--token', token, h1.address]
 
-    h2.wallClock.setDay(21 * 365)
+    const readRefusal = async (): Promise<string> => (await h2.trySkep(...joining)).stderr
+    h2.wallClock.setDay(-30)
     await h2.restart()
-    assert.match((await h2.trySkep(...joining)).stderr, /root CA expired on .* this host's clock shows/)
+    assert.match(await readRefusal(), /is not valid yet by this host's clock, which shows .* Set this host's clock/)
+    h2.wallClock.setDay(21 * 365)
+    await eventually('h2 refuses the root', async () =>
+      /root CA expired on .* this host's clock shows/.test(await readRefusal()),
+    )
     h1.wallClock.setDay(21 * 365)
     await eventually('the root is renewed', async () => readDated(await h1.skep('swarm', 'ca')).length === 2, {
       timeoutMs,
