@@ -24,15 +24,17 @@ const saveEveryMs = 60_000
 
 /**
  * The last week on this manager's disk. Only the last minute is in memory. Each manager measures by itself, and fills its
- * gaps from the others after its start and every hour.
+ * gaps from the others after its start, after its first step, and every hour.
  */
 export class UsageWeek implements AsyncDisposable {
   private readonly files: HourFiles
   private readonly disk = new Sequencer()
   private readonly stop = new AbortController()
   private readonly unsaved = new Map<number, Hour>()
-  /** The hour in which each other manager was last asked with success. */
-  private readonly copiedHours = new Map<string, number>()
+  /** When each other manager was last asked with success. */
+  private readonly copiedMs = new Map<string, number>()
+  /** This manager has missed the beginning of the step in which it has started, and only whole steps are copied. */
+  private readonly firstStepEndMs: number
   private prunedHour: number | undefined
   private copy: Promise<unknown> | undefined
   private isFailing = false
@@ -40,6 +42,7 @@ export class UsageWeek implements AsyncDisposable {
 
   constructor(private readonly deps: UsageWeekDeps) {
     this.files = new HourFiles(deps.directory, deps.log)
+    this.firstStepEndMs = (Math.floor(deps.clock.nowMs() / stepMs) + 1) * stepMs
     this.scheduleSave()
   }
 
@@ -65,11 +68,9 @@ export class UsageWeek implements AsyncDisposable {
     }
   }
 
-  /** Asks the managers that have not been asked in this hour. It never rejects. */
+  /** Asks the managers whose turn has come. It never rejects. */
   async copyFromOthers(): Promise<void> {
-    const due = [...this.deps.listOtherManagers()].filter(
-      ([id]) => this.copiedHours.get(id) !== hourOf(this.deps.clock.nowMs()),
-    )
+    const due = [...this.deps.listOtherManagers()].filter(([id]) => this.isCopyDue(id))
     this.copy ??= Promise.all(due.map((entry) => this.copyFrom(...entry))).finally(() => (this.copy = undefined))
     await this.copy
   }
@@ -79,6 +80,11 @@ export class UsageWeek implements AsyncDisposable {
     this.timer?.cancel()
     await this.copy
     await this.save()
+  }
+
+  private isCopyDue(id: string): boolean {
+    const [copiedMs, nowMs] = [this.copiedMs.get(id) ?? -Infinity, this.deps.clock.nowMs()]
+    return hourOf(copiedMs) !== hourOf(nowMs) || (copiedMs < this.firstStepEndMs && nowMs >= this.firstStepEndMs)
   }
 
   private scheduleSave(): void {
@@ -120,7 +126,7 @@ export class UsageWeek implements AsyncDisposable {
   private async copyFrom(id: string, readHours: ReadHours): Promise<void> {
     const nowMs = this.deps.clock.nowMs()
     const [weekAgo, current] = [hourOf(nowMs - weekMs), hourOf(nowMs)]
-    const copied = this.copiedHours.get(id) ?? weekAgo
+    const copied = hourOf(this.copiedMs.get(id) ?? -Infinity)
     const firstHour = copied > current ? weekAgo : Math.max(copied, weekAgo)
     await this.save()
     try {
@@ -131,7 +137,7 @@ export class UsageWeek implements AsyncDisposable {
           if (hour.complete(Hour.decode(message), nowMs)) await this.write(hour)
         })
       }
-      this.copiedHours.set(id, current)
+      this.copiedMs.set(id, nowMs)
     } catch (err) {
       this.deps.log.debug("cannot copy the week's usage from another manager", { err })
     }

@@ -214,6 +214,18 @@ describe('the usage of the last week', function () {
     assertNear(expected.MeasuredSeconds, weekMs / 1_000)
   })
 
+  it('gives a manager the minutes before its start once their step has ended', async () => {
+    await using swarm = await startSwarm()
+    await swarm.run(minuteMs, 90_000)
+    await swarm.run(minuteMs, 1_000)
+    swarm.start('m2')
+    await swarm.run(2 * minuteMs, 1_000)
+    await eventually('m2 has the peak', async () => {
+      if (swarm.clock.nowMs() < startMs + 50 * minuteMs) await swarm.clock.advance(minuteMs)
+      return (await swarm.readWeb({}, 'm2')).PeakMemoryBytes === 180_000
+    })
+  })
+
   it('keeps 169 files, and loses only one to a clock that is years ahead for a while', async () => {
     await using swarm = await startSwarm()
     const directory = swarm.directoryOf('m1')
