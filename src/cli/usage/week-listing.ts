@@ -14,7 +14,9 @@ export function weekListing(scope: WeekScope, noTrunc: boolean, rows: readonly W
       CPUPerc: { header: 'CPU MEAN / PEAK', value: ({ CPUs, PeakCPUs }) => `${percent(CPUs)} / ${percent(PeakCPUs)}` },
       MemUsage: {
         header: 'MEM MEAN / PEAK',
-        value: ({ MemoryBytes, PeakMemoryBytes }) => `${size(MemoryBytes)} / ${size(PeakMemoryBytes)}`,
+        // Tasks that have ended before their first figures did not use 0 bytes.
+        value: ({ MemoryBytes: mean, PeakMemoryBytes: peak }) =>
+          peak === 0 ? `${missing} / ${missing}` : `${size(mean)} / ${size(peak)}`,
       },
       MemPeakAt: {
         header: 'MEM PEAK AT',

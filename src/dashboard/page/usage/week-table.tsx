@@ -19,7 +19,7 @@ const optional = (column: Column<Row>): Column<Row> => ({ ...column, isOptional:
 const formatWhole = (count: number): string => count.toLocaleString('en')
 
 const figures: Column<Row>[] = [
-  figure('Peak memory', (row) => row.PeakMemoryBytes, formatBytes),
+  figure('Peak memory', (row) => (row.PeakMemoryAt === null ? null : row.PeakMemoryBytes), formatBytes),
   { title: 'At', render: ({ PeakMemoryAt: at }) => (at === null ? '–' : formatMinute(at)) },
   optional(figure('Mean memory', (row) => row.MemoryBytes, formatBytes)),
   optional(figure('Peak CPU', (row) => row.PeakCPUs, formatPercent)),
