@@ -17,6 +17,7 @@ export class MemberVerdict {
   private caughtUp: TrafficVerdict
   private hasAnswered: boolean
   private passedAtMs = -Infinity
+  private replicaPasses = 0
 
   /** `last` is the status of an earlier daemon, if there is one. */
   constructor(
@@ -58,6 +59,9 @@ export class MemberVerdict {
 
   /** Takes a result of the check for replicas. Returns whether the status has changed. */
   noteReplica(result: TrafficStatus, nowMs: number): boolean {
+    this.replicaPasses = result.passes ? this.replicaPasses + 1 : 0
+    // A stuck replica looks connected for a moment at each attempt, and one such pass would let another member stop.
+    if (result.passes && this.caughtUp.status?.passes === false && this.replicaPasses < this.check.retries) return false
     return this.changesBy(() => this.caughtUp.note(result, nowMs))
   }
 

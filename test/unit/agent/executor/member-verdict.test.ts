@@ -32,8 +32,15 @@ describe('the verdict on a member', () => {
 
   it('counts a replica only from its first pass until it has failed its retries', () => {
     assert.equal(
-      play(withReplica, ['no', 'caughtUp', 'lags', 'caughtUp', 'lags', 'lags', 'caughtUp']),
-      'behind fails fails fails fails behind fails',
+      play(withReplica, ['no', 'caughtUp', 'lags', 'caughtUp', 'lags', 'lags']),
+      'behind fails fails fails fails behind',
+    )
+  })
+
+  it('counts a replica that has lagged only after as many passes in a row', () => {
+    assert.equal(
+      play(withReplica, ['no', 'lags', 'caughtUp', 'lags', 'caughtUp', 'caughtUp']),
+      'behind behind behind behind behind fails',
     )
   })
 
@@ -47,7 +54,7 @@ describe('the verdict on a member', () => {
 
   it('goes on from the status of an earlier daemon', () => {
     assert.equal(play(withReplica, ['no', 'lags', 'lags'], no), 'fails fails behind')
-    assert.equal(play(withReplica, ['no', 'caughtUp'], { ...no, away: 'behind' }), 'behind fails')
+    assert.equal(play(withReplica, ['no', 'caughtUp', 'caughtUp'], { ...no, away: 'behind' }), 'behind behind fails')
     assert.equal(play(withReplica, ['refused', 'no'], refused), 'silent behind')
   })
 })
