@@ -9,7 +9,7 @@ import { measureApparentBytes, measureTree } from '#engine/volume/tree-size.js'
 import type { Moment, VolumeMoments } from '#engine/volume/volume-moments.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
 import { grantCommand } from '#model/access/grant.js'
-import { asksForBackups } from '#model/data/backup-labels.js'
+import { asksForBackups, mergeVolumeLabels } from '#model/data/backup-labels.js'
 import { followSeries, haveOneOrigin, nextSeries } from '#model/data/backup-lineage.js'
 import { repositoryError } from '#model/data/repository-faults.js'
 import {
@@ -211,7 +211,7 @@ export class HostBackups implements VolumeBackups {
       // A copy beside the original must not forget the original's backups.
       const continued = findSeries(one.name) || this.newSeries()
       const series = hasRival ? nextSeries(continued, this.newSeries()) : continued
-      const labels = { ...one.labels, ...this.labelsOf(one.name), [backupSeriesLabel]: series }
+      const labels = { ...mergeVolumeLabels(one.labels, this.labelsOf(one.name)), [backupSeriesLabel]: series }
       // A backup from before a loss ends it.
       return { ...one, labels: withLossesOf(labels, one.labels) }
     })

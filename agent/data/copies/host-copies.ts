@@ -6,7 +6,7 @@ import type { Bucket } from '#base/key-value.js'
 import { findLastChange } from '#engine/volume/last-change.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
-import { asksForBackups, BackupLabel } from '#model/data/backup-labels.js'
+import { asksForBackups, BackupLabel, mergeVolumeLabels } from '#model/data/backup-labels.js'
 import { asideName, describeRestored, keptAsideLabel } from '#model/data/kept-volume.js'
 import {
   backedUpWithLabel,
@@ -115,7 +115,7 @@ export class HostCopies {
     for (const name of names) {
       const from = name === volume ? id : asideName(name, id.slice(asideName(volume, '').length))
       const own = volumes.has(name) ? volumes.labelsOf(name) : {}
-      const inherited = withLossesOf({ ...own, ...(name === volume && labels) }, {})
+      const inherited = withLossesOf(mergeVolumeLabels(own, name === volume ? labels : {}), {})
       if (await this.isKeptCopy(from, name)) kept.push({ name, from, labels: inherited })
     }
     if (isDryRun) return kept.map(({ name }) => ({ Name: name }))
@@ -135,7 +135,7 @@ export class HostCopies {
     const empty = wanted.map(({ name, labels }) => {
       checkVolumeName(name)
       const own = volumes.has(name) ? volumes.labelsOf(name) : {}
-      const { [backupSeriesLabel]: _series, [backedUpWithLabel]: _with, ...others } = { ...labels, ...own }
+      const { [backupSeriesLabel]: _series, [backedUpWithLabel]: _with, ...others } = mergeVolumeLabels(labels, own)
       return { name, labels: withLossesOf(others, {}) }
     })
     return this.remember(volume, id, this.deps.backups.restoreKept(empty, id))

@@ -41,10 +41,21 @@ export function asksForBackups(labels: Labels = {}): boolean {
 
 /**
  * The labels of a volume without the schedule of a service, which only 0.4.0 has put there, with `restore --empty`. Its
- * backups and copies have kept them. Only a service's schedule names a secret.
+ * backups and copies have kept them. Only a service's schedule names a secret, and only a host's names a file.
  */
 export function withoutServiceSchedule(labels: Labels): Record<string, string> {
-  return BackupLabel.secret in labels ? withoutBackupLabels(labels) : { ...labels }
+  const isOfService = BackupLabel.secret in labels && !(BackupLabel.credentialsFile in labels)
+  return isOfService ? withoutBackupLabels(labels) : { ...labels }
+}
+
+/**
+ * The labels of a restored volume, where `newer` wins. A schedule is taken whole from one side, because a mix could
+ * remove backups that the user keeps now, or be no valid schedule.
+ */
+export function mergeVolumeLabels(older: Labels, newer: Labels): Record<string, string> {
+  const own = withoutServiceSchedule(newer)
+  const hasSchedule = Object.keys(own).some(isBackupLabel)
+  return { ...(hasSchedule ? withoutBackupLabels(older) : withoutServiceSchedule(older)), ...own }
 }
 
 export function mountsWithBackups({ container }: TaskSpec): MountSpec[] {

@@ -93,6 +93,14 @@ describe('volumes that are restored empty', () => {
     assert.deepEqual(volumes.labelsOf('data'), { own: 'yes' })
   })
 
+  it("keep a user's own schedule whole, whatever a service's has", async () => {
+    const own = { 'skep.backup.schedule': '@hourly', 'skep.backup.to': '/own', 'skep.backup.credentials-file': '/key' }
+    await volumes.changeLabels('data', () => own)
+    const labels = { 'skep.backup.schedule': '@daily', 'skep.backup.keep': '1', 'skep.backup.secret': 'restic' }
+    await (await startDaemon()).restoreEmpty({ ...order, volumes: [{ name: 'data', labels }] })
+    assert.deepEqual(volumes.labelsOf('data'), own)
+  })
+
   it('stay as they are if the leader refuses to stop their task', async () => {
     const copies = await startDaemon({ stopMembers: () => Promise.reject(conflict('waits for db.3')) })
     await assert.rejects(copies.restoreEmpty(order), /waits for db\.3/)
