@@ -1,5 +1,5 @@
 import type { KnownVolume, MissingVolume } from '#model/data/volume-location.js'
-import type { Node, NodeDescription } from '#model/node.js'
+import type { NodeDescription } from '#model/node.js'
 import type { ReportDataPathRequest, TaskStatusUpdate } from '#wire/services/dispatcher-service.js'
 import type { HostPeers } from '#wire/peer/peers.js'
 import type { Client } from '#wire/service-table.js'
@@ -69,7 +69,6 @@ export interface AgentSide {
   clear(): Promise<void>
   /** The description of this host, with its certificate (followed by intermediates) and the roots, all PEM. */
   describe(certPem: string, trustRootPem: string): Promise<NodeDescription>
-  onNode(node: Node): void
   /** Gets the swarm's switch for automatic cleanup. */
   onCleanup?(isOn: boolean): void
   /** A session has begun, perhaps with a new leader. */

@@ -37,7 +37,7 @@ import { newestContainerField } from '#model/containers/container-spec.js'
 import type { CsiRequest, CsiAnswer } from '#model/data/csi.js'
 import type { PortHolders } from '#model/hosts/port-holder.js'
 import type { Network } from '#model/network.js'
-import { describeDiskFault, type Node, type NodeDescription } from '#model/node.js'
+import { describeDiskFault, type NodeDescription } from '#model/node.js'
 import { answerWaitMaxMs, Answers } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { TaskState } from '#model/task-state.js'
@@ -425,10 +425,6 @@ export class LocalAgent implements AgentSide, Disposable {
       ...(this.proxy.problem !== undefined && { proxyProblem: this.proxy.problem }),
       ...(this.proxy.fault && { proxyFault: this.proxy.fault }),
     }
-  }
-
-  onNode(_node: Node): void {
-    // Availability and labels concern the managers, who decide what runs here.
   }
 
   onCleanup(isOn: boolean): void {

@@ -18,7 +18,7 @@ import type { AlertSender } from '#manager/monitoring/alerts/notification.js'
 import type { Manager } from '#manager/manager.js'
 import type { ManagerStart } from '#manager/membership/open-raft.js'
 import { defaults } from '#model/defaults.js'
-import { NodeRole } from '#model/node.js'
+import { NodeRole, type Node } from '#model/node.js'
 import { Answers } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { keyDigestOf } from '#pki/return-proof.js'
@@ -93,6 +93,7 @@ export class SwarmMembership {
   private readonly role: ManagerRole
   private readonly peers: PeerNode
   /** Ends with the last write of the known managers. */
+  private lastRecord: Node | undefined
   private saved: Promise<void> = Promise.resolve()
 
   constructor(private readonly deps: SwarmMembershipDeps) {
@@ -172,7 +173,7 @@ export class SwarmMembership {
         keyDigest: keyDigestOf(identity.current().certPem),
       }),
       advertiseAddress: advertised.host,
-      onNode: (node) => agent.onNode(node),
+      onNode: (node) => void (this.lastRecord = node),
       onCleanup: (isOn) => agent.onCleanup?.(isOn),
       onBegun: () => {
         identity.sessionHasBegun()
@@ -233,6 +234,11 @@ export class SwarmMembership {
       ids,
       log,
     })
+  }
+
+  /** The managers' record of this node, while its session keeps that current. */
+  get ownRecord(): Node | undefined {
+    return this.session.state.connected ? this.lastRecord : undefined
   }
 
   get state(): Readonly<SwarmState> {

@@ -70,6 +70,7 @@ export class SwarmNode implements AsyncDisposable {
         | 'manager'
         | 'managerFailure'
         | 'wayBack'
+        | 'ownRecord'
         | 'quorumFlappingSinceMs'
         | 'findDateFault'
       >

@@ -24,6 +24,7 @@ import {
   type NodeAnswers,
 } from '#manager/monitoring/problems/node-answers.js'
 import { runSteps } from '#manager/store/steps.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import { findRunningUsers } from '#node/volume-users.js'
 import { hostPorts } from '#node/beside-docker/docker-swarm.js'
 import type { DiskHealth } from '#node/disk-health.js'
@@ -66,6 +67,7 @@ import { snapshotFindings } from './snapshot-findings.js'
 import { subnetFindings } from './subnet-findings.js'
 import { listMeshPorts, listProxyPorts } from './served-ports.js'
 import { swarmReport } from './swarm-report.js'
+import { workerReport } from './worker-report.js'
 
 interface DoctorDeps {
   config: DaemonConfig
@@ -138,8 +140,9 @@ export class Doctor {
     const { swarm, clock } = this.deps
     const manager = swarm.membership?.manager
     const own = await this.examine(manager ? 'services' : undefined)
+    if (!manager) return { Hosts: [swarm.membership ? this.reviewOnWorker(own) : own], Between: [] }
     // A manager that is locked out has no leader, and its own finding says why.
-    if (!manager || (swarm.membership?.wayBack.lockout && !manager.hasLeader)) return { Hosts: [own], Between: [] }
+    if (swarm.membership?.wayBack.lockout && !manager.hasLeader) return { Hosts: [own], Between: [] }
     const {
       store,
       raft,
@@ -168,6 +171,16 @@ export class Doctor {
       seesService,
     )
     return swarmReport(tx, faults, answers, ofNames)
+  }
+
+  private reviewOnWorker(own: HostReport): HostReport {
+    const { swarm, parts } = this.deps
+    return workerReport(own, {
+      node: swarm.membership?.ownRecord,
+      dataPathPort: parts.networks.dataPath?.port,
+      isInUse: (volume) => findRunningUsers(parts, volume, () => true).length > 0,
+      isOfStack: (volume) => parts.volumes.has(volume) && stackLabel in parts.volumes.labelsOf(volume),
+    })
   }
 
   /** With several managers, the swarm itself outlives this host. */

@@ -116,6 +116,7 @@ describe('the advice in a swarm with three managers', function () {
       await ip(command)
     await useWrongAddress()
     const impaired = await waitForFinding(first, /networks do not work on h4/)
+    await waitForFinding(worker, /networks do not work on h4/)
     await followAdvice(worker, impaired, 'data-path-fault.ts: swarm join --data-path-addr', {
       fill: { ADDRESS: worker.ipv4, MANAGER: first.ipv4 },
     })

@@ -30,7 +30,6 @@ export function loopbackNode(dataRoot: string, clock: Clock = systemClock, engin
       const tls = { trustRootPem, issuerSubject: subject, issuerPublicKey: publicKey }
       return { ...must(testNode('here').description, 'it is described'), tls }
     },
-    onNode: () => undefined,
     answer: () => Promise.reject(new Error('not expected')),
     publishLogs: () => Promise.resolve(),
   }
