@@ -1,4 +1,5 @@
 import { conflict, StatusError } from '#base/errors.js'
+import { parseDirectoryPlace } from '#model/data/directory-location.js'
 import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { generalStopCommand, type RestoredVolumes } from '#model/data/volume-backup.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
@@ -8,6 +9,7 @@ import { NodeState, nodeName, type Node } from '#model/node.js'
 import { taskName } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { mention } from '#model/access/mention.js'
+import { confirmDirectory } from '../data/locations/confirm-directory.js'
 import { groupsOn, groupWith } from '../data/moves/groups.js'
 import { findUncleanTarget } from '../data/moves/takeovers.js'
 import { relocateVolumes, type MoveDeps } from '../data/moves/transitions.js'
@@ -54,7 +56,8 @@ export function planTakeOver(tx: ReadTx, { volumes, nodeId, backupNodeId }: Rest
 
 /**
  * Leads the tasks that use the volumes to the node on which they were restored. The former node sets its own aside.
- * With `standbyId`, the node first has to make the volumes of that standby copy.
+ * With `standbyId`, the node first has to make the volumes of that standby copy. `NODE:/PATH` in place of the volumes
+ * names a bound directory, which needs no move.
  */
 export function recordRestoredVolumes(
   tx: WriteTx,
@@ -62,6 +65,8 @@ export function recordRestoredVolumes(
   restored: RestoredVolumes,
   standbyId = '',
 ): void {
+  const place = parseDirectoryPlace(restored.volumes[0] ?? '')
+  if (place) return confirmDirectory(tx, place)
   const target = resolve(tx, 'node', restored.nodeId)
   for (const [sourceId, volumes] of planTakeOver(tx, restored)) {
     const { slots } = groupWith(groupsOn(tx, sourceId), volumes)

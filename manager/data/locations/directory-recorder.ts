@@ -3,7 +3,7 @@ import { directoryLocationPrefix, type DirectoryLocation } from '#model/data/dir
 import { volumeUserOf } from '#model/data/local-volumes.js'
 import type { TaskData } from '#model/data/task-data.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
-import { nodeName } from '#model/node.js'
+import { NodeState, nodeName } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
@@ -75,9 +75,12 @@ function recordUse(tx: WriteTx, service: Service, task: Task, data: TaskData): v
   const home = findDirectoryHome(tx, service, data)
   const node = tx.get('node', task.nodeId)
   if (!node || (kind !== 'directory' && !home)) return
+  // A user has confirmed another node, on which no task has started yet.
+  const wasLeft = records.some(({ nodeId, role }) => nodeId === node.id && role === 'former')
+  if (wasLeft && node.status.state === NodeState.down) return
   const put = ({ nodeId, nodeName: name }: Place, role: DirectoryLocation['role']): void => {
     const id = directoryLocationPrefix(source, serviceName) + nodeId
-    putRecord(tx, { id, source, target, serviceName, nodeId, nodeName: name, role })
+    putDirectoryRecord(tx, { id, source, target, serviceName, nodeId, nodeName: name, role })
   }
   // The source has become a share, which every node has.
   if (kind !== 'directory' && kind !== 'volume' && task.status.container?.data) {
@@ -95,7 +98,7 @@ function recordUse(tx: WriteTx, service: Service, task: Task, data: TaskData): v
 
 type Place = Pick<DirectoryLocation, 'nodeId' | 'nodeName'>
 
-function putRecord(tx: WriteTx, record: Omit<DirectoryLocation, 'meta'>): void {
+export function putDirectoryRecord(tx: WriteTx, record: Omit<DirectoryLocation, 'meta'>): void {
   const old = tx.get('directoryLocation', record.id)
   if (old) {
     if (old.role !== record.role || old.target !== record.target) tx.update('directoryLocation', { ...old, ...record })

@@ -1,5 +1,5 @@
+import { joinWords } from '#base/words.js'
 import { localVolumesOf, type VolumeUser } from '#model/data/local-volumes.js'
-import { dataOf } from '#model/data/task-data.js'
 import type { Failure } from '#model/monitoring/failure.js'
 import { Availability, hasFailedDisk, NodeState, nodeName, type Node } from '#model/node.js'
 import { listCopyWays } from './promotion-hint.js'
@@ -33,6 +33,9 @@ export function homeProblem(
   const name = home.nodeName
   const other = homes.find(({ nodeId }) => nodeId !== home.nodeId)
   if (other) {
+    // A host that has joined again gets its volumes and its directories back by separate commands.
+    const left = homes.find((one) => findRejoinedNode(tx, one))
+    if (left) return waitForLostHome(tx, task, left, tx.get('node', left.nodeId))
     const ways = isNamedVolume(task, other) ? [] : listWaysToLeave(tx, task, other)
     const state = `${other.nodeName} holds ${other.volume}`
     return { ...describeWait(home, state, ['Use the volumes of one node'], ways), kind: 'data-obstacle' }
@@ -66,10 +69,8 @@ export function suggestForLostVolume(tx: ReadTx, place: Place): string {
 /** The command after which the task starts without its data. */
 export function commandToGiveUp(task: VolumeUser, home: Pick<Place, 'volume'>): string {
   if (isNamedVolume(task, home)) return `skep volume restore ${home.volume} --empty --node NODE`
-  const { name } = task.serviceAnnotations
-  // The policy fresh would untie the other data too. Without a policy, tasks still prefer the nodes with their directories.
-  if (hasOtherData(task)) return `skep service update --label-rm skep.volume-policy ${name}`
-  return `skep service update --volume-policy fresh ${name}`
+  // With the policy fresh, every later task could leave its data too, and no problem would say so.
+  return `skep service update --label-rm skep.volume-policy ${task.serviceAnnotations.name}`
 }
 
 /** The node as which a host that is down or removed may have joined again: the only newer one with its name. */
@@ -84,7 +85,7 @@ export function findRejoinedNode(tx: ReadTx, { nodeId, nodeName: recorded }: Omi
 function waitForLostHome(tx: ReadTx, task: VolumeUser, home: VolumeHome, node: Node | undefined): Failure {
   const state = node ? 'is down' : 'was removed from the swarm'
   const isNamed = isNamedVolume(task, home)
-  const rejoined = isNamed ? suggestRejoinedVolume(tx, home) : suggestRejoinedDirectory(tx, task, home)
+  const rejoined = isNamed ? suggestRejoinedVolume(tx, home) : suggestRejoinedDirectory(tx, home)
   const wayBack = rejoined ?? suggestReturn(tx, home)
   const copies = listWaysWithCopies(tx, task, home)
   if (!isNamed || !hasWorkingPeer(tx, task))
@@ -128,11 +129,12 @@ function suggestRejoinedVolume(tx: ReadTx, place: Place): string | undefined {
   return `If the new node ${name} is the same host, run "skep volume restore ${volume} --id ${volume} --node ${name}" to use its data`
 }
 
-function suggestRejoinedDirectory(tx: ReadTx, task: VolumeUser, home: Place): string | undefined {
-  const hostname = findRejoinedNode(tx, home)?.description?.hostname
-  // The constraint would bring all replicas to that host.
-  if (hostname === undefined || hasOtherData(task)) return undefined
-  return `If the new node ${hostname} is the same host, run "skep service update --volume-policy fresh --constraint-add node.hostname==${hostname} ${task.serviceAnnotations.name}", and set --volume-policy stay once it runs`
+/** The way back to a bound directory whose host may have joined again. */
+export function suggestRejoinedDirectory(tx: ReadTx, place: Place): string | undefined {
+  const node = findRejoinedNode(tx, place)
+  if (!node) return undefined
+  const name = nodeName(node)
+  return `If the new node ${name} is the same host, run "skep volume confirm ${joinWords([`${name}:${place.volume}`])}" to use its data`
 }
 
 function listWaysWithCopies(tx: ReadTx, task: VolumeUser, home: Place): string[] {
@@ -161,9 +163,4 @@ function hasWorkingPeer(tx: ReadTx, { serviceId, slot }: VolumeUser): boolean {
 
 function isNamedVolume(task: VolumeUser, { volume }: Pick<Place, 'volume'>): boolean {
   return localVolumesOf(task).some(({ name }) => name === volume)
-}
-
-/** Whether a task that waits for a directory also has named volumes, or its service has data for each slot. */
-function hasOtherData(task: VolumeUser): boolean {
-  return localVolumesOf(task).length > 0 || dataOf(task).some(({ isPerSlot }) => isPerSlot)
 }

@@ -21,6 +21,8 @@ import type { Failure } from '#model/monitoring/failure.js'
 import { failureMessage } from '#model/monitoring/failure-message.js'
 import { mention } from '#model/access/mention.js'
 import { directoryHomeOf } from './directory-homes.js'
+import { stopCommandOf } from './stop-command.js'
+import { protectedStackOf } from '../../stacks/rules/protection.js'
 import type { ReadTx } from '../../store/store.js'
 
 /*
@@ -71,12 +73,12 @@ function findRivalWaits(tx: ReadTx, task: VolumeUser): Failure[] {
     const tasks = rival ? tx.tasksByService(rival.id) : tx.tasksWithData(name)
     const writer = tasks.find((other) => mayWrite(other) && findShared(other))
     const wanted = rival && wantsTasks(rival.spec) ? findShared(volumeUserOf(rival, task.slot)) : undefined
-    if (wanted && (goesFirst || writer)) {
+    if (rival && wanted && (goesFirst || writer)) {
       const detail = `waits for the ${mention.service(name)}, which writes ${describeData(wanted)}: a second writer would damage it`
       // A second copy of a file looks the same as a renamed stack, and the other service may be production's.
-      const step = isOfAnotherStack(rival?.spec, service.spec)
+      const step = isOfAnotherStack(rival.spec, service.spec)
         ? `give this service a ${wanted.kind === 'path' ? 'directory' : 'volume'} of its own`
-        : `run "${mention.removeCommand(name)}", which keeps the data`
+        : `${describeRetirement(tx, rival.spec)}, which keeps the data`
       const remedy = `To go on, ${step}. If both are meant to write there, give one the label ${sharesVolumesLabel}=true`
       return { kind: 'waiting', detail, remedy }
     }
@@ -87,6 +89,12 @@ function findRivalWaits(tx: ReadTx, task: VolumeUser): Failure[] {
       detail: `waits until task ${taskName(writer)} has ended, which writes ${describeData(data)}`,
     }
   })
+}
+
+/** A protected stack refuses the removal of a single service, and a global one cannot be scaled. */
+function describeRetirement(tx: ReadTx, spec: ServiceSpec): string {
+  if (protectedStackOf(tx, spec) === undefined) return `run "${mention.removeCommand(spec.name)}"`
+  return spec.mode.kind === 'replicated' ? `run "${stopCommandOf(spec)}"` : 'deploy the stack with --prune'
 }
 
 function rivalNamesOf(tx: ReadTx, { spec: { name }, replaces }: Service, task: VolumeUser): string[] {

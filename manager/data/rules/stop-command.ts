@@ -3,7 +3,7 @@ import { autoscaleOf } from '#model/services/autoscale.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** The command that stops a service's tasks. `service scale` refuses a service with autoscaling or scale to zero. */
-function stopCommandOf(spec: ServiceSpec): string {
+export function stopCommandOf(spec: ServiceSpec): string {
   return autoscaleOf(spec)
     ? `skep service update --autoscale none --replicas 0 ${spec.name}`
     : `skep service scale ${spec.name}=0`

@@ -1,10 +1,14 @@
 import { asSentence } from '#base/sentence.js'
+import { joinWords } from '#base/words.js'
+import type { DirectoryLocation } from '#model/data/directory-location.js'
 import { slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { describeUncoveredVolume, imageVolumePathsOf, keepsData, uncoveredVolumeRemedy } from '#model/data/task-data.js'
 import { serviceSubject, type Fault } from '#model/monitoring/problem.js'
 import type { Service } from '#model/service.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { describeDirectory, directoryRecordsOf, singleWriterDataOf } from '../../data/rules/directory-homes.js'
+import { findRejoinedNode, suggestRejoinedDirectory } from '../../data/rules/home-advice.js'
+import { nodeReference } from '../../store/resolve.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** The single replicas that have started on another node than the one with their directory. */
@@ -15,13 +19,8 @@ export function directoryFaults(tx: ReadTx): Fault[] {
     const home = service && directoryRecordsOf(tx, source, name).find(({ role }) => role === 'home')
     if (!home) return []
     const users = [volumeUserOf(service, 1), ...tx.tasksByService(service.id).filter(isPlaced)]
-    const data = users.flatMap((user) => singleWriterDataOf(service, user)).find((one) => one.source === source)
-    if (!data) return []
-    // For a moment, the policy fresh would untie the other slots too.
-    const keep = data.isPerSlot ? '' : ' To keep the task there, set --volume-policy to fresh and then back to stay.'
-    const wayBack = tx.get('node', home.nodeId)
-      ? `Once ${home.nodeName} is available and has the named volumes, move it back with "skep service update --force ${name}". What it wrote on ${away.nodeName} stays there.`
-      : `The node ${home.nodeName} was removed. If that host still has the data, copy it to ${away.nodeName}.`
+    const isBound = users.some((user) => singleWriterDataOf(service, user).some((one) => one.source === source))
+    if (!isBound) return []
     return [
       {
         code: 'data-left-behind',
@@ -29,10 +28,21 @@ export function directoryFaults(tx: ReadTx): Fault[] {
         key: source,
         level: 'problem',
         message: `${name} has started on ${away.nodeName} without its data. The data is in ${describeDirectory(home)} on ${home.nodeName}.`,
-        remedy: `${wayBack}${keep}`,
+        remedy: describeWaysOn(tx, home, away),
       },
     ]
   })
+}
+
+/** The way back to the data comes before the one that accepts the other node. */
+function describeWaysOn(tx: ReadTx, home: DirectoryLocation, away: DirectoryLocation): string {
+  const rejoined = suggestRejoinedDirectory(tx, { ...home, volume: home.source })
+  if (findRejoinedNode(tx, home)?.id === away.nodeId) return `${rejoined}.`
+  const place = joinWords([`${nodeReference(tx, away.nodeId, away.nodeName)}:${away.source}`])
+  const wayBack = tx.get('node', home.nodeId)
+    ? `Once ${home.nodeName} is available and has the named volumes, move it back with "skep service update --force ${home.serviceName}". What it wrote on ${away.nodeName} stays there`
+    : `If the removed host ${home.nodeName} still has the data, let it join the swarm again`
+  return `${rejoined ?? wayBack}. To go on with what ${away.nodeName} has, run "skep volume confirm ${place}".`
 }
 
 /** Warns of a single replica that keeps data in a `VOLUME` of its image. */

@@ -1,5 +1,6 @@
 import { invalid, kindOf, messageOf, unavailable } from '#base/errors.js'
 import { refuseAutoPromotion } from '#model/data/auto-promotion.js'
+import { parseDirectoryPlace } from '#model/data/directory-location.js'
 import { asksForBackups, isBackupLabel } from '#model/data/backup-labels.js'
 import { describeBackupFault } from '#model/data/backup-status.js'
 import { isCopyLabel } from '#model/data/copy-labels.js'
@@ -10,6 +11,7 @@ import { respellLabels } from '#model/settings/settings.js'
 import { filterVolume, filterVolumes } from '../access/filters/resources.js'
 import type { Filters } from '../filters.js'
 import { mapOf, orNull, shape, text } from '#model/schema/json-check.js'
+import { confirmDirectory } from './confirm-directory.js'
 import type { VolumesBackend } from './backend.js'
 import type { BackupSchedules } from './backups-backend.js'
 import { clusterVolumeSpec, decodeVolume, encodeVolume, volumeUpdate } from './cluster-volume.js'
@@ -210,13 +212,16 @@ function volumeHandlers(
     // The answer has no place for a warning that Docker's client would show.
     if (needs?.unanswered)
       throw unavailable(
-        'unused named volumes were kept, because no manager has answered which of them services need: try again when one does, or remove them by name with "volume rm"',
+        'unused named volumes were kept, because no manager has answered which of them services need: try again when one does, or remove them by name with "skep volume rm"',
       )
     exchange.json(200, { VolumesDeleted: deleted, SpaceReclaimed: reclaimed })
   }
 
-  const confirm: Handler = async (exchange) =>
-    exchange.json(200, await volumes.confirmLoss(exchange.param('name'), exchange.query.flag('dryRun')))
+  const confirm: Handler = async (exchange) => {
+    const [name, isDryRun] = [exchange.param('name'), exchange.query.flag('dryRun')]
+    const place = isDryRun ? undefined : parseDirectoryPlace(name)
+    exchange.json(200, await (place ? confirmDirectory(swarm.control(), place) : volumes.confirmLoss(name, isDryRun)))
+  }
 
   return { list, inspect, create, update, remove, prune, confirm }
 }

@@ -1,3 +1,5 @@
+import { invalid } from '#base/errors.js'
+import { cleanPath } from './task-data.js'
 import type { NodeId } from '../ids.js'
 import type { Meta } from '../object.js'
 
@@ -23,4 +25,18 @@ export interface DirectoryLocation {
 /** The start of the ids of a directory's records: those of one service, or without it of all. */
 export function directoryLocationPrefix(source: string, serviceName?: string): string {
   return `${JSON.stringify(source)}/${serviceName === undefined ? '' : `${serviceName}/`}`
+}
+
+/** A directory on a node, which users write as `NODE:/PATH`, or as `NODE:VOLUME` for a volume with `o=bind`. */
+export interface DirectoryPlace {
+  node: string
+  source: string
+}
+
+/** Undefined for the name of a volume, which has neither a colon nor a slash. Throws `invalid` for a path alone. */
+export function parseDirectoryPlace(text: string): DirectoryPlace | undefined {
+  if (!/[:/]/.test(text)) return undefined
+  const [, node, path] = /^([^:/]+):(.+)$/s.exec(text) ?? []
+  if (node === undefined || path === undefined) throw invalid('name a directory with its node, as in node1:/srv/db')
+  return { node, source: path.startsWith('/') ? cleanPath(path) : path }
 }

@@ -233,7 +233,7 @@ export const problemCodes = {
     section: 'services',
     check: 'data',
     meaning: 'A single replica has started on another node than the one with its bound directory.',
-    remedy: 'Move it back to that node, or accept the new one with --volume-policy fresh.',
+    remedy: 'Move it back to that node, or accept the new one with "skep volume confirm NODE:/PATH".',
   },
   'volume-uncovered': {
     section: 'services',

@@ -1,6 +1,7 @@
 import { invalid, kindOf, notFound } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import type { EngineApi } from '#client/engine.js'
+import { parseDirectoryPlace } from '#model/data/directory-location.js'
 import type { ConfirmedLoss } from '#model/data/volume-loss.js'
 import { askMembers, listMembers } from '../../all-nodes.js'
 import { verb } from '../../command.js'
@@ -23,6 +24,7 @@ export const confirm = verb({
     'If the volume has lost data, the problem is resolved, and the last backup from before the loss expires like any other.',
     'If it has gone back in time, the problem is resolved, and its newer backups expire like any other.',
     'A standby copy from before the loss is kept until you remove it. On a manager, the volume may be on any node.',
+    'With NODE:/PATH, tasks that bind the directory stay with what that node has in it. Nothing is copied or removed.',
   ].join('\n'),
   usage: 'VOLUME',
   minArgs: 1,
@@ -30,6 +32,13 @@ export const confirm = verb({
   flags: { force: flag.bool('Do not prompt for confirmation', { short: 'f' }) },
   async run({ context, args: [volume = ''], flags }) {
     const say = (line: string): void => void context.stdout.write(escapeInLines(`${line}\n`))
+    const place = parseDirectoryPlace(volume)
+    if (place) {
+      if (!flags.force && !(await askYesNo(context, `Go on with what ${place.node} has in ${place.source}?`)))
+        throw new ExitError(1, `${volume} was not confirmed. Answer "y", or use --force`)
+      await context.api.volumes.confirmLoss(volume)
+      return say(`The tasks that bind ${place.source} now stay with that directory on ${place.node}.`)
+    }
     const affected = (await findVolumes(context, volume)).filter(
       ({ loss }) => loss.Vanished || loss.Losses.length > 0 || loss.WentBack !== undefined,
     )

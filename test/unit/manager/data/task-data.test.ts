@@ -32,6 +32,7 @@ function specOf(name: string, mounts: MountSpec[], { container, on, ...over }: S
 
 const replicas = (count: number): Settings => ({ mode: { kind: 'replicated', replicas: count } })
 const policy = (value: string): Settings => ({ labels: { 'skep.volume-policy': value } })
+const force = { add: ['--force'] }
 const detach = { add: ['--detach'] }
 const newImage: Settings = { container: { image: 'db:2' } }
 const inStack: Settings = { labels: { 'com.docker.stack.namespace': 'shop' } }
@@ -63,6 +64,12 @@ describe("a task's data", () => {
       .find(({ status, desiredState }) => status.state === TaskState.pending && desiredState <= TaskState.running)
       ?.status.err ?? ''
   const problems = (): string[] => directoryFaults(manager.store.view()).map(({ message }) => message)
+
+  const remedies = (): string =>
+    directoryFaults(manager.store.view())
+      .map(({ remedy }) => remedy)
+      .join('\n')
+  const confirm = (place: string) => terminalOf(manager, control)(['volume', 'confirm', '--force', place])
 
   async function put(spec: ServiceSpec): Promise<string> {
     const old = manager.store.view().byName('service', spec.name)
@@ -137,7 +144,7 @@ describe("a task's data", () => {
       await put(specOf('db', [bind], newImage))
       await setAvailability('drain')
       const elsewhere = nodesOf('db')
-      await put(specOf('db', [bind], { ...newImage, ...policy('fresh') }))
+      await followAdvice(terminalOf(manager, control), remedies(), 'data-faults.ts: volume confirm', force)
       await put(specOf('db', [bind], policy('stay')))
       assert.deepEqual([nodesOf('db'), waitOf('db'), problems()], [elsewhere, '', []])
     })
@@ -162,39 +169,97 @@ describe("a task's data", () => {
       assert.equal(await findProblem(), '')
     })
 
-    it('is given up by the command that the waiting task names', async () => {
+    it('is given up by the command that the waiting task names, but not in silence', async () => {
       await start(policy('stay'))
-      await setAvailability('drain')
-      const terminal = terminalOf(manager, control)
-      await followAdvice(terminal, waitOf('db'), 'home-advice.ts: service update --volume-policy', detach)
-      await settle()
-      assert.deepEqual([nodesOf('db').length, problems()], [1, []])
-    })
-
-    it('is given up without untying the other data, if each slot has its own', async () => {
-      await start(policy('stay'), [{ ...bind, source: '/srv/db-{{.Task.Slot}}' }])
       await setAvailability('drain')
       const terminal = terminalOf(manager, control)
       await followAdvice(terminal, waitOf('db'), 'home-advice.ts: service update --label-rm', detach)
       await settle()
-      assert.equal(nodesOf('db').length, 1)
+      assert.deepEqual([nodesOf('db').length, problems().length], [1, 1])
     })
 
-    it('is used again on a host that has joined again', async () => {
-      await start(policy('stay'))
-      manager.agent.silent.add('n1')
-      await manager.setNode('n1', (node) => ({ ...node, status: { ...node.status, state: 'down' } }))
-      await manager.store.update((tx) => tx.create('node', { ...testNode('n1'), id: testNode('again').id }))
-      await settle()
+    it('is accepted beside a volume with a standby copy in a protected stack, which rule out the policy fresh', async () => {
+      const copied = { ...volume, volume: { noCopy: false, subpath: '', labels: { 'skep.copies': '2' } } }
+      await start(inStack, [bind, copied])
       const terminal = terminalOf(manager, control)
-      await followAdvice(
-        terminal,
-        waitOf('db'),
-        'home-advice.ts: service update --volume-policy --constraint-add',
-        detach,
-      )
+      assert.equal((await terminal(['stack', 'protect', 'shop'])).code, 0)
+      await manager.setNode('n1', (node) => ({ ...node, status: { ...node.status, state: 'down' } }))
+      await control.removeNode('n1', true)
+      await control.recordRestoredVolumes({ volumes: ['orders'], nodeId: 'n2', backupNodeId: 'n1', momentMs: 1 })
       await settle()
-      assert.deepEqual([nodesOf('db'), problems()], [['again'], []])
+      assert.match((await terminal(['service', 'update', '-d', '--volume-policy', 'fresh', 'db'])).stderr, /standby/)
+      await followAdvice(terminal, remedies(), 'data-faults.ts: volume confirm', force)
+      await settle()
+      assert.deepEqual([nodesOf('db'), problems()], [['n2'], []])
+    })
+
+    it('does not hold a cache', async () => {
+      await start(policy('fresh'))
+      await setAvailability('drain')
+      assert.deepEqual([nodesOf('db').length, problems()], [1, []])
+    })
+
+    it('is not confirmed by a wrong node or path, or for another service with the same path', async () => {
+      await start()
+      await put(specOf('other', [bind], { ...newImage, on: 'n3' }))
+      await put(specOf('db', [bind], { on: 'n2' }))
+      for (const [place, refusal] of [
+        ['/srv/db', /with its node/],
+        ['n2:/db', /no service is tied to a directory \/db/],
+        ['n9:/srv/db', /n9/],
+      ] as const)
+        assert.match((await confirm(place)).stderr, refusal)
+      await confirm('n3:/srv/db')
+      assert.equal(problems().length, 1)
+      assert.equal((await confirm('n2:/srv/db/')).code, 0)
+      assert.match((await confirm('n1:/srv/db')).stderr, /no task .* has started on n1/)
+      await settle()
+      assert.deepEqual([nodesOf('db'), nodesOf('other'), problems()], [['n2'], ['n3'], []])
+    })
+
+    describe('on a host that has joined again', () => {
+      const description = { ...testNode('n1').description!, hostname: 'one' }
+      beforeEach(() => manager.setNode('n1', (node) => ({ ...node, description })))
+
+      async function rejoin(): Promise<void> {
+        manager.agent.silent.add('n1')
+        await manager.setNode('n1', (node) => ({ ...node, status: { ...node.status, state: 'down' } }))
+        await settle()
+        await manager.store.update((tx) => tx.create('node', { ...testNode('again'), description }))
+        await settle()
+      }
+      async function useItsData(text: string): Promise<void> {
+        await followAdvice(terminalOf(manager, control), text, 'home-advice.ts: volume confirm', force)
+        await settle()
+      }
+      const liveNodes = (): string[] => nodesOf('db').filter((id) => id !== 'n1')
+
+      for (const source of ['/srv/db', '/srv/my db', '/srv/db-{{.Task.Slot}}'])
+        it(`is used again by a task that waits for ${source}`, async () => {
+          await start(policy('stay'), [{ ...bind, source }])
+          await rejoin()
+          await useItsData(waitOf('db'))
+          assert.deepEqual([liveNodes(), problems()], [['again'], []])
+        })
+
+      it('is used again after the volume beside it', async () => {
+        await start(policy('stay'), [bind, volume])
+        await rejoin()
+        await control.recordRestoredVolumes({ volumes: ['orders'], nodeId: 'again', backupNodeId: 'n1', momentMs: 1 })
+        await settle()
+        await useItsData(waitOf('db'))
+        assert.deepEqual([waitOf('db'), problems()], ['', []])
+      })
+
+      it('is used again by a task that has started elsewhere, after the old node was removed', async () => {
+        await start()
+        await rejoin()
+        await control.removeNode('n1', true)
+        await useItsData(remedies())
+        await followAdvice(terminalOf(manager, control), remedies(), 'data-faults.ts: service update --force', detach)
+        await settle()
+        assert.deepEqual([liveNodes(), problems()], [['again'], []])
+      })
     })
 
     it('is listed for a node that does not answer, also after its service is removed', async () => {
@@ -231,6 +296,16 @@ describe("a task's data", () => {
         await settle()
         assert.deepEqual(nodesOf('postgres'), home)
       })
+
+    it('gets its new writer in a protected stack, which refuses the removal of the old one', async () => {
+      await deploy(fileOf(specOf('db', [volume])))
+      const [home, terminal] = [nodesOf('db'), terminalOf(manager, control)]
+      assert.equal((await terminal(['stack', 'protect', 'shop'])).code, 0)
+      await deploy(fileOf(specOf('postgres', [volume])))
+      await followAdvice(terminal, waitOf('postgres'), 'stop-command.ts: service scale', detach)
+      await settle()
+      assert.deepEqual([nodesOf('db'), nodesOf('postgres')], [[], home])
+    })
 
     it('has one writer when the old service is scaled down and up, and when the name is changed back', async () => {
       await deploy(fileOf(specOf('db', [volume])))

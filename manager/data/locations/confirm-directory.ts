@@ -1,0 +1,33 @@
+import { conflict, notFound } from '#base/errors.js'
+import { directoryLocationPrefix, type DirectoryPlace } from '#model/data/directory-location.js'
+import { nodeName } from '#model/node.js'
+import { resolveLiveNode } from '../../store/resolve.js'
+import type { WriteTx } from '../../store/store.js'
+import { directoryRecordsOf } from '../rules/directory-homes.js'
+import { findRejoinedNode } from '../rules/home-advice.js'
+import { putDirectoryRecord } from './directory-recorder.js'
+
+/**
+ * Takes a user's word that a node's directory has the data that counts. That applies to the services which have started
+ * there away from their data, and to those whose host has joined again as that node. Others may bind the same path on
+ * nodes of their own.
+ */
+export function confirmDirectory(tx: WriteTx, { node: reference, source }: DirectoryPlace): void {
+  const node = resolveLiveNode(tx, reference)
+  const records = directoryRecordsOf(tx, source).filter(({ serviceName }) => tx.byName('service', serviceName))
+  const homes = records.filter(({ role }) => role === 'home')
+  if (homes.length === 0)
+    throw notFound(`no service is tied to a directory ${source}: take its path from "skep doctor"`)
+  const hasStartedThere = (name: string): boolean =>
+    records.some(({ role, serviceName, nodeId }) => role === 'away' && serviceName === name && nodeId === node.id)
+  const moved = homes.filter((home) => hasStartedThere(home.serviceName) || findRejoinedNode(tx, home)?.id === node.id)
+  if (moved.length === 0 && homes.every(({ nodeId }) => nodeId !== node.id))
+    throw conflict(
+      `no task with the directory ${source} has started on ${nodeName(node)}, and that is not its former host: take the node from "skep doctor"`,
+    )
+  for (const { meta: _meta, ...home } of moved) {
+    putDirectoryRecord(tx, { ...home, role: 'former' })
+    const id = directoryLocationPrefix(source, home.serviceName) + node.id
+    putDirectoryRecord(tx, { ...home, id, nodeId: node.id, nodeName: nodeName(node) })
+  }
+}
