@@ -1,8 +1,7 @@
 import { listSome } from '#base/list-some.js'
 import { nodeName, type Node } from '#model/node.js'
 
-const dataPathRemedy =
-  'open its UDP ports, or run "swarm join" there again, without a token and with the right --data-path-addr'
+const dataPathRemedy = 'open its UDP ports, or run "skep swarm join --data-path-addr ADDRESS MANAGER" there'
 
 /** The result of one node's check of the others' data path addresses. */
 export interface DataPathReport {

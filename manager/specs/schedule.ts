@@ -17,7 +17,7 @@ export const checkScheduleRemoval: Check = once((spec, { tx, present }) => {
   if (spec.task.forceUpdate > present.spec.task.forceUpdate || scheduleOf(tx, { ...present, spec })) return
   throw invalid(
     `job ${spec.name} would run at once without its schedule. To pause it, use --schedule off (label ${scheduleLabel}=off). ` +
-      `To make it an ordinary job, add --force to "service update", or remove the service first`,
+      `To make it an ordinary job, add --force to "skep service update", or remove the service first`,
   )
 })
 

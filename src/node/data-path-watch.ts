@@ -140,6 +140,6 @@ export class DataPathWatch {
   private problem({ dataPathAddress: address, mayLackDataPathAddress }: SwarmAccess): string {
     const { kernel } = this.deps.controller
     if (mayLackDataPathAddress || hasAddress(kernel.links, kernel.localAddress(address))) return ''
-    return `its data path address ${address} is none of its own: networks of the swarm cannot be used on it; run "swarm join" there again, without a token and with --advertise-addr or --data-path-addr`
+    return `its data path address ${address} is none of its own: networks of the swarm cannot be used on it; run "skep swarm join --data-path-addr ADDRESS MANAGER" there`
   }
 }

@@ -30,7 +30,7 @@ export function parseJoinToken(token: string): JoinToken {
   if (!match || hex.length > 64) {
     throw new StatusError(
       'invalid',
-      'invalid join token: print the right one on a manager with "swarm join-token worker" or "swarm join-token manager"',
+      'invalid join token: print the right one on a manager with "skep swarm join-token worker" or "skep swarm join-token manager"',
     )
   }
   return { rootDigest: `sha256:${hex}`, secret: match[2] as string }

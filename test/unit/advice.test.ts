@@ -4,6 +4,7 @@ import { findCommands, followAdvice } from '../support/advice.js'
 import { adviceNotRun } from '../support/source/advice-not-run.js'
 import { parseCommand } from '../support/source/command-grammar.js'
 import {
+  findBareCommands,
   findFollowedAdvice,
   findPrintedCommands,
   listPrintedCommands,
@@ -47,6 +48,11 @@ describe('the commands that problems, plans and refusals print', () => {
       [],
     )
   })
+
+  it('begin with the word skep', () => {
+    assert.deepEqual(findBareCommands('planted.ts', `f('run "swarm join" there')`), ['planted.ts: "swarm join'])
+    assert.deepEqual(searchFiles(['agent', 'manager', 'src'], findBareCommands), [])
+  }).timeout(300_000)
 
   it('are run by a test with followAdvice, if they change something', () => {
     assert.deepEqual(findUnfollowed(valid, [...followed, ...excused]).map(show), [])

@@ -17,7 +17,7 @@ export async function findLogPlugin(driver: string, plugins: LogPlugins): Promis
     const reason = `error looking up logging plugin ${driver}: ${messageOf(thrown)}`
     if (isMissing && dockerdOnly.includes(driver))
       throw invalid(
-        `failed to initialize logging driver: ${reason}. It is not part of skepd: install one with "plugin install --alias ${driver}", or send the log through fluentd or syslog`,
+        `failed to initialize logging driver: ${reason}. It is not part of skepd: install one with "skep plugin install" and --alias ${driver}, or send the log through fluentd or syslog`,
         thrown,
       )
     throw new StatusError(isMissing ? 'invalid' : kindOf(thrown), reason, { cause: thrown })

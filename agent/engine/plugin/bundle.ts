@@ -102,6 +102,7 @@ export function pluginBundle({ id, config, settings }: PluginRecord, folders: Pl
 const isLogDriver = (type: string): boolean => interfaceType(type).capability.toLowerCase() === 'logdriver'
 
 function requireValue(value: string | undefined, what: string): string {
-  if (value === undefined || value === '') throw invalid(`${what} of the plugin is not set: set it by "plugin set"`)
+  if (value === undefined || value === '')
+    throw invalid(`${what} of the plugin is not set: set it by "skep plugin set"`)
   return value
 }

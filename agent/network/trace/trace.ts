@@ -77,7 +77,7 @@ export async function traceService(
   if (container && overlays.length > 0 && !overlays.some(({ table }) => vantageOf(table.network.id))) {
     const names = overlays.map(({ table }) => table.network.spec.name).join(', ')
     problems.push(
-      `container ${container.name} is on none of the networks of ${first.service.name} (${names}): connect it with "network connect"`,
+      `container ${container.name} is on none of the networks of ${first.service.name} (${names}): connect it with "skep network connect"`,
     )
   }
   const networks: TracedNetwork[] = []

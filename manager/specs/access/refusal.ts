@@ -162,7 +162,11 @@ export function contextOfWrite(
     if (stack !== ownerOf(tx, present)) throw refuse(kind, name, `only admins may change the label ${stackLabel}`)
   }
   if (stack === undefined)
-    throw refuse(kind, name, `a deployer works only in stacks: use "stack deploy", or add --label ${stackLabel}=STACK`)
+    throw refuse(
+      kind,
+      name,
+      `a deployer works only in stacks: use "skep stack deploy", or add --label ${stackLabel}=STACK`,
+    )
   checkMayDeploy(tx, actor, stack)
   return { tx, stack, name }
 }

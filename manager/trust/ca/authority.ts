@@ -220,6 +220,6 @@ function roleOfToken({ rootCa }: Cluster, token: string): NodeRole {
 function staleToken(): StatusError {
   return new StatusError(
     'invalid',
-    'invalid join token: it is wrong or was rotated. Print the current one on a manager with "swarm join-token worker" or "swarm join-token manager"',
+    'invalid join token: it is wrong or was rotated. Print the current one on a manager with "skep swarm join-token worker" or "skep swarm join-token manager"',
   )
 }

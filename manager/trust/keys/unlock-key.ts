@@ -24,7 +24,7 @@ export function parseUnlockKey(text: string): Uint8Array {
   const given = text.trim()
   const key = Uint8Array.from(Buffer.from(given.slice(prefix.length), 'base64'))
   if (!given.startsWith(prefix) || printUnlockKey(key) !== given || key.length !== keyBytes) {
-    throw new StatusError('invalid', 'invalid unlock key: print it on an unlocked manager with "swarm unlock-key"')
+    throw new StatusError('invalid', 'invalid unlock key: print it on an unlocked manager with "skep swarm unlock-key"')
   }
   return key
 }

@@ -72,7 +72,7 @@ export class StackBuilds implements AsyncDisposable {
     this.tagging = await this.chooseTagging(needsApproval)
     if (needsApproval && this.tagging === 'none')
       context.stderr.write(
-        'WARNING: this daemon tags the builds before the plan is approved, so "service update --force" would roll them out. Upgrade the managers\n',
+        'WARNING: this daemon tags the builds before the plan is approved, so a forced update of a service would roll them out. Upgrade the managers\n',
       )
     const nonce = randomBytes(6).toString('hex')
     for (const { key, service, build, image, names } of all) {

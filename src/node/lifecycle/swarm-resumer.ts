@@ -53,7 +53,7 @@ export class SwarmResumer {
       if (!this.node.disk.lock.dataKeys) await this.node.disk.lock.load()
       if (this.node.disk.lock.locked) {
         this.node.lockedState = state
-        this.deps.log.warn('the swarm is locked: unlock this manager with "swarm unlock"')
+        this.deps.log.warn('the swarm is locked: unlock this manager with "skep swarm unlock"')
         return
       }
       // Only now, because a new cluster from this copy needs the disk's keys.

@@ -246,7 +246,7 @@ describe('managed plugins', function () {
     assert.equal((await list()).find((one) => one.Name === 'mine:latest')?.Settings.Env[0], 'DEBUG=5')
     await host.skep('plugin', 'enable', 'mine')
     await host.skep('plugin', 'rm', '-f', 'mine', name)
-    await refused(['pull', name], /this is a plugin: get it by "plugin install"/)
+    await refused(['pull', name], /this is a plugin: get it by "skep plugin install"/)
     await host.docker('tag', 'busybox', `127.0.0.1:${port}/image`)
     await host.docker('push', '-q', `127.0.0.1:${port}/image`)
     await refused(

@@ -327,6 +327,7 @@ describe('the advice on a swarm of one host', function () {
     const values: Record<string, string[]> = {
       'context export': ['second'],
       'image save': ['h1', 'busybox'],
+      'network inspect': ['bridge'],
       'network trace': ['https://shop.internal/'],
       'service runs': ['shop_report', '1'],
       'stack build-log': ['app', commit.slice(0, 7)],

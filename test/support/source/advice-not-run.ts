@@ -6,5 +6,6 @@ export const readingNotRun: Readonly<Record<string, string>> = {
   dashboard: 'It serves until it is stopped (test/e2e/dashboard).',
   'image scan': 'It needs a scanner (test/e2e/images/image-scanners.test.ts).',
   'migrate plan': "It needs Docker's engine (test/e2e/migration).",
+  'swarm unlock-key': 'It needs a swarm with autolock.',
   'volume backups': 'It needs a repository of restic (test/e2e/backups).',
 }

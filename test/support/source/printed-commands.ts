@@ -48,6 +48,25 @@ export function findPrintedCommands(file: string, text: string): PrintedCommand[
   return [...found.values()]
 }
 
+/** Finds the quoted commands that lack the word "skep". Nobody can paste them, and `findPrintedCommands` misses them. */
+export function findBareCommands(file: string, text: string): string[] {
+  const isVerb = ([, group = '', name = '']: RegExpMatchArray): boolean => {
+    const command = commandNamed(topLevel, group)
+    return command !== undefined && 'commands' in command && commandNamed(command.commands, name) !== undefined
+  }
+  const listIn = (part: string): string[] =>
+    [...part.matchAll(/"([a-z]+) ([a-z-]+)/g)].filter(isVerb).map(([start]) => start)
+  if (listIn(text).length === 0) return []
+  const found: string[] = []
+  const visit = (node: ts.Node): void => {
+    if (isHelp(node)) return
+    if (ts.isStringLiteralLike(node) || ts.isTemplateLiteralToken(node)) found.push(...listIn(node.text))
+    ts.forEachChild(node, visit)
+  }
+  visit(parse(file, text))
+  return found.map((start) => `${file}: ${start}`)
+}
+
 function splitPipe(words: string[]): string[][] {
   const at = words.indexOf('|')
   if (at < 0) return [words]

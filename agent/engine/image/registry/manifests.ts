@@ -164,7 +164,7 @@ export function readManifest({ document, descriptor }: Fetched): Manifest {
   if (manifest.config.mediaType === pluginConfigType) {
     throw new StatusError(
       'invalid',
-      `Encountered remote "${pluginConfigType}"(plugin) when fetching 'plugin': this is a plugin: get it by "plugin install"`,
+      `Encountered remote "${pluginConfigType}"(plugin) when fetching 'plugin': this is a plugin: get it by "skep plugin install"`,
     )
   }
   if (!configTypes.includes(manifest.config.mediaType)) {

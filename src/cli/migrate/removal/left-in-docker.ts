@@ -115,7 +115,7 @@ function checkVolumes(
       takenAtMs.set(name, Math.max(takenAtMs.get(name) ?? 0, entry.TakenAtMs[id] ?? 0))
   for (const { Name: name, Bytes: bytes, ChangedAtMs: changedAtMs } of facts.Stored?.Volumes ?? []) {
     const copiedAtMs = takenAtMs.get(name)
-    const unmoved = isAsideName(name) ? 'is an old copy, from before a "migrate back"' : 'has not moved to skep'
+    const unmoved = isAsideName(name) ? 'is an old copy, from before a "skep migrate back"' : 'has not moved to skep'
     const fault =
       copiedAtMs === undefined
         ? unmoved

@@ -312,7 +312,7 @@ export class OverlayDriver implements NetworkDriver {
     if (!dataPath.mayLackAddress && !hasAddress(this.kernel.links, this.kernel.localAddress(dataPath.address))) {
       throw new StatusError(
         'unavailable',
-        `network ${network.name} cannot be used on this node: its data path address ${dataPath.address} is none of this host's; run "swarm join" there again, without a token and with --data-path-addr`,
+        `network ${network.name} cannot be used on this node: its data path address ${dataPath.address} is none of this host's; run "skep swarm join --data-path-addr ADDRESS MANAGER" there`,
       )
     }
     return dataPath

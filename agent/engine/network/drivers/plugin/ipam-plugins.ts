@@ -173,7 +173,7 @@ export class IpamPlugins {
     const pools = (network.pools ?? []).filter(({ subnet }) => familyOf(subnet) === family)
     const fitting = pools.filter(({ subnet }) => !wanted || containsAddress(parseSubnet(subnet), wanted))
     if (wanted && fitting.length === 0)
-      throw invalid(`no configured subnet contains IP address ${wanted}: see "network inspect ${network.name}"`)
+      throw invalid(`no configured subnet contains IP address ${wanted}: see "skep network inspect ${network.name}"`)
     let refusal: unknown
     for (const pool of fitting) {
       try {
