@@ -2,9 +2,8 @@ import { deepEqual } from '#model/schema/equality.js'
 import { trafficCheckOf, whyAway } from '#model/services/traffic.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task, TaskStatus } from '#model/task.js'
-import { memberKeyOf } from '../orchestrator/rules/members.js'
 import { listCandidates } from '../orchestrator/rules/primary-peers.js'
-import { newestOf } from '../orchestrator/slots.js'
+import { othersInSlot } from '../orchestrator/rules/slot-tasks.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 
 /** A status for the task, with the leader's judgement of whether it is away, and since when. */
@@ -31,15 +30,16 @@ const hasAnswered = ({ status }: Task): boolean => status.traffic?.hasAnswered =
 
 /**
  * In some programs only the primary listens. So silence counts only if the check has the option `replica`, or a replica has
- * answered: this task, another one that runs, or the one that it has replaced.
+ * answered the same check: this task, another one that runs, or the one that it has replaced.
  */
 function mustAnswer(tx: ReadTx, task: Task): boolean {
   const check = trafficCheckOf(task)
   if (check?.replica || hasAnswered(task)) return true
-  const others = listCandidates(tx, task.serviceId).filter(({ id }) => id !== task.id)
-  if (others.some((other) => other.status.state === TaskState.running && hasAnswered(other))) return true
-  const former = newestOf(
-    others.filter((one) => one.serviceId === task.serviceId && memberKeyOf(one) === memberKeyOf(task)),
-  )
-  return former !== undefined && hasAnswered(former) && deepEqual(trafficCheckOf(former)?.probe, check?.probe)
+  const showsIt = (other: Task): boolean => hasAnswered(other) && deepEqual(trafficCheckOf(other)?.probe, check?.probe)
+  const running = listCandidates(tx, task.serviceId).filter(({ status }) => status.state === TaskState.running)
+  const former = othersInSlot(tx, task)
+    .filter(({ meta }) => meta.createdAtMs <= task.meta.createdAtMs)
+    .sort((a, b) => b.meta.createdAtMs - a.meta.createdAtMs)
+    .slice(0, 1)
+  return [...running, ...former].some((other) => other.id !== task.id && showsIt(other))
 }

@@ -101,6 +101,14 @@ describe('a member that gives no answer', () => {
     assert.deepEqual([db.verdict, db.stopped], ['completed', [1, 3, 2]])
   })
 
+  it('holds up no rollback from a wrong check that all members have answered', async () => {
+    await using db = await start(() => false)
+    db.listens = (task) => imageOf(task) === 'v2'
+    await db.deploy({ check: 'http=80/wrong,primary', image: 'v2' }, 90)
+    await db.rollBack(60)
+    assert.deepEqual([db.state, db.problems], ['rollback_completed', []])
+  })
+
   it('is away from the moment when another replica answers', async () => {
     await using db = await start(() => false)
     db.listens = ({ slot }) => slot === 2

@@ -32,7 +32,7 @@ describe('an update that leaves no primary', () => {
       await using db = await Database.start({ isCluster })
       await db.deploy({ isCluster, image: 'v2', check: 'http=81/primary,primary' }, 4)
       await db.pass(150, 30)
-      assert.match(db.verdict, /^failed: .* runs, but its traffic check gets no answer \(port 81 refuses connections\)/)
+      assert.equal(db.verdict, `${noPrimary} (port 81 refuses connections)`)
       assert.deepEqual([db.stopped, db.served], [[2], 1])
       await db.rollBack(12)
       assert.deepEqual([db.state, db.stopped, db.served], ['rollback_completed', [2, 2], 1])
