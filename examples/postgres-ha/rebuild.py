@@ -22,6 +22,7 @@ from member import (CONFIG, DATA, Position, Server, connect, log, parse_history,
                     read_control_file, write_acknowledged)
 
 CHECK_SECONDS = 5
+INSTALL_SECONDS = 600
 # A member is rebuilt after so many checks without progress. Each failed attempt doubles the number.
 STUCK_CHECKS_MIN, STUCK_CHECKS_MAX = 4, 120
 
@@ -166,6 +167,10 @@ def rebuild(stuck: Stuck) -> None:
     else:
         raise RuntimeError('there is no room for a second copy, and the old data may be needed. Enlarge the disk')
     ask_patroni('reinitialize', 'POST', {'force': True})
+    # If a check removed the copy before Patroni has taken it, copy_primary.py would delete the data first.
+    deadline = time.monotonic() + INSTALL_SECONDS
+    while COPY.exists() and time.monotonic() < deadline:
+        time.sleep(0.2)
 
 
 class Watch:
@@ -174,9 +179,9 @@ class Watch:
         self.stuck_checks, self.checks_needed, self.segment = 0, STUCK_CHECKS_MIN, ''
 
     def check(self) -> None:
-        _, takes_part, source = ask_member()
+        own, takes_part, source = ask_member()
         if takes_part:
-            return self.check_working(source)
+            return self.check_working(own, source)
         is_busy, segment = look_at_recovery()
         if is_busy:
             return
@@ -187,10 +192,13 @@ class Watch:
             self.stuck_checks, self.checks_needed, self.segment = 0, min(2 * self.checks_needed, STUCK_CHECKS_MAX), ''
             rebuild(stuck)
 
-    def check_working(self, source: Optional[str]) -> None:
-        self.stuck_checks, self.checks_needed, self.segment = 0, STUCK_CHECKS_MIN, ''
-        remove(COPY, PARTIAL, REPLACED)
+    def check_working(self, own: Position, source: Optional[str]) -> None:
         with connect(source) as primary:
+            # PostgreSQL says "streaming" for a moment at each attempt, even to a primary that lacks this member's commits.
+            if not primary.position().includes(own):
+                return
+            self.stuck_checks, self.checks_needed, self.segment = 0, STUCK_CHECKS_MIN, ''
+            remove(COPY, PARTIAL, REPLACED)
             note_acknowledged(primary)
         if source and not self.has_added_parameters:
             add_missing_parameters()

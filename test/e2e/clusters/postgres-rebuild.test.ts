@@ -210,6 +210,19 @@ describe('a member of examples/postgres-ha', function () {
     rmSync(kept, { recursive: true })
   })
 
+  it('keeps its note of acknowledged commits when it seems to stream from a primary that lacks them', async () => {
+    const [primary, , replica] = await waitUntilWhole()
+    // The real moment lasts only a few milliseconds. The script has a note of its own, beside the member's.
+    const script = `import member, rebuild
+member.ACKNOWLEDGED = member.ACKNOWLEDGED.with_name('test.json')
+ahead = rebuild.ask_member()[0].at(1 << 50)
+member.write_acknowledged(ahead)
+rebuild.ask_member = lambda: (ahead, True, '${primary.host.ipv4}')
+rebuild.Watch().check()
+print(member.read_acknowledged() == ahead)`
+    assert.equal(await replica.exec('python3', '-c', script), 'True')
+  })
+
   it('is not rewound to a primary that lacks acknowledged commits, and keeps them', async () => {
     const [primary, , outdated] = await waitUntilWhole()
     await outdated.stop('SIGTERM')
