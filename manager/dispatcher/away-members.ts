@@ -1,5 +1,5 @@
 import { deepEqual } from '#model/schema/equality.js'
-import { trafficCheckOf, whyAway } from '#model/services/traffic.js'
+import { isPrimary, trafficCheckOf, whyAway } from '#model/services/traffic.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task, TaskStatus } from '#model/task.js'
 import { listCandidates } from '../orchestrator/rules/primary-peers.js'
@@ -30,13 +30,15 @@ const hasAnswered = ({ status }: Task): boolean => status.traffic?.hasAnswered =
 
 /**
  * In some programs only the primary listens. So silence counts only if the check has the option `replica`, or a replica has
- * answered the same check: this task, another one that runs, or the one that it has replaced.
+ * answered: this task, another one that runs, or the one that it has replaced. An answer to another check counts only if
+ * a primary passes that check, since it may be a wrong one that is being undone.
  */
 function mustAnswer(tx: ReadTx, task: Task): boolean {
-  const check = trafficCheckOf(task)
-  if (check?.replica || hasAnswered(task)) return true
-  const showsIt = (other: Task): boolean => hasAnswered(other) && deepEqual(trafficCheckOf(other)?.probe, check?.probe)
+  if (trafficCheckOf(task)?.replica || hasAnswered(task)) return true
   const running = listCandidates(tx, task.serviceId).filter(({ status }) => status.state === TaskState.running)
+  const probes = [task, ...running.filter(isPrimary)].map((one) => trafficCheckOf(one)?.probe)
+  const showsIt = (other: Task): boolean =>
+    hasAnswered(other) && probes.some((probe) => deepEqual(probe, trafficCheckOf(other)?.probe))
   const former = othersInSlot(tx, task)
     .filter(({ meta }) => meta.createdAtMs <= task.meta.createdAtMs)
     .sort((a, b) => b.meta.createdAtMs - a.meta.createdAtMs)

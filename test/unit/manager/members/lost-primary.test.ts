@@ -32,7 +32,7 @@ describe('an update that leaves no primary', () => {
       await using db = await Database.start({ isCluster })
       await db.deploy({ isCluster, image: 'v2', check: 'http=81/primary,primary' }, 4)
       await db.pass(150, 30)
-      assert.equal(db.verdict, `${noPrimary} (port 81 refuses connections)`)
+      assert.match(db.verdict, /^failed: .* runs, but its traffic check gets no answer \(port 81 refuses connections\)/)
       assert.deepEqual([db.stopped, db.served], [[2], 1])
       await db.rollBack(12)
       assert.deepEqual([db.state, db.stopped, db.served], ['rollback_completed', [2, 2], 1])
@@ -52,6 +52,13 @@ describe('an update that leaves no primary', () => {
       await db.rollBack(12)
       assert.deepEqual([db.state, db.stopped, db.served], ['rollback_completed', [2, 2], 1])
     })
+
+  it('waits for a first member that is slow to listen, although its check is new', async () => {
+    await using db = await Database.start({})
+    db.listens = (task) => imageOf(task) === 'v1'
+    await db.deploy({ image: 'v2', check: 'http=80/leader,primary' }, 40)
+    assert.deepEqual(db.stopped, [2])
+  })
 
   it('stops where the primary is lost on the way', async () => {
     await using db = await Database.start({ check: 'http=80/primary,primary' })
@@ -81,7 +88,7 @@ describe('an update that leaves no primary', () => {
     assert.equal(db.served, undefined)
     await db.pass(240, 6)
     assert.deepEqual([db.state, db.served], ['rollback_completed', 3])
-    assert.match(db.problems.join(), /^The update of db was rolled back. No task of .* for the primary.$/)
+    assert.match(db.problems.join(), /^The update of db was rolled back. No task of db passes .* for the primary.$/)
   })
 
   it('is rolled back to the end if the primary fails just after the rollback has stopped a replica', async () => {
