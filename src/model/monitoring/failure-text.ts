@@ -99,7 +99,8 @@ export function describeUpdateFailure(failure: Failure, service: string, task?: 
   if (!isUpdateFailure(failure)) return join(`The update of ${service} failed.`, asSentence(detail))
   const what = kind === 'rollback-paused' ? 'rollback' : 'update'
   const outcome = kind === 'rolled-back' ? 'was rolled back' : 'is paused'
-  return `The ${what} of ${service} ${outcome}. ${describeFailure(failure, 'A new task', task)}`
+  const who = failure.cause?.kind === 'no-primary' ? service : 'A new task'
+  return `The ${what} of ${service} ${outcome}. ${describeFailure(failure, who, task)}`
 }
 
 export const isUpdateFailure = ({ kind }: Failure): boolean =>
