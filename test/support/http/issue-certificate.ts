@@ -12,11 +12,14 @@ export interface Issued {
 }
 type CryptoKeyPair = webcrypto.CryptoKeyPair
 
+/** An authority that ends within months is a problem for doctor. */
+const authorityValidMs = 3_650 * 86_400_000
+
 /** Issues a certificate for a name or address, valid since an hour ago. Without an issuer, it is an authority. */
 export async function issueCertificate(
   name: string,
   issuer?: Issued,
-  validMs = 3_600_000,
+  validMs = issuer ? 3_600_000 : authorityValidMs,
   extensions: x509.Extension[] = [],
   isAuthority = issuer === undefined,
 ): Promise<Issued> {

@@ -53,7 +53,7 @@ export class Pebble implements AsyncDisposable {
     const pebble = new Pebble(options, folder, `${ip}:${await freePort()}`, `${ip}:${await freePort()}`)
     try {
       await execOk('openssl', [
-        ...['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-days', '2'],
+        ...['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-days', '3650'],
         ...['-subj', '/CN=pebble', '-addext', `subjectAltName=IP:${ip}`],
         ...['-keyout', join(folder, 'tls.key'), '-out', pebble.serverRootPath],
       ])

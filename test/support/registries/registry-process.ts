@@ -82,7 +82,7 @@ export class RegistryProcess implements AsyncDisposable {
 export async function makeCertificate(folder: string): Promise<{ certificate: string; key: string }> {
   const [key, certificate] = [join(folder, 'tls.key'), join(folder, 'tls.crt')]
   await execOk('openssl', [
-    ...['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-days', '2'],
+    ...['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-days', '3650'],
     ...['-subj', '/CN=registry.test', '-addext', 'subjectAltName=IP:127.0.0.1,DNS:localhost'],
     ...['-keyout', key, '-out', certificate],
   ])

@@ -58,6 +58,7 @@ export class LabGitea implements Disposable {
     for (const path of [folder, settingsPath]) chownSync(path, 65534, 65534)
     await host.runOk('openssl', [
       ...['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-subj', '/CN=gitea'],
+      ...['-days', '3650'],
       ...[
         '-addext',
         `subjectAltName=IP:${host.publicAddress}`,
