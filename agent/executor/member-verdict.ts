@@ -51,7 +51,10 @@ export class MemberVerdict {
   note(result: TrafficStatus, nowMs: number): boolean {
     return this.changesBy(() => {
       this.passing.note({ passes: result.passes, reason: result.reason }, nowMs)
-      this.answering.note(result.away ? result : passed, nowMs)
+      const hasChanged = this.answering.note(result.away ? result : passed, nowMs)
+      // A new reason usually waits, but an update judges a new check by the first answer.
+      if (hasChanged && this.check.selectsPrimary && this.isReplica && !result.passes)
+        this.passing.status = { passes: false, reason: result.reason }
       if (result.passes) [this.hasAnswered, this.passedAtMs] = [false, nowMs]
       else this.hasAnswered ||= !result.away && nowMs - this.passedAtMs > steppingDownMs
     })

@@ -30,6 +30,13 @@ describe('the verdict on a member', () => {
     assert.equal(play('http=1', ['refused', 'pass']), 'fails passes')
   })
 
+  it('gives the reason of the first answer at once', () => {
+    const verdict = new MemberVerdict(parseTrafficCheck('http=1,primary'), undefined)
+    verdict.note(refused, 0)
+    verdict.note(no, 300)
+    assert.deepEqual(verdict.status, { ...no, hasAnswered: true })
+  })
+
   it('counts a replica only from its first pass until it has failed its retries', () => {
     assert.equal(
       play(withReplica, ['no', 'caughtUp', 'lags', 'caughtUp', 'lags', 'lags']),
