@@ -37,6 +37,7 @@ export class LabForge implements Disposable {
     mkdirSync(forge.folder)
     await execOk('openssl', [
       ...['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-subj', '/CN=forge'],
+      ...['-days', '3650'],
       ...[
         '-addext',
         `subjectAltName=IP:${host.ipv4},IP:127.0.0.1,DNS:forge.test`,
