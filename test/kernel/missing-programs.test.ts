@@ -61,8 +61,8 @@ describe("the archive's install.sh", () => {
     const checks = await execOk(process.execPath, [join(scripts, 'host-programs.mjs'), 'checks'])
     // The script ends where it would first change this machine.
     const stop = 'mkdir() { echo installs; exit; }'
-    const installer = readFileSync(join(scripts, 'package/install.sh'), 'utf8')
-    writeFileSync(join(folder, 'install.sh'), ['set -e', checks, stop, installer].join('\n'))
+    const parts = ['downgrade.sh', 'install.sh'].map((name) => readFileSync(join(scripts, 'package', name), 'utf8'))
+    writeFileSync(join(folder, 'install.sh'), ['set -e', `DPKG_ROOT=${folder}`, checks, stop, ...parts].join('\n'))
   })
   after(() => rmSync(folder, { recursive: true, force: true }))
 

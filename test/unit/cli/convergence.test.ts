@@ -140,7 +140,11 @@ describe('convergence of a service on a daemon that gives no verdicts', function
     const steps = [waiting('web.1'), ...Array<Step>(110).fill(waiting('web.2')), { tasks: ['running'] }]
     const { code, lines } = await follow(replicated(1), steps)
     const said = lines.filter((line) => line.includes('waits for'))
-    assert.deepEqual([code, said], [0, ['It waits for web.2. To risk the quorum, run "skep service proceed web".']])
+    const back = 'If the new version does not work, run "skep service rollback web".'
+    assert.deepEqual(
+      [code, said],
+      [0, [`It waits for web.2. ${back} To risk the quorum, run "skep service proceed web".`]],
+    )
   })
 
   it('restarts the monitoring time when a task fails', async () => {
