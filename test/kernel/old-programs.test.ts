@@ -86,8 +86,9 @@ describe('old programs and libraries', () => {
         '/usr/lib/skep/skepd',
         hasSkep ? '/' : '/nowhere',
       )
+      const downgrade = `DPKG_ROOT=${folder}\n${readFileSync(join(scripts, 'package/downgrade.sh'), 'utf8')}`
       mkdirSync(join(folder, 'files'), { recursive: true })
-      writeFileSync(join(folder, 'install.sh'), `set -e\n${checks}\n${stubs}\n${installer}`)
+      writeFileSync(join(folder, 'install.sh'), `set -e\n${checks}\n${downgrade}\n${stubs}\n${installer}`)
       return exec('sh', [join(folder, 'install.sh')], { env: { PATH } })
     }
 

@@ -56,7 +56,7 @@ describe('the maintenance page on two managers', function () {
       [['on', 'shpo'], /stack shpo not found/],
       [['shop', 'on'], /"shop" is neither on nor off/],
       [['on', 'shop', '--allow', '10.0.0.0/33'], /is not an IP address/],
-      [['off', 'shop', '--allow', '10.0.0.1'], /only for "skep stack maintenance on"/],
+      [['off', 'shop', '--allow', '10.0.0.1'], /only for "skep stack maintenance on STACK"/],
       [['on', 'shop', '--page', '/dev/zero'], /at most 32768 bytes/],
       [['on', 'shop', '--page', join(lab.folder, 'none.html')], /cannot read the page .*no such file/],
       [['on', 'shop', '--page', write('empty.html', '')], /is empty/],
