@@ -41,6 +41,8 @@ export class Hour {
   /** Whether a service or node has found no room. */
   isIncomplete = false
   private readonly scopes: Record<WeekScope, Map<string, Row>> = { services: new Map(), nodes: new Map() }
+  /** Spares making a key for each reading. */
+  private readonly added = new WeakMap<Subject, Row>()
 
   /** `number` counts the hours since 1970. */
   constructor(readonly number: number) {}
@@ -70,8 +72,9 @@ export class Hour {
   }
 
   add(subject: Subject, step: number, period: Period): void {
-    const row = this.openRow(subject)
+    const row = this.added.get(subject) ?? this.openRow(subject)
     if (!row) return
+    this.added.set(subject, row)
     row.subject = subject
     addPeriod(row.periodAt(step), period)
   }

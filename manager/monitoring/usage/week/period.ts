@@ -26,8 +26,15 @@ const kinds = Object.values(figures)
 export type Period = number[] | Float32Array
 export const periodWidth = names.length
 
+const emptyPeriod = kinds.map((kind) => (kind === 'sum' ? 0 : Number.NaN))
+
 export function createPeriod(known: Partial<Record<Figure, number | undefined>> = {}): number[] {
-  return names.map((name) => known[name] ?? (figures[name] === 'sum' ? 0 : Number.NaN))
+  const period = emptyPeriod.slice()
+  for (const name in known) {
+    const value = known[name as Figure]
+    if (value !== undefined) period[names.indexOf(name as Figure)] = value
+  }
+  return period
 }
 
 export const figureOf = (period: Period, name: Figure): number => period[names.indexOf(name)] ?? Number.NaN
@@ -38,10 +45,12 @@ const isNews = (kind: string, value: number): boolean => (kind === 'sum' ? value
 
 /** Adds another time to the period. */
 export function addPeriod(period: Period, other: Period): void {
-  const [seconds, otherSeconds] = [period[0] ?? 0, other[0] ?? 0]
+  const seconds = period[0] ?? 0
+  const otherSeconds = other[0] ?? 0
   for (let at = 0; at < periodWidth; at++) {
-    const [own, value] = [period[at] ?? Number.NaN, other[at] ?? Number.NaN]
+    const value = other[at] ?? Number.NaN
     if (Number.isNaN(value)) continue
+    const own = period[at] ?? Number.NaN
     if (Number.isNaN(own)) period[at] = value
     else if (kinds[at] === 'sum') period[at] = own + value
     else if (kinds[at] === 'peak') period[at] = Math.max(own, value)

@@ -19,11 +19,12 @@ export interface UsageWeekDeps {
   listOtherManagers: () => Map<string, ReadHours>
 }
 
-/** A crash loses at most this much. */
-const saveEveryMs = 60_000
+/** A crash loses what is not saved. Saving rewrites the whole hour, so it gets rarer with more rows, up to once a step. */
+const roundMs = 60_000
+const saveMsPerRow = 1_000
 
 /**
- * The last week on this manager's disk. Only the last minute is in memory. Each manager measures by itself, and fills its
+ * The last week on this manager's disk. Only the last minutes are in memory. Each manager measures by itself, and fills its
  * gaps from the others after its start, after its first step, and every hour.
  */
 export class UsageWeek implements AsyncDisposable {
@@ -38,6 +39,7 @@ export class UsageWeek implements AsyncDisposable {
   private prunedHour: number | undefined
   private copy: Promise<unknown> | undefined
   private isFailing = false
+  private waitedMs = 0
   private timer: Timer | undefined
 
   constructor(private readonly deps: UsageWeekDeps) {
@@ -90,8 +92,11 @@ export class UsageWeek implements AsyncDisposable {
   private scheduleSave(): void {
     const { clock } = this.deps
     if (this.stop.signal.aborted) return
-    this.timer = clock.setTimer(alignedDelayMs(clock, saveEveryMs), () => {
-      void this.save().then(() => this.scheduleSave())
+    this.timer = clock.setTimer(alignedDelayMs(clock, roundMs), () => {
+      const rows = [...this.unsaved.values()].flatMap((hour) => hour.listRows()).length
+      this.waitedMs += roundMs
+      if (this.waitedMs < Math.min(stepMs, rows * saveMsPerRow)) this.scheduleSave()
+      else void this.save().then(() => this.scheduleSave())
       void this.copyFromOthers()
     })
   }
@@ -101,6 +106,7 @@ export class UsageWeek implements AsyncDisposable {
     return this.disk.run(async () => {
       const unsaved = [...this.unsaved.values()]
       this.unsaved.clear()
+      this.waitedMs = 0
       try {
         for (const later of unsaved) {
           const hour = await this.files.read(later.number)
@@ -109,7 +115,7 @@ export class UsageWeek implements AsyncDisposable {
           this.isFailing = false
         }
       } catch (err) {
-        if (!this.isFailing) this.deps.log.warn('cannot save the usage of the last minute', { err })
+        if (!this.isFailing) this.deps.log.warn('cannot save the usage of the last minutes', { err })
         this.isFailing = true
       }
     })

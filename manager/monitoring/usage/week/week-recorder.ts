@@ -23,6 +23,8 @@ interface WeekRecorderDeps {
 export class WeekRecorder implements Disposable {
   private readonly startMs: number
   private readonly watch: { close(): void }
+  /** By the store's objects, which a change replaces. */
+  private readonly subjects = new WeakMap<object, Subject>()
 
   constructor(private readonly deps: WeekRecorderDeps) {
     this.startMs = deps.clock.nowMs()
@@ -98,11 +100,15 @@ export class WeekRecorder implements Disposable {
 
   private findSubject(scope: WeekScope, id: string): Subject | undefined {
     const view = this.deps.store.view()
-    if (scope === 'nodes') {
-      const node = view.get('node', id)
-      return node && { scope, id, name: nodeName(node), stack: '' }
+    const object = scope === 'nodes' ? view.get('node', id) : view.get('service', id)
+    if (!object) return undefined
+    let subject = this.subjects.get(object)
+    if (!subject) {
+      const isNode = 'status' in object
+      const name = isNode ? nodeName(object) : object.spec.name
+      subject = { scope, id, name, stack: isNode ? '' : (ownerOf(view, object) ?? '') }
+      this.subjects.set(object, subject)
     }
-    const service = view.get('service', id)
-    return service && { scope, id, name: service.spec.name, stack: ownerOf(view, service) ?? '' }
+    return subject
   }
 }
