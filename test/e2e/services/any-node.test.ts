@@ -34,6 +34,9 @@ describe('tasks on other nodes, through a manager', function () {
     follower.runOk('bash', ['-o', 'pipefail', '-ec', line], {
       env: { D: clientWords('docker', follower).join(' '), S: clientWords('skep', follower).join(' ') },
     })
+  /** The input never ends. At its end, `script` would type Ctrl-D, which the container may echo or not. */
+  const inTerminal = (file: string): Promise<string> =>
+    shell(`cd ${lab.folder}; [ -p keys ] || mkfifo keys; script -qec "sh ${file}" /dev/null <>keys`)
   const createService = (name: string, host: LabHost, ...rest: string[]): Promise<string> =>
     leader.docker(
       ...['service', 'create', '-d', '--no-resolve-image', '--name', name, '--restart-delay', '100ms'],
@@ -192,16 +195,13 @@ describe('tasks on other nodes, through a manager', function () {
       const resize = `until $D top box.1 | grep -q "stty size"; do sleep 0.1; done; stty -F /dev/tty rows 31 cols 97`
       const line = `(${resize}) & $${client === 'skep' ? 'S' : 'D'} exec -it box.1 sh -c '${inside}'; echo code $?; stty -a | grep -o ' *-*opost'`
       writeFileSync(join(lab.folder, 'terminal.sh'), line)
-      assert.match(
-        await shell(`script -qec "sh ${lab.folder}/terminal.sh" /dev/null`),
-        /\/dev\/pts\/\d+\r\ncode 5\r\nopost/,
-      )
+      assert.match(await inTerminal('terminal.sh'), /\/dev\/pts\/\d+\r\ncode 5\r\nopost/)
     })
   }
 
   it('run a one-off command with a terminal, with the code of a missing program, and until it is interrupted', async () => {
     writeFileSync(join(lab.folder, 'console.sh'), `$S service run -it box sh -c 'tty; exit 5'; echo code $?`)
-    assert.match(await shell(`script -qec "sh ${lab.folder}/console.sh" /dev/null`), /\/dev\/pts\/\d+\r\ncode 5/)
+    assert.match(await inTerminal('console.sh'), /\/dev\/pts\/\d+\r\ncode 5/)
     assert.equal((await follower.trySkep('service', 'run', 'box', 'no-such-program')).code, 127)
     const running = spawnClient('skep', 'service', 'run', 'box', 'sh', '-c', 'echo begun; sleep 1d')
     await running.waitFor(/begun/)
