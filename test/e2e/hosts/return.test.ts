@@ -4,6 +4,7 @@ import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { nodes, printLogs, startSwarm } from '../../lab/swarm.js'
 import { skipWithoutWallClock } from '../../lab/wall-clock.js'
+import { removeClockFilesAfterSuite } from '../../support/clocks/clock-files.js'
 import { followAdvice } from '../../support/advice.js'
 import { eventually } from '../../support/eventually.js'
 import { earlierDaemon, isInHistory } from '../../support/releases/earlier-release.js'
@@ -50,6 +51,7 @@ describe('two managers and a worker of 0.4.0 that are off for 400 days, and are 
     if (this.currentTest?.state === 'failed') await printLogs(lab)
   })
   after(() => lab?.close())
+  removeClockFilesAfterSuite()
 
   it('say why they are locked out, and elect a leader once the managers are readmitted', async () => {
     const [first, second] = [lab.host(1), lab.host(2)]

@@ -7,6 +7,7 @@ import type { LabHost } from '../../lab/lab-host.js'
 import { programsFolder } from '../../lab/lab-paths.js'
 import { joinSwarm, nodes, printLogs } from '../../lab/swarm.js'
 import { dayMs, skipWithoutWallClock } from '../../lab/wall-clock.js'
+import { removeClockFilesAfterSuite } from '../../support/clocks/clock-files.js'
 import { followAdvice } from '../../support/advice.js'
 import { eventually } from '../../support/eventually.js'
 import { openApiPort } from '../../support/hosts/lab-users.js'
@@ -36,6 +37,7 @@ describe('a swarm whose root ends', function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab)
   })
   after(() => lab?.close())
+  removeClockFilesAfterSuite()
 
   it("warns of a company's root, keeps its quorum after the end, and moves to a new root", async () => {
     const { pem, keyPem } = await issueCertificate('corp', undefined, 2 * dayMs)
@@ -100,7 +102,13 @@ describe('a swarm whose root ends', function () {
     await eventually('doctor names the clock', async () => cause.test((await doctor(h2)).replace(/\s+/g, ' ')), {
       timeoutMs,
     })
-    await assert.rejects(skepAsUser('--context', 'prod', 'whoami'), /not valid yet: this machine's clock is behind/)
+    // The API port renews its certificate apart from the node's, and serves the old one until then.
+    const refusal = await eventually(
+      'the API port has renewed its certificate',
+      () => skepAsUser('--context', 'prod', 'whoami').then(() => undefined, String),
+      { timeoutMs, everyMs: 1_000 },
+    )
+    assert.match(refusal, /not valid yet: this machine's clock is behind/)
     h2.wallClock.setDay(21 * 365 + 10)
     await waitForBoth()
   })

@@ -13,6 +13,7 @@ import { builtDaemon, type LabHost, type Outcome } from '../../lab/lab-host.js'
 import { skepProgram } from '../../lab/skep-in-process.js'
 import { converged, printLogs, startLab } from '../../lab/swarm.js'
 import { skipWithoutWallClock } from '../../lab/wall-clock.js'
+import { removeClockFilesAfterSuite } from '../../support/clocks/clock-files.js'
 import { followAdvice, type Terminal } from '../../support/advice.js'
 import { eventually } from '../../support/eventually.js'
 import { waitForFinding, waitForNoFinding } from '../../support/hosts/doctor-findings.js'
@@ -73,6 +74,7 @@ describe('the advice on a swarm of one host', function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab, 5)
   })
   after(() => lab?.close())
+  removeClockFilesAfterSuite()
 
   it('restarts what a removed runtime has started', async () => {
     await skep('run -d --name lone --stop-signal KILL busybox sleep 1d')

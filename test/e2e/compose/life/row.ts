@@ -3,6 +3,7 @@ import { seededRng, shuffled } from '#base/rng.js'
 import type { LabNetwork } from '../../../lab/lab.js'
 import { printLogs } from '../../../lab/swarm.js'
 import { skipWithoutWallClock } from '../../../lab/wall-clock.js'
+import { removeClockFilesAfterSuite } from '../../../support/clocks/clock-files.js'
 import {
   applicationImages,
   shopImages,
@@ -71,6 +72,7 @@ export function defineRow(
     await life?.stop()
     await servers?.lab.close()
   })
+  removeClockFilesAfterSuite()
 
   it('begins with the Compose files as they are', async () => {
     await deployFirst(life)
