@@ -13,7 +13,7 @@ export interface Obstacle {
   detail?: string
 }
 
-/** What a node tells its users while its certificate is not valid. */
+/** Explains to users why this node's certificate is not valid, and how the node gets back into the swarm. */
 export interface Lockout {
   cause: string
   remedy: string

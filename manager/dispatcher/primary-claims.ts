@@ -6,7 +6,7 @@ import { listCandidates } from '../orchestrator/rules/primary-peers.js'
 import type { ReadTx } from '../store/store.js'
 
 /*
- * Of the tasks that pass the check for the primary, the one with the highest claim gets the traffic. A task that begins to
+ * If several tasks pass the check for the primary, the one with the highest claim gets the traffic. A task that begins to
  * pass beside a primary gets the claim 0. It rises only when that primary is found to be gone, or to fail.
  */
 

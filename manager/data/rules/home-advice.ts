@@ -8,7 +8,7 @@ import { budgetOf, membersIn } from '../../orchestrator/rules/stop-budget.js'
 import type { ReadTx } from '../../store/store.js'
 
 /*
- * What users are told when a task waits for the node with its data. The way that loses nothing comes first. A way that
+ * The advice for a task that waits for the node with its data. The way that loses nothing comes first. A way that
  * loses data says so, and is offered only if the data may be gone for good, or if skep cannot move it.
  */
 

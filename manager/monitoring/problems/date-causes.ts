@@ -12,7 +12,7 @@ const anchorsSince = '0.5.0'
 /** Certificates are valid from an hour before they are signed, so a smaller difference breaks no connection. */
 const harmlessSkewMs = 3_600_000
 
-/** What an expired root or a wrong clock changes about the fault of a node that cannot be reached. */
+/** Returns better texts for the fault of an unreachable node, if an expired root or a wrong clock explains it. */
 export function explainByDates(tx: ReadTx, fault: Fault, answers: NodeAnswers, nowMs: number): Partial<Fault> {
   const isUnreachable = fault.code === 'node-down' || fault.code === 'manager-unreachable'
   const node = isUnreachable ? tx.get('node', fault.nodeId ?? '') : undefined

@@ -11,7 +11,7 @@ const warningMaxMs = 30 * 24 * 3600_000
 /** The first release whose nodes ask for a certificate after their own has ended. */
 const returnsSince = '0.5.0'
 
-/** What the certificate of a node that is down changes about its fault. */
+/** Returns better texts for the fault of a node that is down, if its certificate is not valid now. */
 export function explainExpiry(tx: ReadTx, nodes: readonly Node[], fault: Fault, nowMs: number): Partial<Fault> {
   const [cluster] = tx.list('cluster')
   const node = tx.get('node', fault.nodeId ?? '')

@@ -93,7 +93,7 @@ class ProblemKeeper implements LoopHandler {
     const [tx, nowMs, startMs] = [store.view(), Math.floor(clock.nowMs()), clock.monotonicMs()]
     // Answers keep coming while the judge pauses.
     const { answers, rebuilt } = reviewLosses(tx, this.survey.answers, nowMs)
-    this.rebuiltMembers.tellNodes(tx, rebuilt)
+    this.rebuiltMembers.clearLosses(tx, rebuilt)
     const serviceIds = [...this.suspects]
     this.suspects.clear()
     const services = serviceIds.flatMap((id) => tx.get('service', id) ?? [])

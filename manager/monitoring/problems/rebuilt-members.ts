@@ -22,8 +22,8 @@ export class RebuiltMembers {
     })
   }
 
-  /** Each round of the problems repeats this until the node no longer reports the loss. */
-  tellNodes(tx: ReadTx, rebuilt: readonly VolumeLocation[]): void {
+  /** Asks each node to stop reporting a loss in these volumes. Each round of the problems repeats this until it does. */
+  clearLosses(tx: ReadTx, rebuilt: readonly VolumeLocation[]): void {
     for (const location of rebuilt)
       if (!this.jobs.has(location.id) && canAnswer(tx.get('node', location.nodeId), questions.volumeRebuilt))
         this.jobs.start(location.id, location)

@@ -8,7 +8,7 @@ import type { Task } from '#model/task.js'
 import { groupBySlot, isWanted, newestOf } from '../slots.js'
 import { asksOtherwise, type TrialResult } from './check-trial.js'
 
-/** What a rollout needs to know about a service with a primary. */
+/** The state of a service with a primary, from which a rollout decides whether it may go on. */
 export interface PrimaryView {
   /** The tasks of the service and its peers, with their history. */
   candidates(): Task[]

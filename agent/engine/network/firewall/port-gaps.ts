@@ -11,7 +11,7 @@ export interface ServedPort {
   port: number
   /** `0.0.0.0` or `::` for all addresses of the host. */
   hostIp: string
-  /** What forwards the port's connections. They pass the chain FORWARD only if the kernel does. */
+  /** Only connections that the kernel forwards pass the chain FORWARD. Those of a relay or the proxy end on the host. */
   carrier: 'kernel' | 'relay' | 'proxy'
   /** Where they go. The address and the device are empty if they are not known. */
   target: { address: string; port: number; device: string }

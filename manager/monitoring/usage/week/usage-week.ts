@@ -101,7 +101,7 @@ export class UsageWeek implements AsyncDisposable {
     })
   }
 
-  /** What cannot be written is dropped, and leaves a gap. It never rejects. */
+  /** Never rejects. If the disk fails, the unsaved figures are dropped, and the week has a gap there. */
   private save(): Promise<void> {
     return this.disk.run(async () => {
       const unsaved = [...this.unsaved.values()]
