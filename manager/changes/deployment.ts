@@ -64,6 +64,7 @@ function checkRequest(request: ChangeRequest): void {
   else if (prune) throw invalid('only a stack can be pruned: name it in Stack')
   else if (rollbackTo !== undefined) throw invalid('only a stack can be rolled back to a revision: name it in Stack')
   else if (request.lifetime) throw invalid('only a stack can have a lifetime: name it in Stack')
+  else if (request.defaults) throw invalid('only a stack can have the defaults: name it in Stack')
   if (commit !== undefined && !/^[!-~]{1,100}$/.test(commit))
     throw invalid(
       'invalid commit: give up to 100 printable characters without spaces, such as the output of "git rev-parse HEAD"',

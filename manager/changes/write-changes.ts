@@ -32,6 +32,7 @@ import { withFollowedDigest } from '../specs/followed-images.js'
 import { createService, removeService, restoreService, rollBackService, updateService } from '../specs/services.js'
 import type { Origin, Written } from '../specs/write-spec.js'
 import { recordChanges } from '../stacks/record.js'
+import { turnOnDefaults } from '../stacks/rules/defaults.js'
 import { findObstacle, listSteeringNotes } from '../stacks/steering.js'
 import { withFileIds } from '../store/resolve.js'
 import type { Steps } from '../store/steps.js'
@@ -63,6 +64,7 @@ export function* writeChanges(
 ): Steps<Outcome> {
   const { stack, rollbackTo, commit, subject, lifetime } = deployment.request
   checkMayDeploy(tx, origin.actor, stack)
+  if (stack !== undefined && deployment.request.defaults) turnOnDefaults(tx, stack)
   const rollback =
     stack !== undefined && rollbackTo !== undefined
       ? yield* planRollback(tx, stack, rollbackTo, images, deployment.request.keptServices)

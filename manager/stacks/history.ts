@@ -8,6 +8,7 @@ import { memberKinds, membersOf, stackOf, type MemberKind } from './rules/member
 import { judgeAtAGlance, withVerdict } from './outcome.js'
 import { foundRevision, obstacleToHistory } from './record.js'
 import { lastGoodRevision } from './retention.js'
+import { hasDefaults } from './rules/defaults.js'
 import { holdOf } from './rules/hold.js'
 import { maintenanceOf } from './rules/maintenance.js'
 import { sourceOf } from './rules/source.js'
@@ -67,6 +68,7 @@ export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<S
     ...(hold && { hold }),
     ...(maintenance && { maintenance }),
     ...(expiry && { expiry }),
+    ...(hasDefaults(tx, name) && { hasDefaults: true }),
     revisions: revisions.map(({ isScaling: _, ...revision }) => {
       const summary = summarize(name, changes.get(revision.number)) || 'no changes'
       const { rollbackTo: target } = revision

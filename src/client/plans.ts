@@ -34,6 +34,8 @@ export interface Changes {
   Subject?: string
   /** As `--lifetime` takes it: `7d`, `7d,volumes` or `none`. A daemon before 0.4.0 ignores it. */
   Lifetime?: string
+  /** Gives the stack the defaults of `skep deploy` for good. A daemon before 0.5.0 ignores it. */
+  Defaults?: boolean
   /** In place of objects: see `StacksClient.prepareRollback`. */
   RollbackTo?: number
   /** The nodes on which new services begin, and their tasks that have completed in another swarm. Only for admins. */

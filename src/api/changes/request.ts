@@ -76,6 +76,7 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
     'Subject',
     'RollbackTo',
     'Lifetime',
+    'Defaults',
     'FirstTasks',
     'Builds',
   ])(value, path)
@@ -108,6 +109,7 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
     ...(commit !== '' && subject !== '' && { subject: firstLineOf(subject) }),
     ...(rollbackTo !== undefined && { rollbackTo }),
     ...(lifetime !== undefined && { lifetime: parseLifetime(lifetime) }),
+    ...(read('Defaults', flag, false) && { defaults: true }),
     ...(firstTasks.length > 0 && { firstTasks }),
     ...(images.length > 0 && { builds: { images } }),
   }

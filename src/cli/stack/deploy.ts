@@ -8,6 +8,7 @@ import type { WaitFlags } from '../progress/wait-flags.js'
 import { applyChanges, printChanges, type Deployed } from './apply.js'
 import { StackBuilds } from './builds.js'
 import { withImageNames } from './built-images.js'
+import { findHasDefaults } from './defaults.js'
 import { warnOfFile } from './file-warnings.js'
 import type { StackFile } from './load.js'
 import { ofStack, scopedName } from './names.js'
@@ -19,9 +20,11 @@ import { findProject } from './takeover/project.js'
 import { Takeover } from './takeover/take-over.js'
 
 export interface DeployOptions
-  extends Omit<ImageOptions, 'needsApproval' | 'isUnattended' | 'findProject'>,
+  extends Omit<ImageOptions, 'needsApproval' | 'isUnattended' | 'findProject' | 'hasDefaults'>,
     ReviewOptions {
   prune: boolean
+  /** Gives the stack the defaults of `skep deploy`. */
+  defaults?: boolean
   /** As `--lifetime` takes it. */
   lifetime?: string | undefined
   /** Lets a new stack take the place of the project of its name, and says how to wait for that. */
@@ -47,9 +50,12 @@ export async function deployStack(
   const { ifPlan } = options
   await using builds = new StackBuilds(context, stack)
   if (ifPlan !== undefined && !options.build) await builds.takeFromPlan(withImageNames(file, stack), ifPlan)
-  const deployed = await deployWith(context, stack, file, options, builds).catch((thrown: unknown) => {
-    throw withConfigHints(thrown, stack, file)
-  })
+  const hasDefaults = await findHasDefaults(context.api, stack, options.defaults)
+  const deployed = await deployWith(context, stack, file, { ...options, hasDefaults }, builds).catch(
+    (thrown: unknown) => {
+      throw withConfigHints(thrown, stack, file)
+    },
+  )
   if (typeof deployed !== 'number') builds.releasePlans()
   return deployed
 }
@@ -58,7 +64,7 @@ async function deployWith(
   context: Context,
   stack: string,
   file: StackFile,
-  options: DeployOptions,
+  options: DeployOptions & { hasDefaults: boolean },
   builds: StackBuilds,
 ): Promise<Deployed | number> {
   const needsApproval = showsPlan(context, options) || options.ifPlan !== undefined
@@ -96,8 +102,8 @@ async function deployWith(
   const { commit, subject } = file
   const request = { ...changes, ...(commit !== undefined && { Commit: commit }), ...(subject && { Subject: subject }) }
   if (takeover) return takeover.run(request, { ...options, ...options.takeover }).then(() => 0)
-  // Requests for single objects cannot carry a lifetime.
-  const needsApply = options.decide !== undefined || options.lifetime !== undefined
+  // Requests for single objects cannot carry a lifetime, or turn on the defaults.
+  const needsApply = options.decide !== undefined || options.lifetime !== undefined || options.defaults
   const applied = await applyChanges(context, request, shown, options).catch(needsApply ? undefined : unlessUnavailable)
   const specs = prepared.targets.map(({ spec }) => spec)
   if (applied) {
@@ -122,6 +128,7 @@ function changesOf({ stack, secrets, configs, networks, targets }: PreparedStack
     Services: targets.map(({ spec }) => spec),
     ...(options.prune && { Prune: true }),
     ...(options.lifetime !== undefined && { Lifetime: options.lifetime }),
+    ...(options.defaults && { Defaults: true }),
     ...((options.prune || external.length > 0) && { External: external }),
     ...(options.withRegistryAuth && {
       RegistryAuth: Object.fromEntries(targets.flatMap(({ spec, auth }) => (auth ? [[spec.Name ?? '', auth]] : []))),

@@ -28,6 +28,8 @@ export interface ImageOptions extends ResolveOptions {
   build?: BuildOptions
   /** The command may end at its plan. */
   needsApproval?: boolean
+  /** The stack has the defaults of `skep deploy`, or is about to get them. */
+  hasDefaults?: boolean
   /** Looks for a project that the stack replaces. It is called only for a file without mistakes. */
   findProject?: () => Promise<ReplacedProject | undefined>
 }

@@ -83,6 +83,8 @@ export interface StackGrants {
   maintenance?: StackMaintenance
   /** The user's maintenance page. It outlasts a maintenance, because it also answers while no task is ready. */
   page?: Uint8Array
+  /** Whether the stack has the defaults of `skep deploy`. */
+  hasDefaults?: boolean
 }
 
 export interface GrantChange {

@@ -39,6 +39,8 @@ export interface ChangeRequest {
   keptServices?: string[]
   /** Without it, the stack keeps the lifetime that it has, or gets that of its grants. */
   lifetime?: Lifetime
+  /** Gives the stack the defaults of `skep deploy`, which it then keeps without being asked again. */
+  defaults?: boolean
   firstTasks?: FirstTask[]
   /** The images that the client is about to build, so that one refusal names their grants too. */
   builds?: { images: string[] }

@@ -83,6 +83,8 @@ export interface StackDetails {
   hold?: StackHold
   maintenance?: StackMaintenance
   expiry?: Expiry
+  /** Whether it has the defaults of `skep deploy`. */
+  hasDefaults?: boolean
   /** Oldest first. */
   revisions: Revision[]
   /** Where a rollback leads that names no revision. Absent if no earlier one has worked. */
@@ -133,6 +135,8 @@ export interface StackJson {
   /** Present while its routes are behind the maintenance page. */
   Maintenance?: StackMaintenanceJson
   Expiry?: ExpiryJson
+  /** True if it has the defaults of `skep deploy`, whichever command deploys it. */
+  Defaults?: boolean
   Revisions: RevisionJson[]
   RollbackTo?: number
   WhyNoHistory?: string
@@ -151,6 +155,7 @@ export function encodeStack(stack: StackDetails): StackJson {
     ...(stack.hold && { Hold: encodeHold(stack.hold) }),
     ...(stack.maintenance && { Maintenance: encodeMaintenance(stack.maintenance) }),
     ...(stack.expiry && { Expiry: encodeExpiry(stack.expiry) }),
+    ...(stack.hasDefaults && { Defaults: true }),
     Revisions: stack.revisions.map(encodeRevision),
     ...(stack.rollbackTo !== undefined && { RollbackTo: stack.rollbackTo }),
     ...(stack.whyNoHistory !== undefined && { WhyNoHistory: stack.whyNoHistory }),

@@ -2744,6 +2744,9 @@ export namespace skep {
             /** StackGrants page. */
             page?: (Uint8Array|null);
 
+            /** StackGrants hasDefaults. */
+            hasDefaults?: (boolean|null);
+
             /**
              * Creates a new StackGrants instance using the specified properties.
              * @param [properties] Properties to set
@@ -2799,6 +2802,9 @@ export namespace skep {
 
                 /** StackGrants page */
                 page?: (Uint8Array|null);
+
+                /** StackGrants hasDefaults */
+                hasDefaults?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -24293,6 +24299,9 @@ export namespace skep {
             /** ChangeRequest lifetime. */
             lifetime?: (skep.v1.Lifetime.$Properties|null);
 
+            /** ChangeRequest defaults. */
+            defaults?: (boolean|null);
+
             /**
              * Creates a new ChangeRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -24369,6 +24378,9 @@ export namespace skep {
 
                 /** ChangeRequest lifetime */
                 lifetime?: (skep.v1.Lifetime.$Properties|null);
+
+                /** ChangeRequest defaults */
+                defaults?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -25234,6 +25246,9 @@ export namespace skep {
             /** StackDetails maintenance. */
             maintenance?: (skep.v1.StackMaintenance.$Properties|null);
 
+            /** StackDetails hasDefaults. */
+            hasDefaults?: (boolean|null);
+
             /**
              * Creates a new StackDetails instance using the specified properties.
              * @param [properties] Properties to set
@@ -25307,6 +25322,9 @@ export namespace skep {
 
                 /** StackDetails maintenance */
                 maintenance?: (skep.v1.StackMaintenance.$Properties|null);
+
+                /** StackDetails hasDefaults */
+                hasDefaults?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

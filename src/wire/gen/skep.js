@@ -4156,6 +4156,7 @@ export const skep = $root.skep = (() => {
             StackGrants.prototype.lifetime = null;
             StackGrants.prototype.maintenance = null;
             StackGrants.prototype.page = null;
+            StackGrants.prototype.hasDefaults = null;
 
             let $oneOfFields;
 
@@ -4168,6 +4169,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(StackGrants.prototype, "_page", {
                 get: $util.oneOfGetter($oneOfFields = ["page"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(StackGrants.prototype, "_hasDefaults", {
+                get: $util.oneOfGetter($oneOfFields = ["hasDefaults"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -4199,6 +4206,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.StackMaintenance.encode(message.maintenance, writer.uint32(58).fork(), _depth + 1).ldelim();
                 if (message.page != null)
                     writer.uint32(66).bytes(message.page);
+                if (message.hasDefaults != null)
+                    writer.uint32(72).bool(message.hasDefaults);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -4285,6 +4294,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.page = reader.bytes();
                             message._page = "page";
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            message.hasDefaults = reader.bool();
+                            message._hasDefaults = "hasDefaults";
                             continue;
                         }
                     }
@@ -37375,6 +37391,7 @@ export const skep = $root.skep = (() => {
             ChangeRequest.prototype.firstTasks = $util.emptyArray;
             ChangeRequest.prototype.builds = null;
             ChangeRequest.prototype.lifetime = null;
+            ChangeRequest.prototype.defaults = null;
 
             let $oneOfFields;
 
@@ -37405,6 +37422,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(ChangeRequest.prototype, "_rollbackTo", {
                 get: $util.oneOfGetter($oneOfFields = ["rollbackTo"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(ChangeRequest.prototype, "_defaults", {
+                get: $util.oneOfGetter($oneOfFields = ["defaults"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -37455,6 +37478,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Builds.encode(message.builds, writer.uint32(162).fork(), _depth + 1).ldelim();
                 if (message.lifetime != null)
                     $root.skep.v1.Lifetime.encode(message.lifetime, writer.uint32(242).fork(), _depth + 1).ldelim();
+                if (message.defaults != null)
+                    writer.uint32(248).bool(message.defaults);
                 if (message.subject != null)
                     writer.uint32(482).string(message.subject);
                 if (message.$unknowns != null)
@@ -37599,6 +37624,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.lifetime = $root.skep.v1.Lifetime.decode(reader, reader.size(), $undefined, _depth + 1, message.lifetime);
+                            continue;
+                        }
+                    case 31: {
+                            if (wireType !== 0)
+                                break;
+                            message.defaults = reader.bool();
+                            message._defaults = "defaults";
                             continue;
                         }
                     }
@@ -38899,6 +38931,7 @@ export const skep = $root.skep = (() => {
             StackDetails.prototype.expiry = null;
             StackDetails.prototype.commit = null;
             StackDetails.prototype.maintenance = null;
+            StackDetails.prototype.hasDefaults = null;
 
             let $oneOfFields;
 
@@ -38917,6 +38950,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(StackDetails.prototype, "_commit", {
                 get: $util.oneOfGetter($oneOfFields = ["commit"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(StackDetails.prototype, "_hasDefaults", {
+                get: $util.oneOfGetter($oneOfFields = ["hasDefaults"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -38965,6 +39004,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(258).string(message.commit);
                 if (message.maintenance != null)
                     $root.skep.v1.StackMaintenance.encode(message.maintenance, writer.uint32(266).fork(), _depth + 1).ldelim();
+                if (message.hasDefaults != null)
+                    writer.uint32(272).bool(message.hasDefaults);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -39098,6 +39139,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.maintenance = $root.skep.v1.StackMaintenance.decode(reader, reader.size(), $undefined, _depth + 1, message.maintenance);
+                            continue;
+                        }
+                    case 34: {
+                            if (wireType !== 0)
+                                break;
+                            message.hasDefaults = reader.bool();
+                            message._hasDefaults = "hasDefaults";
                             continue;
                         }
                     }
