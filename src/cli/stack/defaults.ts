@@ -1,8 +1,8 @@
 import { kindOf } from '#base/errors.js'
-import type { Client } from '#client/client.js'
+import type { EngineApi } from '#client/engine.js'
 
 /** Whether a deployment of the stack has the defaults of `skep deploy`: it asks for them, or the stack has them. */
-export async function findHasDefaults(api: Client, stack: string, isAsked = false): Promise<boolean> {
+export async function findHasDefaults(api: EngineApi, stack: string, isAsked = false): Promise<boolean> {
   if (isAsked) return true
   try {
     return (await api.stacks.inspect(stack)).Defaults === true
