@@ -171,7 +171,7 @@ export function list<T>(item: Shape<T>, { keyOf, replaced = false, single = fals
 export const texts = list(text, { keyOf: keep, single: true })
 
 /** Data of the keys `x-…`, which users define. */
-const free: Shape<unknown> = {
+export const free: Shape<unknown> = {
   read(node, at) {
     if (isList(node)) return node.value.map((one, index) => readMarked(free, one, at.inside(index)) ?? null)
     if (isMapping(node)) return readEntries(node.value, at, () => free)

@@ -1,5 +1,6 @@
 import { settings } from '#model/settings/settings.js'
 import { fileReferences, volumes } from './mounts.js'
+import { pathKindsByPath } from './path-kinds.js'
 import { buildContext, contextPath, path } from './paths.js'
 import { ports } from './ports.js'
 import {
@@ -418,5 +419,6 @@ export const composeFile = mapping({
   secrets: namedMapping(dataObject, { pattern: name }),
   configs: namedMapping(dataObject, { pattern: name }),
   models: namedMapping(model, { pattern: name }),
+  'x-paths': pathKindsByPath,
 })
 export type ComposeFile = Read<typeof composeFile>

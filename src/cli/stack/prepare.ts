@@ -14,6 +14,8 @@ import type { StackFile } from './load.js'
 import { Mistakes } from './mistakes.js'
 import { listStackServices, scopedName } from './names.js'
 import { dataOf, networksOf, type StackData, type StackNetworks } from './networks-and-data.js'
+import { decidePaths } from './paths/decide.js'
+import type { ProjectPath } from './paths/project-path.js'
 import { checkPresentObjects } from './present-objects.js'
 import { checkGrantsBeforeBuilds } from './refusals.js'
 import { findFormerRouteOwners } from './routes.js'
@@ -45,6 +47,8 @@ export interface PreparedStack {
   targets: Target[]
   /** The names of the stack's services that the file no longer has. */
   leftOut: string[]
+  /** Empty unless the stack has the defaults. */
+  paths: ProjectPath[]
 }
 
 /**
@@ -62,6 +66,7 @@ export async function prepareStack(
   const services = Object.entries(file.services)
   const converted = convertFile(file, stack)
   const project = await options.findProject?.()
+  const paths = options.hasDefaults ? await decidePaths(context, file) : []
   // Its bridges become networks of the swarm.
   await refuseMissingNetworks(context, converted.networks, project?.bridges.map(({ Name = '' }) => Name) ?? [])
   const names = services.map(([key]) => scopedName(stack, key))
@@ -103,7 +108,7 @@ export async function prepareStack(
   )
   await settleImages(context, targets, { builds, unnamed, replaces: project !== undefined }, options)
   const leftOut = [...there.keys()].filter((name) => !names.includes(name))
-  return { stack, ...objects, targets, leftOut, ...(project && { project }) }
+  return { stack, ...objects, targets, leftOut, paths, ...(project && { project }) }
 }
 
 function convertFile(
