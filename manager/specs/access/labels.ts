@@ -31,6 +31,7 @@ export const settingRules: Readonly<Record<string, Rule<string>>> = {
   // It only narrows ports, which need their own grants.
   'skep.private-ports': open,
   'skep.promote': open,
+  'skep.ready': open,
   'skep.rebalance': open,
   'skep.schedule': open,
   'skep.schedule.overlap': open,

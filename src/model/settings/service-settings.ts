@@ -91,6 +91,18 @@ export const serviceSettings = {
     isNotInherited: true,
   }),
 
+  ready: declareSetting({
+    label: 'skep.ready',
+    on: 'service',
+    since: '0.5.0',
+    help: '`port` or `started`: when a task [is ready](../guides/services.md#when-a-task-is-ready)',
+    parse: (text, label) => parseWord(text, label, 'readiness', ['port', 'started']),
+    // An older node starts the task as it always has, which is better than not at all.
+    feature: false,
+    isForAgents: false,
+    isNotInherited: true,
+  }),
+
   autoscale: declareSetting({
     label: autoscaleLabel,
     on: 'service',
