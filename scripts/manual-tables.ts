@@ -20,6 +20,7 @@ import { settings } from '#model/settings/settings.js'
 import { fakeDeps } from '#test/support/api/fake-backends.js'
 import { apiFieldsPage } from './api-fields.js'
 import { clientPage } from './client-reference.js'
+import { composeSchemaText } from './compose-schema.js'
 import { formatReleaseTable, formatTable, generatedTable } from './markdown-table.js'
 
 /** Takes a text as it is in the repository, and returns what it should be. */
@@ -31,6 +32,7 @@ export const pageUpdates: Readonly<Record<string, Update>> = {
   'docs/reference/api-fields.md': apiFieldsPage,
   'docs/reference/api-routes.md': replaceTable(routesTable),
   'docs/reference/client.md': clientPage,
+  'docs/reference/compose.schema.json': composeSchemaText,
   'docs/reference/configuration.md': replaceTable(unsupportedSettingsTable),
   'docs/reference/labels.md': replaceTable(labelsTable),
   'docs/reference/metrics.md': replaceTable(metricsTable),

@@ -45,6 +45,7 @@ export async function packClient(root, work, out) {
   const add = (name, content, mode = 0o644) => archive.entry({ name: `package/${name}`, mode }, content)
   add('package.json', `${JSON.stringify(manifest, undefined, 2)}\n`)
   add('LICENSE', readFileSync(join(root, 'LICENSE')))
+  add('compose.schema.json', readFileSync(join(root, 'docs/reference/compose.schema.json')))
   // skep.cache is left out, because it fits only the Node.js that wrote it.
   add('skep', readFileSync(join(built, 'skep')), 0o755)
   add('skep.LICENSES.txt', readFileSync(join(built, 'skep.LICENSES.txt')))

@@ -2,6 +2,7 @@ import { invalid, messageOf } from '#base/errors.js'
 import { isAddress } from '#model/networks/address-text.js'
 import { portAccessOf } from '#model/networks/port-access.js'
 import { parsePublish, portRange } from '#model/networks/publication.js'
+import { anyOf, arraySchema } from './json-schema.js'
 import { mapping, text, texts, type Read, type Shape } from './shapes.js'
 import type { KeyPath } from './reader.js'
 import type { YamlNode } from './yaml-nodes.js'
@@ -44,6 +45,7 @@ export const ports: Shape<PortMapping[]> = {
     return [...byKey.values()]
   },
   write: (all) => all.map((port) => (isText(port) ? port : writePort(port))),
+  schema: () => arraySchema(anyOf(text.schema(), longPort.schema())),
 }
 
 /** Without interpolation, a text with variables stays one. */

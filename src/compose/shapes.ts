@@ -1,6 +1,7 @@
 import { goDuration } from '#base/human-duration.js'
 import { closest } from '#base/suggest.js'
 import { parseBytes, parseDuration } from '#base/values.js'
+import { anyOf, arraySchema, scalarSchema, wordsSchema, type JsonSchema } from './json-schema.js'
 import type { KeyPath } from './reader.js'
 import type { Scalar, YamlNode } from './yaml-nodes.js'
 
@@ -12,6 +13,8 @@ export interface Shape<T> {
   merge(base: T | undefined, over: T): T
   /** The value as `config` prints it. */
   write(value: T): unknown
+  /** The forms that a file may write, for editors. */
+  schema(): JsonSchema
   /** Whether `config` leaves the value out. By default, it does so with everything empty: false, 0, no text, no items. */
   omits?(value: T): boolean
   /** The keys of a mapping. */
@@ -78,6 +81,7 @@ function scalar<T>(expected: string, parse: (value: string | number | boolean) =
     },
     merge: takeLater,
     write: keep,
+    schema: () => scalarSchema,
   }
 }
 
@@ -126,9 +130,8 @@ function numberOf(value: string | number | boolean): number | undefined {
 
 /** One of several words. */
 export function oneOf<const T extends string>(...words: readonly T[]): Shape<T> {
-  return scalar(`one of the following: ${words.map((word) => JSON.stringify(word)).join(', ')}`, (value) =>
-    words.find((word) => word === value),
-  )
+  const expected = `one of the following: ${words.map((word) => JSON.stringify(word)).join(', ')}`
+  return { ...scalar(expected, (value) => words.find((word) => word === value)), schema: () => wordsSchema(words) }
 }
 
 export interface ListOptions<T> {
@@ -165,6 +168,7 @@ export function list<T>(item: Shape<T>, { keyOf, replaced = false, single = fals
       return unique(base && !replaced ? [...base, ...settled] : settled)
     },
     write: (items) => items.map((one) => item.write(one)),
+    schema: () => (single ? anyOf(item.schema(), arraySchema(item.schema())) : arraySchema(item.schema())),
   }
 }
 
@@ -184,6 +188,7 @@ export const free: Shape<unknown> = {
     return mergeEntries(under as Entries, over as Entries, () => free)
   },
   write: keep,
+  schema: () => ({}),
 }
 
 type Entries = Record<string, unknown>
@@ -300,6 +305,13 @@ export function mapping<F extends Fields>(fields: F, { required = [], short }: M
       })
       return Object.fromEntries([...own, ...[...given].filter(([key]) => !known.has(key)).sort(byName)])
     },
+    schema: () => ({
+      type: ['object', 'null', ...(short ? (['string', 'number'] as const) : [])],
+      properties: Object.fromEntries([...known].map(([key, shape]) => [key, shape.schema()])),
+      patternProperties: { '^x-': {} },
+      additionalProperties: false,
+      ...(required.length > 0 && { required }),
+    }),
   }
 }
 
@@ -332,6 +344,11 @@ export function namedMapping<T>(one: Shape<T>, { pattern, fromList }: NamedOptio
     },
     merge: (base, over) => mergeEntries(base, over, shapeOf) as Record<string, T>,
     write: (values) => writeSorted(values, (value) => (value === null ? null : one.write(value))),
+    schema: () => ({
+      type: ['object', 'null', ...(fromList ? (['array'] as const) : [])],
+      additionalProperties: one.schema(),
+      ...(pattern && { propertyNames: { pattern: pattern.source } }),
+    }),
   }
 }
 
@@ -343,6 +360,7 @@ export function nullable<T>(shape: Shape<T>): Shape<T | null> {
     read: (node, at) => (node.value === null ? null : shape.read(node, at)),
     merge: (base, over) => (over === null ? (base ?? null) : shape.merge(base ?? undefined, over)),
     write: (value) => (value === null ? null : shape.write(value)),
+    schema: () => shape.schema(),
   }
 }
 
@@ -366,6 +384,7 @@ export const pairs: Shape<Record<string, string | null>> = {
   },
   merge: (base, over) => mergeEntries(base, over, () => textOrNothing) as Record<string, string | null>,
   write: (values) => writeSorted(values, keep),
+  schema: () => ({ type: ['object', 'array', 'null'], additionalProperties: scalarSchema, items: scalarSchema }),
 }
 
 /** Labels: a key without a value gets an empty text. */

@@ -1,4 +1,5 @@
 import { settings } from '#model/settings/settings.js'
+import { anyOf } from './json-schema.js'
 import { fileReferences, volumes } from './mounts.js'
 import { pathKindsByPath } from './path-kinds.js'
 import { buildContext, contextPath, path } from './paths.js'
@@ -304,6 +305,7 @@ const clusterMapping = mapping({ name: text, max_away: whole })
 /** The text of the label, which a file may also write as a mapping. */
 const cluster: Shape<string> = {
   ...text,
+  schema: () => anyOf(text.schema(), clusterMapping.schema()),
   read(node, at) {
     if (!(node.value instanceof Map)) return text.read(node, at)
     const { name = 'true', max_away: maxAway } = clusterMapping.read(node, at) ?? {}
@@ -351,13 +353,16 @@ const job = mapping(
 )
 export type Job = Read<typeof job>
 
+const oldExternal = mapping({ name: text })
+
 /** `external`: a flag. In old files it is a mapping with the name. */
 const external: Shape<boolean | { name?: string }> = {
   read(node, at) {
-    return node.value instanceof Map ? mapping({ name: text }).read(node, at) : flag.read(node, at)
+    return node.value instanceof Map ? oldExternal.read(node, at) : flag.read(node, at)
   },
   merge: (_, over) => over,
   write: (value) => value,
+  schema: () => anyOf(flag.schema(), oldExternal.schema()),
 }
 
 export const network = mapping({

@@ -1,6 +1,7 @@
 import { splitWords } from '#base/words.js'
 import { messageOf } from '#base/errors.js'
 import { writeTest } from '#model/services/traffic-check.js'
+import { anyOf } from './json-schema.js'
 import {
   bytes,
   flag,
@@ -34,12 +35,14 @@ export const command: Shape<string[] | null> = {
   merge: (_, over) => over,
   write: (value) => value,
   omits: (value) => value === null,
+  schema: () => texts.schema(),
 }
 const words = list(text, { replaced: true })
 
 /** The command of a health check. A single text is for a shell. */
 export const healthTest: Shape<string[]> = {
   ...words,
+  schema: () => texts.schema(),
   read(node, at) {
     if (Array.isArray(node.value)) return words.read(node, at)
     const line = text.read(node, at)
@@ -61,6 +64,7 @@ const trafficCheckOptions = mapping({
 /** `x-traffic-check`: the text of its label, or a mapping of the options in it. */
 export const trafficCheck: Shape<string> = {
   ...text,
+  schema: () => anyOf(text.schema(), trafficCheckOptions.schema()),
   read(node, at) {
     if (!(node.value instanceof Map)) return text.read(node, at)
     const { test, replica, ...options } = trafficCheckOptions.merge(undefined, trafficCheckOptions.read(node, at) ?? {})
@@ -96,6 +100,7 @@ export const hosts: Shape<Record<string, string[]>> = {
     Object.entries(value)
       .flatMap(([host, addresses]) => addresses.map((one) => `${host}=${one}`))
       .sort(),
+  schema: () => anyOf(namedMapping(texts).schema(), words.schema()),
 }
 
 const limitPair = mapping({ soft: whole, hard: whole }, { required: ['soft', 'hard'] })
@@ -105,6 +110,7 @@ export const limits = namedMapping<number | Read<typeof limitPair>>(
     // One of two files may have a number, and the other a mapping.
     merge: (_, over) => over,
     write: (value) => (typeof value === 'number' ? value : limitPair.write(value)),
+    schema: () => anyOf(whole.schema(), limitPair.schema()),
   },
   { pattern: /^[a-z]+$/ },
 )

@@ -68,6 +68,7 @@ describe(`the client's package, installed with npm${windowsNode ? ' and run by W
   it('has no daemon, dependency or native module', () => {
     assert.deepEqual(readdirSync(at('npm/lib/node_modules/skep-client')).sort(), [
       'LICENSE',
+      'compose.schema.json',
       'dashboard',
       'package.json',
       'skep',
