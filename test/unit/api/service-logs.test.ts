@@ -170,6 +170,19 @@ describe('logs of services', () => {
       }
     })
 
+    it('are printed by `skep logs` for a stack or a service, if no container has the name', async () => {
+      const selected: string[][] = []
+      daemon.deps.swarm.theControl.mergedLogs = async function* ({ serviceIds }, options) {
+        selected.push([...serviceIds].sort())
+        requested.push(options)
+        yield await Promise.resolve({ messages: [{ ...line('t', 'a'), serviceId: ids[0] ?? '' }], warnings: [] })
+      }
+      for (const name of ['shop', 'shop_web'])
+        assert.deepEqual(await run(`logs -n 5 ${name}`), { code: 0, stdout: 'shop_web.n.t@n    | a\n', stderr: '' })
+      assert.deepEqual(selected, [[...ids].sort(), ids.slice(0, 1)])
+      assert.equal(requested.at(-1)?.tail, 5)
+    })
+
     it('are followed with their pattern across a change of the leader', async () => {
       daemon.deps.swarm.theControl.mergedLogs = async function* (_selector, options) {
         yield await Promise.resolve({ messages: [line('t', String(requested.push(options)))], warnings: [] })
@@ -183,6 +196,8 @@ describe('logs of services', () => {
     it('are refused for bad input', async () => {
       const refusals: [string, RegExp][] = [
         ['stack logs nothing', /nothing found in stack: nothing/],
+        ['logs nothing', /No such container: nothing/],
+        ['logs --until 1h shop', /--until works only for a container, and shop is a stack/],
         ['service logs shop_web nothing', /no such task or service: nothing/],
       ]
       for (const [command, reason] of refusals) {

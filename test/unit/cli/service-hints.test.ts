@@ -32,8 +32,6 @@ describe('a container command that is given a service', () => {
   const run = (line: string): ReturnType<typeof runLine> => runLine(line, { host: daemon.host })
 
   const remedies = {
-    'logs shop_web': 'Use "skep service logs shop_web".',
-    'container logs -f shop_web': 'Use "skep service logs shop_web".',
     'exec shop_web sh': 'Use "skep service exec shop_web COMMAND".',
     'restart shop_web': 'Use "skep service restart shop_web".',
     'stop shop_web': 'Use "skep service scale shop_web=0".',

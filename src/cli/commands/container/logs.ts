@@ -1,0 +1,67 @@
+import { invalid, kindOf } from '#base/errors.js'
+import { flag, parseFlags } from '#base/flags.js'
+import { verb } from '../../command.js'
+import { timeQuery } from '../../options/formats.js'
+import { findNamedLogs, type NamedLogs } from '../../service-logs/by-name.js'
+import { logFlags } from '../../service-logs/flags.js'
+import { printMergedLogs } from '../../service-logs/merged.js'
+import { writeOutput } from '../../streams/write-all.js'
+
+/** A name such as `db` or `cafe` is also the beginning of a container's id now and then. */
+const couldBeShortId = (ref: string): boolean => /^[a-f][0-9a-f]{0,5}$/.test(ref)
+
+export const logs = verb({
+  name: 'logs',
+  topLevel: 'logs',
+  summary: 'Fetch the logs of a container, stack or service',
+  details: 'A name that no container has stands for a stack, or else for a service. Their logs are merged by time.',
+  usage: 'CONTAINER|STACK|SERVICE',
+  minArgs: 1,
+  flags: {
+    details: logFlags.details,
+    follow: logFlags.follow,
+    since: flag.string(
+      'Show logs since timestamp (e.g. "2013-01-02T13:23:37Z") or relative (e.g. "42m" for 42 minutes)',
+    ),
+    tail: logFlags.tail,
+    timestamps: logFlags.timestamps,
+    until: flag.string(
+      'Show logs before a timestamp (e.g. "2013-01-02T13:23:37Z") or relative (e.g. "42m" for 42 minutes)',
+    ),
+  },
+  async run({ context, args: [ref = ''], flags }) {
+    const { containers } = context.api
+    const printNamed = ({ sources, stack }: NamedLogs): Promise<void> => {
+      if (flags.until !== undefined)
+        throw invalid(
+          `--until works only for a container, and ${ref} is a ${stack ? 'stack' : 'service'}: leave it out`,
+        )
+      return printMergedLogs(context, sources, { ...parseFlags(logFlags, [], true).values, ...flags }, stack)
+    }
+    let container
+    try {
+      container = await containers.inspect(ref, { task: true })
+    } catch (thrown) {
+      // A short id may be ambiguous, and deployers may read only the logs of their stacks.
+      const mayBeOther = ['notFound', 'invalid', 'forbidden'].includes(kindOf(thrown))
+      const named = mayBeOther ? await findNamedLogs(context, ref) : undefined
+      if (!named) throw thrown
+      return printNamed(named)
+    }
+    const { Id: id = ref, Name: name, Config: config = {} } = container
+    const named = name !== `/${ref}` && couldBeShortId(ref) ? await findNamedLogs(context, ref) : undefined
+    if (named) return printNamed(named)
+    const now = context.clock.nowMs()
+    const query = {
+      stdout: true,
+      stderr: true,
+      follow: flags.follow,
+      timestamps: flags.timestamps,
+      tail: flags.tail,
+      details: flags.details,
+      ...(flags.since !== undefined && { since: timeQuery(flags.since, now) }),
+      ...(flags.until !== undefined && { until: timeQuery(flags.until, now) }),
+    }
+    await writeOutput(context, await containers.logs(id, config.Tty ?? false, query, context.signal))
+  },
+})
