@@ -16,9 +16,16 @@ export const helpWidth = 79
 
 /** The aligned list of flags for a help page, by name, in lines of at most `width` characters. */
 export function flagHelp(flags: FlagTable, width = helpWidth): string {
-  const rows = Object.entries(flags)
+  return flagRows(
+    Object.entries(flags).sort(([a], [b]) => (a < b ? -1 : 1)),
+    width,
+  )
+}
+
+/** As `flagHelp`, in the given order. */
+export function flagRows(flags: readonly (readonly [string, Flag])[], width = helpWidth): string {
+  const rows = flags
     .filter(([, spec]) => !spec.hidden)
-    .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, spec]) => {
       const left = `  ${spec.short ? `-${spec.short}, ` : '    '}--${name}${valueWord(spec)}`
       const standard = formatDefault(spec)

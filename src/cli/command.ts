@@ -1,5 +1,6 @@
+import { commonFlags } from './common-flags.js'
 import type { Context } from './context.js'
-import { flagHelp, helpWidth, wrapText } from '#base/flag-help.js'
+import { flagHelp, flagRows, helpWidth, wrapText } from '#base/flag-help.js'
 import {
   parseFlags,
   UnknownFlagError,
@@ -198,8 +199,15 @@ function verbHelp(path: string, spec: Omit<Verb, 'invoke'>): string {
   const [program = ''] = path.split(' ', 1)
   if (spec.spellings.length > 1)
     out += `\nAliases:\n  ${spec.spellings.map((words) => `${program} ${words}`).join(', ')}\n`
-  const options = flagHelp(spec.flags)
-  return options === '' ? out : `${out}\nOptions:\n${options}`
+  return out + optionsHelp(spec.flags, commonFlags[spec.spellings[0] ?? spec.name]?.split(' ') ?? [])
+}
+
+function optionsHelp(flags: FlagTable, common: readonly string[]): string {
+  const all = Object.entries(flags)
+  const first = flagRows(common.flatMap((name) => all.filter(([one]) => one === name)))
+  const rest = flagHelp(Object.fromEntries(all.filter(([name]) => !common.includes(name))))
+  if (first === '') return rest && `\nOptions:\n${rest}`
+  return `\nCommon Options:\n${first}\nOther Options:\n${rest}`
 }
 
 /** The help page of a noun. */

@@ -1,18 +1,12 @@
-import { flagHelp } from '#base/flag-help.js'
 import { parseFlags, UsageError } from '#base/flags.js'
-import { commandList, commandNamed, flagSuggestion, nounHelp, type Noun, type Verb } from './command.js'
+import { commandNamed, flagSuggestion, nounHelp, type Noun, type Verb } from './command.js'
 import type { Context, OutputStream } from './context.js'
 import { globalFlags, type GlobalFlagValues } from '#client/config/contexts/endpoint.js'
 import { errorText, ExitError } from './errors.js'
+import { fullHelp, shortHelp, type Section } from './root-help.js'
 import { printServiceHints } from './service-hints.js'
 import { unsupportedCommand } from './unsupported.js'
 import { suggestion } from './suggest.js'
-
-/** A group of commands of the first help page. */
-export interface Section {
-  title: string
-  commands: readonly (Verb | Noun)[]
-}
 
 export interface Program {
   /** All commands, for help and for words that are not a command. */
@@ -59,9 +53,11 @@ export async function runProgram(
   }
   const [first, ...rest] = args
   if (first === undefined || help || first === 'help') {
-    return first === 'help' && rest.length > 0
-      ? runProgram(program, [...rest, '--help'], streams, contextOf)
-      : printRootHelp(await program.sections(), stdout)
+    const [topic] = first === 'help' ? rest : []
+    const wantsAll = topic === '--all' || topic === '-a'
+    if (topic !== undefined && !wantsAll) return runProgram(program, [...rest, '--help'], streams, contextOf)
+    stdout.write(wantsAll ? fullHelp(await program.sections()) : shortHelp())
+    return 0
   }
   const all = async (): Promise<(Verb | Noun)[]> => (await program.sections()).flatMap((section) => section.commands)
   const command = (await program.command?.(first)) ?? commandNamed(await all(), first)
@@ -140,25 +136,4 @@ function hint(name: string, commands: readonly (Verb | Noun)[], prefix: string):
 /** The names shown on help pages. */
 function namesOf(commands: readonly (Verb | Noun)[]): string[] {
   return commands.filter(({ hidden }) => !hidden).flatMap(({ name, aliases }) => [name, ...aliases])
-}
-
-/** What most people come for, in the order in which they need it. */
-const firstSteps = `Get Started:
-  skep swarm init                   Create a swarm on this host
-  skep node add ssh://HOST          Add another host to the swarm
-  skep stack deploy -c FILE STACK   Deploy a Compose file
-  skep stack logs STACK             Read the logs of its services
-  skep doctor                       Find problems and how to fix them
-  skep dashboard                    Open the dashboard in a browser
-`
-
-function printRootHelp(sections: readonly Section[], stdout: OutputStream): number {
-  const width = Math.max(...sections.flatMap(({ commands }) => commands.map(({ name }) => name.length)))
-  const lists = sections.map(
-    ({ title, commands }) => `${title}:\n${commandList(commands, width, title === 'Common Commands')}\n`,
-  )
-  stdout.write(
-    `Usage:  skep [OPTIONS] COMMAND\n\nContainers on one host, services on a cluster\n\n${firstSteps}\n${lists.join('')}Global Options:\n${flagHelp(globalFlags)}\nRun 'skep COMMAND --help' for more information on a command.\n`,
-  )
-  return 0
 }

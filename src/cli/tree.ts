@@ -27,7 +27,7 @@ import { user } from './commands/user/noun.js'
 import { whoami } from './commands/user/whoami.js'
 import { volume } from './commands/volume/noun.js'
 import { completion } from './completion/entries.js'
-import type { Section } from './program.js'
+import type { Section } from './root-help.js'
 
 const management: Noun[] = [builder, compose, container, context, image, network, plugin, system, volume]
 const cluster: Noun[] = [alert, config, http, issuer, migrate, node, secret, service, stack, swarm, user]

@@ -1,5 +1,5 @@
 import type { Noun } from '../command.js'
-import type { Section } from '../program.js'
+import type { Section } from '../root-help.js'
 import { optionsOf, verbsOf, type ManualEntry, type ManualOption } from './pages.js'
 
 const notice = '<!-- Made from the commands by `npm run docs`. -->\n'

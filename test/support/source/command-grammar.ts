@@ -41,6 +41,7 @@ export function parseCommand(printed: readonly string[]): ParsedCommand {
     const partial = { name: path.join(' '), flags: [], onlyReads: globals.help }
     if (word === undefined) return { ...partial, form: 'name' }
     if (word.includes(inserted)) return { ...partial, form: 'open' }
+    if (word === 'help' && path.length === 0) return { ...partial, name: word, onlyReads: true, form: 'open' }
     const command = commandNamed(commands, word)
     if (!command) throw new Error(`there is no command "${[...path, word].join(' ')}"`)
     path.push(command.name)
