@@ -1,3 +1,4 @@
+import { strict as assert } from 'node:assert'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -5,6 +6,7 @@ import { messageOf } from '#base/errors.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { filesWithLibraries } from '../../support/engine/host-files.js'
+import { eventually } from '../../support/eventually.js'
 import { askProxy } from '../../support/http/http-lab.js'
 import { issueCertificate } from '../../support/http/issue-certificate.js'
 import { busyboxArchive } from '../../support/images/busybox-image.js'
@@ -80,6 +82,18 @@ const traefikCommand = [
   '--entryPoints.websecure.address=:443',
 ]
 
+/** After a reload, the old workers accept connections beside the new ones for a moment. So this waits for their end. */
+async function reloadNginx(host: LabHost, container: string): Promise<void> {
+  const listWorkers = async (): Promise<string[]> => {
+    const { Processes: rows } = await host.getJson<{ Processes: string[][] }>(`/containers/${container}/top`)
+    return rows.filter((row) => row.at(-1)?.includes('worker process')).map(([, pid = '']) => pid)
+  }
+  const old = await listWorkers()
+  assert.notDeepEqual(old, [], 'nginx has no workers')
+  await host.skep('kill', '-s', 'HUP', container)
+  await eventually('the old workers have ended', async () => !(await listWorkers()).some((pid) => old.includes(pid)))
+}
+
 /** A server with the Compose projects `blog` and `shop` behind the project `proxy`, which is Caddy. */
 export class ProxiedServer {
   private constructor(
@@ -140,7 +154,7 @@ export class ProxiedServer {
     return {
       forwardBlog: async (isOn) => {
         configure(isOn ? lines : '')
-        if (kind === 'nginx') await host.skep('kill', '-s', 'HUP', kind)
+        if (kind === 'nginx') await reloadNginx(host, kind)
       },
       [Symbol.asyncDispose]: async () => {
         await host.skep('rm', '-f', kind)
