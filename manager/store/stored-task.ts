@@ -17,6 +17,7 @@ type CopiedTask = Lists<
   | 'attempts'
   | 'confinement'
   | 'stopsForRestore'
+  | 'listenedBefore'
 >
 type CopiedStatus = Lists<
   TaskStatus,
@@ -60,6 +61,7 @@ export function storedTask(task: Omit<Task, 'meta'>, meta: Meta, old: Task | und
   if (task.attempts !== undefined) stored.attempts = task.attempts
   if (task.confinement) stored.confinement = task.confinement
   if (task.stopsForRestore) stored.stopsForRestore = true
+  if (task.listenedBefore) stored.listenedBefore = task.listenedBefore
   return stored
 }
 

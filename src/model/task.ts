@@ -46,6 +46,13 @@ export interface Task {
   attempts?: number
   /** Its service's, when the task was created. */
   confinement?: Confinement
+  /** What an earlier task of its slot has reported. Absent if none has, or the task is not ready by its port. */
+  listenedBefore?: ListeningPorts
+}
+
+/** The TCP ports on which others can reach a task's program, in ascending order. */
+export interface ListeningPorts {
+  ports: number[]
 }
 
 /**
@@ -124,6 +131,8 @@ export interface ContainerStatus {
   hasImageCheck?: boolean
   /** Set while its health check keeps failing, but has retries left. The leader records it only for members of clusters. */
   failsHealthCheck?: boolean
+  /** Set once a task that is ready by its port has become ready. Ports that open in the next minute are added. */
+  listening?: ListeningPorts
 }
 
 /** The facts about a task's data that only its node knows. */

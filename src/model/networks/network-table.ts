@@ -68,6 +68,8 @@ export interface NetworkService {
   http?: ServiceRoutes
   /** Absent for a service that never sleeps. */
   sleep?: SleepState
+  /** Clients wait for a limited time after it has lost its last serving task. */
+  holdsClients?: boolean
   /** Absent if its tasks' rows say all about its names. */
   names?: ServiceNames
   /** Absent outside stacks. */

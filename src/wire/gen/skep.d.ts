@@ -2512,6 +2512,9 @@ export namespace skep {
             /** Task stopsForRestore. */
             stopsForRestore?: (boolean|null);
 
+            /** Task listenedBefore. */
+            listenedBefore?: (skep.v1.ListeningPorts.$Properties|null);
+
             /**
              * Creates a new Task instance using the specified properties.
              * @param [properties] Properties to set
@@ -2609,6 +2612,9 @@ export namespace skep {
 
                 /** Task stopsForRestore */
                 stopsForRestore?: (boolean|null);
+
+                /** Task listenedBefore */
+                listenedBefore?: (skep.v1.ListeningPorts.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -14132,6 +14138,9 @@ export namespace skep {
             /** ContainerStatus failsHealthCheck. */
             failsHealthCheck?: (boolean|null);
 
+            /** ContainerStatus listening. */
+            listening?: (skep.v1.ListeningPorts.$Properties|null);
+
             /**
              * Creates a new ContainerStatus instance using the specified properties.
              * @param [properties] Properties to set
@@ -14185,12 +14194,80 @@ export namespace skep {
                 /** ContainerStatus failsHealthCheck */
                 failsHealthCheck?: (boolean|null);
 
+                /** ContainerStatus listening */
+                listening?: (skep.v1.ListeningPorts.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a ContainerStatus. */
             type $Shape = skep.v1.ContainerStatus.$Properties;
+        }
+
+        /**
+         * Properties of a ListeningPorts.
+         * @deprecated Use skep.v1.ListeningPorts.$Properties instead.
+         */
+        interface IListeningPorts extends skep.v1.ListeningPorts.$Properties {
+        }
+
+        /** Represents a ListeningPorts. */
+        class ListeningPorts {
+
+            /**
+             * Constructs a new ListeningPorts.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ListeningPorts.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ListeningPorts ports. */
+            ports: number[];
+
+            /**
+             * Creates a new ListeningPorts instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ListeningPorts instance
+             */
+            static create(properties: skep.v1.ListeningPorts.$Shape): skep.v1.ListeningPorts & skep.v1.ListeningPorts.$Shape;
+            static create(properties?: skep.v1.ListeningPorts.$Properties): skep.v1.ListeningPorts;
+
+            /**
+             * Encodes the specified ListeningPorts message. Does not implicitly {@link skep.v1.ListeningPorts.verify|verify} messages.
+             * @param message ListeningPorts message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ListeningPorts.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListeningPorts message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ListeningPorts & skep.v1.ListeningPorts.$Shape} ListeningPorts
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ListeningPorts & skep.v1.ListeningPorts.$Shape;
+        }
+
+        namespace ListeningPorts {
+
+            /** Properties of a ListeningPorts. */
+            interface $Properties {
+
+                /** ListeningPorts ports */
+                ports?: (number[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ListeningPorts. */
+            type $Shape = skep.v1.ListeningPorts.$Properties;
         }
 
         /**
@@ -28163,6 +28240,9 @@ export namespace skep {
             /** NetworkService nameInStack. */
             nameInStack?: (string|null);
 
+            /** NetworkService holdsClients. */
+            holdsClients?: (boolean|null);
+
             /** NetworkService whole. */
             whole?: (skep.v1.WholePorts.$Properties|null);
 
@@ -28242,6 +28322,9 @@ export namespace skep {
 
                 /** NetworkService nameInStack */
                 nameInStack?: (string|null);
+
+                /** NetworkService holdsClients */
+                holdsClients?: (boolean|null);
 
                 /** NetworkService whole */
                 whole?: (skep.v1.WholePorts.$Properties|null);

@@ -3713,6 +3713,7 @@ export const skep = $root.skep = (() => {
             Task.prototype.attempts = null;
             Task.prototype.confinement = null;
             Task.prototype.stopsForRestore = null;
+            Task.prototype.listenedBefore = null;
 
             let $oneOfFields;
 
@@ -3797,6 +3798,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Confinement.encode(message.confinement, writer.uint32(202).fork(), _depth + 1).ldelim();
                 if (message.stopsForRestore != null)
                     writer.uint32(224).bool(message.stopsForRestore);
+                if (message.listenedBefore != null)
+                    $root.skep.v1.ListeningPorts.encode(message.listenedBefore, writer.uint32(322).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3986,6 +3989,12 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.stopsForRestore = reader.bool();
                             message._stopsForRestore = "stopsForRestore";
+                            continue;
+                        }
+                    case 40: {
+                            if (wireType !== 2)
+                                break;
+                            message.listenedBefore = $root.skep.v1.ListeningPorts.decode(reader, reader.size(), $undefined, _depth + 1, message.listenedBefore);
                             continue;
                         }
                     }
@@ -21834,6 +21843,7 @@ export const skep = $root.skep = (() => {
             ContainerStatus.prototype.data = null;
             ContainerStatus.prototype.hasImageCheck = null;
             ContainerStatus.prototype.failsHealthCheck = null;
+            ContainerStatus.prototype.listening = null;
 
             let $oneOfFields;
 
@@ -21880,6 +21890,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(48).bool(message.hasImageCheck);
                 if (message.failsHealthCheck != null)
                     writer.uint32(56).bool(message.failsHealthCheck);
+                if (message.listening != null)
+                    $root.skep.v1.ListeningPorts.encode(message.listening, writer.uint32(66).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -21967,6 +21979,12 @@ export const skep = $root.skep = (() => {
                             message._failsHealthCheck = "failsHealthCheck";
                             continue;
                         }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            message.listening = $root.skep.v1.ListeningPorts.decode(reader, reader.size(), $undefined, _depth + 1, message.listening);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -21985,6 +22003,98 @@ export const skep = $root.skep = (() => {
             };
 
             return ContainerStatus;
+        })();
+
+        v1.ListeningPorts = (function() {
+
+            const ListeningPorts = function (properties) {
+                this.ports = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ListeningPorts.prototype.ports = $util.emptyArray;
+
+            ListeningPorts.create = function(properties) {
+                return new ListeningPorts(properties);
+            };
+
+            ListeningPorts.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.ports != null && message.ports.length)
+                    writer.uint32(10).uint32s(message.ports);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ListeningPorts.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.ListeningPorts();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType === 2) {
+                                if (!(message.ports && message.ports.length))
+                                    message.ports = [];
+                                reader.uint32s(message.ports);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.ports && message.ports.length))
+                                message.ports = [];
+                            message.ports.push(reader.uint32());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ListeningPorts;
         })();
 
         v1.ContainerData = (function() {
@@ -43575,6 +43685,7 @@ export const skep = $root.skep = (() => {
             NetworkService.prototype.names = null;
             NetworkService.prototype.stack = null;
             NetworkService.prototype.nameInStack = null;
+            NetworkService.prototype.holdsClients = null;
             NetworkService.prototype.whole = null;
 
             let $oneOfFields;
@@ -43594,6 +43705,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(NetworkService.prototype, "_nameInStack", {
                 get: $util.oneOfGetter($oneOfFields = ["nameInStack"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(NetworkService.prototype, "_holdsClients", {
+                get: $util.oneOfGetter($oneOfFields = ["holdsClients"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -43640,6 +43757,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(170).string(message.stack);
                 if (message.nameInStack != null)
                     writer.uint32(178).string(message.nameInStack);
+                if (message.holdsClients != null)
+                    writer.uint32(184).bool(message.holdsClients);
                 if (message.whole != null)
                     $root.skep.v1.WholePorts.encode(message.whole, writer.uint32(242).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
@@ -43799,6 +43918,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.nameInStack = reader.stringVerify();
                             message._nameInStack = "nameInStack";
+                            continue;
+                        }
+                    case 23: {
+                            if (wireType !== 0)
+                                break;
+                            message.holdsClients = reader.bool();
+                            message._holdsClients = "holdsClients";
                             continue;
                         }
                     case 30: {
