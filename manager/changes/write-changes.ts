@@ -31,6 +31,7 @@ import { checkMayDeploy, checkOwns, joinRefusals, Refusal, resolveOwn } from '..
 import { withFollowedDigest } from '../specs/followed-images.js'
 import { createService, removeService, restoreService, rollBackService, updateService } from '../specs/services.js'
 import type { Origin, Written } from '../specs/write-spec.js'
+import { recordOrigin } from '../stacks/origin.js'
 import { recordChanges } from '../stacks/record.js'
 import { turnOnDefaults } from '../stacks/rules/defaults.js'
 import { findObstacle, listSteeringNotes } from '../stacks/steering.js'
@@ -96,6 +97,7 @@ export function* writeChanges(
     deployment: stack === undefined ? undefined : { stack, commit, subject, rollbackTo, lifetime },
     rolledBackServices: request.rolledBackServices,
   })
+  if (stack !== undefined) recordOrigin(tx, stack, deployment.request.origin)
   const notes = [...(rollback?.notes ?? []), ...listSteeringNotes(tx, request)]
   return { ...outcome, ...remarks, ...(notes.length > 0 && { notes }), ...(revision !== undefined && { revision }) }
 }

@@ -55,6 +55,7 @@ export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<S
   const whyNoHistory = last ? undefined : explainNoHistory(tx, name)
   const [source, hold, expiry] = [sourceOf(tx, name), holdOf(tx, name), expiryOf(tx, name)]
   const maintenance = maintenanceOf(tx, name)
+  const origin = tx.get('stack', name)?.origin
   const { commit } = revisions.findLast(decidesCommit) ?? source?.applied ?? {}
   return {
     name,
@@ -69,6 +70,7 @@ export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<S
     ...(maintenance && { maintenance }),
     ...(expiry && { expiry }),
     ...(hasDefaults(tx, name) && { hasDefaults: true }),
+    ...(origin && { origin }),
     revisions: revisions.map(({ isScaling: _, ...revision }) => {
       const summary = summarize(name, changes.get(revision.number)) || 'no changes'
       const { rollbackTo: target } = revision

@@ -2,6 +2,7 @@ import { kindOf, StatusError } from '#base/errors.js'
 import type { AppliedChangesJson, ChangePlanJson } from '#model/stacks/change-plan.js'
 import type { ConfigSpec, SecretSpec } from '#model/engine-api/secret.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
+import type { StackOriginJson } from '#model/stacks/stack-origin.js'
 import type { Client } from './client.js'
 import type { NetworkCreate } from './networks.js'
 
@@ -36,6 +37,8 @@ export interface Changes {
   Lifetime?: string
   /** Gives the stack the defaults of `skep deploy` for good. A daemon before 0.5.0 ignores it. */
   Defaults?: boolean
+  /** Where the project is. Only a stack with the defaults stores it. */
+  Origin?: StackOriginJson
   /** In place of objects: see `StacksClient.prepareRollback`. */
   RollbackTo?: number
   /** The nodes on which new services begin, and their tasks that have completed in another swarm. Only for admins. */

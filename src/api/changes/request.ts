@@ -17,6 +17,7 @@ import {
 import { configSpec, secretSpec } from '#model/secret.js'
 import { checkServiceCount, stackLabel } from '#model/stacks/stack.js'
 import { parseLifetime } from '#model/stacks/stack-lifetime.js'
+import { originLengthMax, type StackOrigin, type StackOriginJson } from '#model/stacks/stack-origin.js'
 import { coversStack } from '#model/access/user.js'
 import { isSameImageName } from '#model/images/pinned-image.js'
 import { plannedNameOf } from '#model/images/planned-build.js'
@@ -55,6 +56,14 @@ const firstTask: Check<FirstTask> = (value, path) => {
   return { service, slot, nodeId, isComplete }
 }
 
+const originJson = complete<StackOriginJson>({ Machine: text, Directory: text, Repository: text })
+
+const stackOrigin: Check<StackOrigin> = (value, path) => {
+  const { Machine, Directory, Repository } = originJson(value, path)
+  const shorten = (field: string): string => firstLineOf(field, originLengthMax)
+  return { machine: shorten(Machine), directory: shorten(Directory), repository: shorten(Repository) }
+}
+
 const subjectLengthMax = 200
 
 /** `RegistryAuth` has the credentials for services by their names, as `X-Registry-Auth` has them. */
@@ -77,6 +86,7 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
     'RollbackTo',
     'Lifetime',
     'Defaults',
+    'Origin',
     'FirstTasks',
     'Builds',
   ])(value, path)
@@ -89,6 +99,7 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
   const subject = read('Subject', text, '')
   const rollbackTo = read('RollbackTo', count, undefined)
   const lifetime = read('Lifetime', text, undefined)
+  const origin = read('Origin', stackOrigin, undefined)
   const images = list('Builds', text)
   const firstTasks = list('FirstTasks', firstTask)
   return {
@@ -106,18 +117,19 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
     prune: read('Prune', flag, false),
     external: list('External', text),
     ...(commit !== '' && { commit }),
-    ...(commit !== '' && subject !== '' && { subject: firstLineOf(subject) }),
+    ...(commit !== '' && subject !== '' && { subject: firstLineOf(subject, subjectLengthMax) }),
     ...(rollbackTo !== undefined && { rollbackTo }),
     ...(lifetime !== undefined && { lifetime: parseLifetime(lifetime) }),
     ...(read('Defaults', flag, false) && { defaults: true }),
+    ...(origin && { origin }),
     ...(firstTasks.length > 0 && { firstTasks }),
     ...(images.length > 0 && { builds: { images } }),
   }
 }
 
-/** Each revision stores it. The copy through UTF-8 replaces half a surrogate pair. */
-function firstLineOf(subject: string): string {
-  return Buffer.from(subject.slice(0, subjectLengthMax).replace(/\n.*/s, '')).toString()
+/** The managers store it. The copy through UTF-8 replaces half a surrogate pair. */
+function firstLineOf(lines: string, lengthMax: number): string {
+  return Buffer.from(lines.slice(0, lengthMax).replace(/\n.*/s, '')).toString()
 }
 
 interface CompletedRequest {

@@ -3,6 +3,7 @@ import type { NetworkSpec } from '../network.js'
 import type { ConfigSpec, SecretSpec } from '../secret.js'
 import type { ServiceSpec } from '../service.js'
 import type { Lifetime } from './stack-lifetime.js'
+import type { StackOrigin } from './stack-origin.js'
 
 /**
  * Objects to create, or to update if there are some of that name. Networks that exist stay as they are. Services may
@@ -41,6 +42,8 @@ export interface ChangeRequest {
   lifetime?: Lifetime
   /** Gives the stack the defaults of `skep deploy`, which it then keeps without being asked again. */
   defaults?: boolean
+  /** Only a stack with the defaults stores it. */
+  origin?: StackOrigin
   firstTasks?: FirstTask[]
   /** The images that the client is about to build, so that one refusal names their grants too. */
   builds?: { images: string[] }

@@ -3,6 +3,7 @@ import type { PlannedChange } from './change-plan.js'
 import { encodeHold, type StackHold, type StackHoldJson } from './stack-hold.js'
 import { encodeExpiry, type Expiry, type ExpiryJson } from './stack-lifetime.js'
 import { encodeMaintenance, type StackMaintenance, type StackMaintenanceJson } from './stack-maintenance.js'
+import { encodeOrigin, type StackOrigin, type StackOriginJson } from './stack-origin.js'
 import { encodeSourceSummary, type SourceSummary, type SourceSummaryJson } from './stack-source.js'
 import type { Failure } from '../monitoring/failure.js'
 import { failureField, type FailureJson } from '../monitoring/failure-json.js'
@@ -85,6 +86,7 @@ export interface StackDetails {
   expiry?: Expiry
   /** Whether it has the defaults of `skep deploy`. */
   hasDefaults?: boolean
+  origin?: StackOrigin
   /** Oldest first. */
   revisions: Revision[]
   /** Where a rollback leads that names no revision. Absent if no earlier one has worked. */
@@ -137,6 +139,8 @@ export interface StackJson {
   Expiry?: ExpiryJson
   /** True if it has the defaults of `skep deploy`, whichever command deploys it. */
   Defaults?: boolean
+  /** Where `skep deploy` has last deployed it from. */
+  Origin?: StackOriginJson
   Revisions: RevisionJson[]
   RollbackTo?: number
   WhyNoHistory?: string
@@ -156,6 +160,7 @@ export function encodeStack(stack: StackDetails): StackJson {
     ...(stack.maintenance && { Maintenance: encodeMaintenance(stack.maintenance) }),
     ...(stack.expiry && { Expiry: encodeExpiry(stack.expiry) }),
     ...(stack.hasDefaults && { Defaults: true }),
+    ...(stack.origin && { Origin: encodeOrigin(stack.origin) }),
     Revisions: stack.revisions.map(encodeRevision),
     ...(stack.rollbackTo !== undefined && { RollbackTo: stack.rollbackTo }),
     ...(stack.whyNoHistory !== undefined && { WhyNoHistory: stack.whyNoHistory }),

@@ -3,6 +3,7 @@ import type { NetworkSpec } from '../network.js'
 import type { Meta } from '../object.js'
 import type { ServiceSpec } from '../service.js'
 import type { Revision } from './stack-history.js'
+import type { StackOrigin } from './stack-origin.js'
 
 /** The most revisions that a swarm can be set to keep of each stack. */
 export const stackHistoryLimitMax = 50
@@ -16,6 +17,7 @@ export interface Stack {
   revisions: StoredRevision[]
   /** Until then, further requests for single objects may join the newest revision. */
   openUntilMs: number
+  origin?: StackOrigin
 }
 
 export interface StoredRevision extends Omit<Revision, 'summary'> {

@@ -8975,6 +8975,9 @@ export namespace skep {
             /** Stack openUntilMs. */
             openUntilMs: number;
 
+            /** Stack origin. */
+            origin?: (skep.v1.StackOrigin.$Properties|null);
+
             /**
              * Creates a new Stack instance using the specified properties.
              * @param [properties] Properties to set
@@ -9019,12 +9022,92 @@ export namespace skep {
                 /** Stack openUntilMs */
                 openUntilMs?: (number|null);
 
+                /** Stack origin */
+                origin?: (skep.v1.StackOrigin.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Stack. */
             type $Shape = skep.v1.Stack.$Properties;
+        }
+
+        /**
+         * Properties of a StackOrigin.
+         * @deprecated Use skep.v1.StackOrigin.$Properties instead.
+         */
+        interface IStackOrigin extends skep.v1.StackOrigin.$Properties {
+        }
+
+        /** Represents a StackOrigin. */
+        class StackOrigin {
+
+            /**
+             * Constructs a new StackOrigin.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StackOrigin.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StackOrigin machine. */
+            machine: string;
+
+            /** StackOrigin directory. */
+            directory: string;
+
+            /** StackOrigin repository. */
+            repository: string;
+
+            /**
+             * Creates a new StackOrigin instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StackOrigin instance
+             */
+            static create(properties: skep.v1.StackOrigin.$Shape): skep.v1.StackOrigin & skep.v1.StackOrigin.$Shape;
+            static create(properties?: skep.v1.StackOrigin.$Properties): skep.v1.StackOrigin;
+
+            /**
+             * Encodes the specified StackOrigin message. Does not implicitly {@link skep.v1.StackOrigin.verify|verify} messages.
+             * @param message StackOrigin message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StackOrigin.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StackOrigin message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StackOrigin & skep.v1.StackOrigin.$Shape} StackOrigin
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackOrigin & skep.v1.StackOrigin.$Shape;
+        }
+
+        namespace StackOrigin {
+
+            /** Properties of a StackOrigin. */
+            interface $Properties {
+
+                /** StackOrigin machine */
+                machine?: (string|null);
+
+                /** StackOrigin directory */
+                directory?: (string|null);
+
+                /** StackOrigin repository */
+                repository?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StackOrigin. */
+            type $Shape = skep.v1.StackOrigin.$Properties;
         }
 
         /**
@@ -24379,6 +24462,9 @@ export namespace skep {
             /** ChangeRequest defaults. */
             defaults?: (boolean|null);
 
+            /** ChangeRequest origin. */
+            origin?: (skep.v1.StackOrigin.$Properties|null);
+
             /**
              * Creates a new ChangeRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -24458,6 +24544,9 @@ export namespace skep {
 
                 /** ChangeRequest defaults */
                 defaults?: (boolean|null);
+
+                /** ChangeRequest origin */
+                origin?: (skep.v1.StackOrigin.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -25326,6 +25415,9 @@ export namespace skep {
             /** StackDetails hasDefaults. */
             hasDefaults?: (boolean|null);
 
+            /** StackDetails origin. */
+            origin?: (skep.v1.StackOrigin.$Properties|null);
+
             /**
              * Creates a new StackDetails instance using the specified properties.
              * @param [properties] Properties to set
@@ -25402,6 +25494,9 @@ export namespace skep {
 
                 /** StackDetails hasDefaults */
                 hasDefaults?: (boolean|null);
+
+                /** StackDetails origin */
+                origin?: (skep.v1.StackOrigin.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

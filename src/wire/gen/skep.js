@@ -13756,6 +13756,7 @@ export const skep = $root.skep = (() => {
             Stack.prototype.meta = null;
             Stack.prototype.revisions = $util.emptyArray;
             Stack.prototype.openUntilMs = 0;
+            Stack.prototype.origin = null;
 
             Stack.create = function(properties) {
                 return new Stack(properties);
@@ -13777,6 +13778,8 @@ export const skep = $root.skep = (() => {
                         $root.skep.v1.Revision.encode(message.revisions[i], writer.uint32(26).fork(), _depth + 1).ldelim();
                 if (message.openUntilMs != null && !$Object.is(message.openUntilMs, 0))
                     writer.uint32(33).double(message.openUntilMs);
+                if (message.origin != null)
+                    $root.skep.v1.StackOrigin.encode(message.origin, writer.uint32(90).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -13842,6 +13845,12 @@ export const skep = $root.skep = (() => {
                                 delete message.openUntilMs;
                             continue;
                         }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            message.origin = $root.skep.v1.StackOrigin.decode(reader, reader.size(), $undefined, _depth + 1, message.origin);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -13860,6 +13869,116 @@ export const skep = $root.skep = (() => {
             };
 
             return Stack;
+        })();
+
+        v1.StackOrigin = (function() {
+
+            const StackOrigin = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            StackOrigin.prototype.machine = "";
+            StackOrigin.prototype.directory = "";
+            StackOrigin.prototype.repository = "";
+
+            StackOrigin.create = function(properties) {
+                return new StackOrigin(properties);
+            };
+
+            StackOrigin.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.machine != null && message.machine !== "")
+                    writer.uint32(10).string(message.machine);
+                if (message.directory != null && message.directory !== "")
+                    writer.uint32(18).string(message.directory);
+                if (message.repository != null && message.repository !== "")
+                    writer.uint32(26).string(message.repository);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            StackOrigin.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.StackOrigin();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.machine = value;
+                            else
+                                delete message.machine;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.directory = value;
+                            else
+                                delete message.directory;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.repository = value;
+                            else
+                                delete message.repository;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return StackOrigin;
         })();
 
         v1.Revision = (function() {
@@ -37502,6 +37621,7 @@ export const skep = $root.skep = (() => {
             ChangeRequest.prototype.builds = null;
             ChangeRequest.prototype.lifetime = null;
             ChangeRequest.prototype.defaults = null;
+            ChangeRequest.prototype.origin = null;
 
             let $oneOfFields;
 
@@ -37590,6 +37710,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Lifetime.encode(message.lifetime, writer.uint32(242).fork(), _depth + 1).ldelim();
                 if (message.defaults != null)
                     writer.uint32(248).bool(message.defaults);
+                if (message.origin != null)
+                    $root.skep.v1.StackOrigin.encode(message.origin, writer.uint32(330).fork(), _depth + 1).ldelim();
                 if (message.subject != null)
                     writer.uint32(482).string(message.subject);
                 if (message.$unknowns != null)
@@ -37741,6 +37863,12 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.defaults = reader.bool();
                             message._defaults = "defaults";
+                            continue;
+                        }
+                    case 41: {
+                            if (wireType !== 2)
+                                break;
+                            message.origin = $root.skep.v1.StackOrigin.decode(reader, reader.size(), $undefined, _depth + 1, message.origin);
                             continue;
                         }
                     }
@@ -39042,6 +39170,7 @@ export const skep = $root.skep = (() => {
             StackDetails.prototype.commit = null;
             StackDetails.prototype.maintenance = null;
             StackDetails.prototype.hasDefaults = null;
+            StackDetails.prototype.origin = null;
 
             let $oneOfFields;
 
@@ -39116,6 +39245,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.StackMaintenance.encode(message.maintenance, writer.uint32(266).fork(), _depth + 1).ldelim();
                 if (message.hasDefaults != null)
                     writer.uint32(272).bool(message.hasDefaults);
+                if (message.origin != null)
+                    $root.skep.v1.StackOrigin.encode(message.origin, writer.uint32(330).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -39256,6 +39387,12 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.hasDefaults = reader.bool();
                             message._hasDefaults = "hasDefaults";
+                            continue;
+                        }
+                    case 41: {
+                            if (wireType !== 2)
+                                break;
+                            message.origin = $root.skep.v1.StackOrigin.decode(reader, reader.size(), $undefined, _depth + 1, message.origin);
                             continue;
                         }
                     }

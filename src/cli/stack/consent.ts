@@ -1,0 +1,22 @@
+import { invalid } from '#base/errors.js'
+import { nothingChanged } from '#model/stacks/change-plan.js'
+import type { Context } from '../context.js'
+import { askYesNo } from '../prune.js'
+import { escapeInLines } from '../terminal-text.js'
+
+/**
+ * Says what is at stake, and asks whether to go on. `--yes` answers. Without a terminal it throws `invalid`, because a
+ * script's input is no answer.
+ */
+export async function confirm(
+  context: Context,
+  { yes }: { yes: boolean },
+  statement: string,
+  question: string,
+): Promise<boolean> {
+  const { stdin, stdout } = context
+  if (!yes && !(stdout.isTTY && stdin.isTTY))
+    throw invalid(`${statement}\n${question} To agree without a terminal, add --yes. ${nothingChanged}`)
+  stdout.write(escapeInLines(`${statement}\n`))
+  return yes || askYesNo(context, question)
+}
