@@ -8,6 +8,7 @@ import {
   freshAttemptRules,
   relaySections,
 } from './proxy-attempts.js'
+import { checkFrontend } from './proxy-checks.js'
 import { frontend, type FrontendInput } from './proxy-frontend.js'
 import { healthScript, healthScriptFile } from './proxy-health.js'
 import { loginScript, loginScriptFile, withLoginSections } from './proxy-logins.js'
@@ -79,6 +80,7 @@ export function renderMainConfig(input: MainConfigInput): MainConfig {
     ]),
     section('defaults proxy', commonSettings(input.clientTimeoutMs)),
     frontend(input),
+    checkFrontend(),
     ...['http', 'https'].map((scheme) =>
       section(`backend handover-${scheme} from proxy`, [
         'option http-server-close',

@@ -37,9 +37,7 @@ export function frontend(input: FrontendInput): string {
     ...forwardingRules(settings),
     // RFC 9113, section 3.1 retires this upgrade. After it, a client's requests would reach the task unseen by any rule.
     'del-header upgrade if { req.hdr(upgrade) -i -m beg h2 }',
-    'set-var(txn.host) req.fhdr(host),field(1,:),lower,rtrim(.)',
-    'set-var(txn.path) path',
-    `set-var(txn.route) var(txn.host),${lookUpRoute}`,
+    ...lookUpRules,
     // Each rule costs CPU, so the common request leaves here: an exact name, a plain path, and a route without options.
     `allow if https { var(txn.route) -m beg ${routeFlags.httpsOnly}| } plain_path !bad_host || { var(txn.route) -m beg -- -| } plain_path !bad_host`,
     ...challengeRules(input),
@@ -99,8 +97,14 @@ export function frontend(input: FrontendInput): string {
 const wildcardOfHost = `var(txn.host),regsub("^[^.]+","*")`
 const lookUpRoute = `concat(,txn.path,/),map_beg(${mapFiles.routes})`
 
+export const lookUpRules = [
+  'set-var(txn.host) req.fhdr(host),field(1,:),lower,rtrim(.)',
+  'set-var(txn.path) path',
+  `set-var(txn.route) var(txn.host),${lookUpRoute}`,
+]
+
 /** The routes of IPv6 addresses and wildcards. */
-const lateLookUpRules = [
+export const lateLookUpRules = [
   `set-var(txn.host) 'req.fhdr(host),lower,regsub(":[0-9]*$","")' if { var(txn.host) -m beg [ } !{ req.fhdr(host) -m sub / }`,
   `set-var(txn.route) var(txn.host),${lookUpRoute} unless routed`,
   `set-var(txn.route) '${wildcardOfHost},${lookUpRoute}' unless routed`,
@@ -139,7 +143,7 @@ function ambiguousPathRules(): string[] {
   ]
 }
 
-function optionRules(): string[] {
+export function optionRules(): string[] {
   const [strips, sticky] = [hasFlag('strips'), hasFlag('sticky')]
   return [
     `set-var(txn.timeout) ${routeField('idleTimeoutMs')} if ${hasFlag('ownTimeout')}`,

@@ -6,6 +6,7 @@ import type { AuthConfig, BuildCache, ImageSummary } from '#model/engine-api/ima
 import type { EventMessage, SystemInfo, SystemVersion } from '#model/engine-api/system.js'
 import { openPortsSince, type OpenPortsReport } from '#model/monitoring/open-ports.js'
 import type { ProblemsJson } from '#model/monitoring/problem-json.js'
+import { sitesSince, type Site } from '#model/monitoring/site.js'
 import type { Volume } from '#model/engine-api/volume.js'
 import type { Duplex } from 'node:stream'
 import { jsonLines } from './streams.js'
@@ -60,16 +61,15 @@ export class SystemClient {
   }
 
   /** Not in Docker's API: the ports that are open on the host and, on a manager, on all others. */
-  async openPorts(signal?: AbortSignal): Promise<OpenPortsReport> {
-    try {
-      return await this.client.json('GET', '/skep/v1/open-ports', signal && { signal })
-    } catch (thrown) {
-      if (errorCodeOf(thrown) !== 'no-route') throw thrown
-      throw new StatusError(
-        'unsupported',
-        `this daemon cannot list open ports: upgrade it to ${openPortsSince} or later`,
-      )
-    }
+  openPorts(signal?: AbortSignal): Promise<OpenPortsReport> {
+    const answer = this.client.json<OpenPortsReport>('GET', '/skep/v1/open-ports', signal && { signal })
+    return explainMissingRoute(answer, 'list open ports', openPortsSince)
+  }
+
+  /** Not in Docker's API: sends a request or connection to each route and published port, of one stack or of all. */
+  sites(query: { stack?: string } = {}, signal?: AbortSignal): Promise<Site[]> {
+    const answer = this.client.json<Site[]>('GET', '/skep/v1/sites', { query, ...(signal && { signal }) })
+    return explainMissingRoute(answer, 'check sites', sitesSince)
   }
 
   /** Not in Docker's API: the problems that the leader keeps, and the restarts of services. Needs a manager. */
@@ -106,5 +106,15 @@ export class SystemClient {
 
   login(credentials: AuthConfig): Promise<{ Status?: string; IdentityToken?: string }> {
     return this.client.json('POST', '/auth', { body: credentials })
+  }
+}
+
+/** Throws `unsupported` if the daemon is older than the route. */
+async function explainMissingRoute<T>(answer: Promise<T>, ability: string, since: string): Promise<T> {
+  try {
+    return await answer
+  } catch (thrown) {
+    if (errorCodeOf(thrown) !== 'no-route') throw thrown
+    throw new StatusError('unsupported', `this daemon cannot ${ability}: upgrade it to ${since} or later`)
   }
 }

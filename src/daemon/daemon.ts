@@ -53,6 +53,7 @@ import { systemBackend } from './backends/system.js'
 import { proxySettings, type DaemonConfig } from './config.js'
 import { Doctor } from './doctor/doctor.js'
 import { SelfCheck } from './doctor/self-check.js'
+import { Sites } from './sites/sites.js'
 import { lockFolder, lockNetworks, claimPidfile } from './folder-lock.js'
 import { checkHost, hostCheckOptions } from './host-check.js'
 import { openHostParts } from './host-parts.js'
@@ -356,7 +357,10 @@ export async function startDaemon(
     })
     migration.recover()
     const tls = await tlsFiles(config)
+    const sites = new Sites({ config, parts, swarm, proxy: agent.proxy, clock, ids })
+    agent.answers.set(questions.containerPort, (query) => sites.askContainer(query))
     const doctor = new Doctor({
+      sites,
       tls,
       ids,
       migration,
@@ -453,6 +457,7 @@ export async function startDaemon(
         engineId: id,
         clock,
         doctor,
+        sites,
         listOpenPorts: async (signal) => reportOpenPorts(await listHostPorts(portDeps), { swarm, clock }, signal),
         areSchedulesHeld: () => schedules.areHeld(),
         authorization,

@@ -2,7 +2,17 @@ import type { DoctorReport } from '#model/monitoring/doctor-report.js'
 import type { SystemInfo, SystemVersion } from '#model/engine-api/system.js'
 import type { OpenPortsReport } from '#model/monitoring/open-ports.js'
 import type { ProblemsJson } from '#model/monitoring/problem-json.js'
+import type { Site } from '#model/monitoring/site.js'
 import type { RegistryAccess } from '../registry-auth.js'
+
+/** What a report is about. Nothing else gets a request or a look-up. */
+export interface Selection {
+  /** The name of one stack or Compose project. */
+  stack?: string | undefined
+  seesService(id: string): boolean
+  /** Only admins see the Compose projects of the host. */
+  seesProjects: boolean
+}
 
 /** Needs of the system endpoints. */
 export interface SystemBackend {
@@ -12,8 +22,10 @@ export interface SystemBackend {
   version(): Promise<SystemVersion>
   /** This daemon's metrics in the text format of Prometheus. */
   metrics(): Promise<{ contentType: string; text: string }>
-  /** Looks for faults of this host and, on a manager, of all others. `seesService` selects the routes whose names it looks up. */
-  examine(signal: AbortSignal, seesService: (id: string) => boolean): Promise<DoctorReport>
+  /** Looks for faults of this host and, on a manager, of all others. */
+  examine(signal: AbortSignal, selection: Selection): Promise<DoctorReport>
+  /** Asks the routes and published ports of services, which only a manager knows, and of this host's Compose projects. */
+  checkSites(signal: AbortSignal, selection: Selection): Promise<Site[]>
   /** The ports that are open on this host and, on a manager, on all others. */
   listOpenPorts(signal: AbortSignal): Promise<OpenPortsReport>
   /** The swarm's problems, from this manager's copy of the store. Throws Docker's error on other hosts. */

@@ -11,6 +11,7 @@ import { encodeClusterInfo } from '../swarm/encode.js'
 import { noteInfo } from '../stacks/docker-commands.js'
 import { apiVersionMax, apiVersionMin, atLeast, type ApiVersion } from '../versions.js'
 import { diskUsageHandler } from './disk-usage.js'
+import { selectionOf, statusRoutes } from './status.js'
 
 export function systemRoutes(
   deps: Pick<ApiDeps, 'system' | 'swarm' | 'containers' | 'images' | 'volumes' | 'build'>,
@@ -28,6 +29,7 @@ export function systemRoutes(
     { method: 'GET', path: '/skep/v1/doctor', handle: handlers.doctor },
     { method: 'GET', path: '/skep/v1/open-ports', handle: handlers.openPorts },
     { method: 'GET', path: '/skep/v1/problems', handle: handlers.problems },
+    ...statusRoutes(deps),
   ]
 }
 
@@ -91,7 +93,7 @@ function systemHandlers({ system, swarm }: Pick<ApiDeps, 'system' | 'swarm'>) {
   }
 
   const doctor: Handler = async (exchange) => {
-    const report = await system.examine(exchange.signal, (id) => exchange.scope?.sees('service', id) ?? true)
+    const report = await system.examine(exchange.signal, selectionOf(exchange))
     exchange.json(200, exchange.filter(report, filterReport))
   }
 

@@ -16,6 +16,7 @@ import type { Doctor } from '../doctor/doctor.js'
 import type { HostTools } from '../host-check.js'
 import type { HostParts } from '../host-parts.js'
 import type { MetricsText } from '../metrics/server.js'
+import type { Sites } from '../sites/sites.js'
 import { usableLogDrivers } from '#engine/log-drivers/options.js'
 import type { CgroupMode } from '#engine/runtime/cgroup/mode.js'
 import type { CgroupSupport } from '#engine/runtime/cgroup/support.js'
@@ -34,6 +35,7 @@ export interface SystemDeps {
   engineId: string
   clock: Clock
   doctor: Doctor
+  sites: Sites
   listOpenPorts: SystemBackend['listOpenPorts']
   areSchedulesHeld: () => boolean
   authorization: AuthorizationPlugins
@@ -59,7 +61,8 @@ export function systemBackend(deps: SystemDeps): SystemBackend {
     },
     version: async () => systemVersion(deps.tools, deps.config['min-api-version'] ?? apiVersionMin),
     metrics: deps.metrics,
-    examine: (signal, seesService) => deps.doctor.examineAll(signal, seesService),
+    examine: (signal, selection) => deps.doctor.examineAll(signal, selection),
+    checkSites: (signal, selection) => deps.sites.check(signal, selection),
     listOpenPorts: deps.listOpenPorts,
     listProblems: () => deps.doctor.listProblems(),
     layersBytes: async () => layersBytes(deps.parts),

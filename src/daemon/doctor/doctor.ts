@@ -1,4 +1,5 @@
 import type { TlsFiles } from '#api/server.js'
+import type { Selection } from '#api/system/backend.js'
 import { must } from '#base/assert.js'
 import { withTimeout, type Clock } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
@@ -10,6 +11,7 @@ import { sessionKey, type DoctorReport, type Finding, type HostReport } from '#m
 import type { Node } from '#model/node.js'
 import { problemCodes } from '#model/monitoring/problem-codes.js'
 import type { ProblemsJson } from '#model/monitoring/problem-json.js'
+import type { Site } from '#model/monitoring/site.js'
 import type { NodeProxy } from '#agent/http/node-proxy.js'
 import { wantsInit } from '#engine/containers/life/container-spec.js'
 import { refreshPrograms } from '#engine/containers/life/installed-programs.js'
@@ -36,6 +38,7 @@ import { isStoredOnThisHost } from '../backends/repository-place.js'
 import type { DaemonConfig } from '../config.js'
 import type { HostTools } from '../host-check.js'
 import type { HostParts } from '../host-parts.js'
+import { selectsService, type Sites } from '../sites/sites.js'
 import type { LastSwarmBackup } from '../swarm-backups/last-backup.js'
 import { swarmBackupFindings } from '../swarm-backups/reports.js'
 import type { SwarmBackupSchedule } from '../swarm-backups/schedule.js'
@@ -63,6 +66,7 @@ import { noLeaderFinding, quorumFindings } from './quorum-findings.js'
 import { waitBriefly } from './reading.js'
 import { rivalFindings } from './rival-findings.js'
 import { raiseIfInUse, runtimeFindings } from './runtime-findings.js'
+import { withSiteFindings } from './site-findings.js'
 import { snapshotFindings } from './snapshot-findings.js'
 import { subnetFindings } from './subnet-findings.js'
 import { listMeshPorts, listProxyPorts } from './served-ports.js'
@@ -84,6 +88,7 @@ interface DoctorDeps {
   lastSwarmBackup: Pick<LastSwarmBackup, 'listFindings'>
   audit: Pick<AuditLog, 'problem' | 'recentLoss'>
   proxy: Pick<NodeProxy, 'problem' | 'isRunning' | 'openPorts'>
+  sites: Pick<Sites, 'check'>
   disk: Pick<DiskHealth, 'check'>
   migration: { listFindings(): Promise<Finding[]> }
   writerGuard: { listFindings(): Promise<Finding[]> }
@@ -132,11 +137,20 @@ export class Doctor {
     return listProblems(store.view(), hasLeader)
   }
 
+  /** The faults of the hosts and services, with the sites that do not answer. `asked` has the sites, if the caller needs them too. */
+  async examineAll(
+    signal: AbortSignal,
+    selection: Selection,
+    asked: Promise<Site[]> = this.deps.sites.check(signal, selection),
+  ): Promise<DoctorReport> {
+    return withSiteFindings(...(await Promise.all([this.examineSwarm(signal, selection), asked])))
+  }
+
   /**
    * On a manager, the set of problems as the leader's next round will find it. The stored one is some seconds behind,
    * which would mislead a user who has just fixed something.
    */
-  async examineAll(signal: AbortSignal, seesService?: (id: string) => boolean): Promise<DoctorReport> {
+  private async examineSwarm(signal: AbortSignal, selection: Selection): Promise<DoctorReport> {
     const { swarm, clock } = this.deps
     const manager = swarm.membership?.manager
     const own = await this.examine(manager ? 'services' : undefined)
@@ -168,7 +182,7 @@ export class Doctor {
       { lookUp: resolveHostName, usualPorts, clock, ids: this.deps.ids },
       tx,
       signal,
-      seesService,
+      (id) => selectsService(selection, tx.get('service', id)),
     )
     return swarmReport(tx, faults, answers, ofNames)
   }

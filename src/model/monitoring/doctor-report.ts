@@ -47,6 +47,12 @@ export interface Finding {
   Since?: string
 }
 
+export const findingsOf = ({ Hosts: hosts, Between: between, Services: services = [] }: DoctorReport): Finding[] => [
+  ...hosts.flatMap(({ Findings: findings }) => findings),
+  ...between,
+  ...services,
+]
+
 /** The first argument of skepd with which it prints a `HostReport` as JSON and ends. */
 export const checkHostCommand = 'check-host'
 

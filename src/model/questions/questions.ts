@@ -4,6 +4,7 @@ import type { DigestComparison, ImageQuery, TagReading } from '../images/followe
 import type { KeepImageRequest } from '../images/pinned-image.js'
 import type { LoginCheck } from '../images/registry-login.js'
 import { openPortsSince } from '../monitoring/open-ports.js'
+import { portQuery, portReply, sitesSince } from '../monitoring/site.js'
 import { buildLogsSince, type BuildLogPart } from '../stacks/source-build.js'
 import type { VolumeRemoval } from '../stacks/stack.js'
 import { maintenanceSince, type MaintenanceState } from '../stacks/stack-maintenance.js'
@@ -68,6 +69,14 @@ export const questions = {
     timeoutMs: 5_000,
     body: json(complete<{ taskId: string; ports: number[] }>({ taskId: text, ports: listOf(count) })),
     answer: json(orNull(fraction, 0)),
+  }),
+  /** What a port of a container answers from inside its own network namespace, which keeps no service awake. */
+  containerPort: question({
+    kind: 'container-port',
+    since: sitesSince,
+    timeoutMs: 12_000,
+    body: json(portQuery),
+    answer: json(portReply, 256),
   }),
   /** Runs a traffic check in a task now: its own, or the one with this label. Null if the result says nothing. */
   trafficCheck: question({

@@ -452,6 +452,11 @@ export class FakeSystem implements SystemBackend {
   async examine() {
     return this.report
   }
+
+  async checkSites() {
+    return []
+  }
+
   async info() {
     return {
       ID: 'fake',

@@ -40,6 +40,11 @@ const released: Record<keyof typeof questions, [kind: string, body: string, answ
   tunnel: ['tunnel', 'manager1', ''],
   peer: ['peer', '{"managerId":"m","ticket":"t"}', ''],
   taskIdle: ['task-idle', '{"taskId":"t","ports":[80]}', '3000'],
+  containerPort: [
+    'container-port',
+    '{"containerId":"c","port":80,"request":{"host":"a.test","path":"/","isHttps":true}}',
+    '{"result":"answered","status":200}',
+  ],
   trafficCheck: ['traffic-check', '{"taskId":"t","check":"tcp=80"}', '{"passes":false,"reason":"r"}'],
   buildLog: ['build-log', '{"id":"b","offset":0}', '{"output":"a\\n","offset":2,"message":""}'],
   maintenance: ['maintenance', `{"stack":"shop","digest":"${id}"}`, '"served"'],

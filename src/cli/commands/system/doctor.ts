@@ -3,7 +3,13 @@ import { fileURLToPath } from 'node:url'
 import { errnoOf, invalid, kindOf, messageOf, unavailable } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { parseHost } from '#client/host.js'
-import { checkHostCommand, type DoctorReport, type Finding, type HostReport } from '#model/monitoring/doctor-report.js'
+import {
+  checkHostCommand,
+  findingsOf,
+  type DoctorReport,
+  type Finding,
+  type HostReport,
+} from '#model/monitoring/doctor-report.js'
 import { execOk } from '#sys/exec.js'
 import { outputOf } from '#model/monitoring/failure.js'
 import { decodeFailure } from '#model/monitoring/failure-json.js'
@@ -17,7 +23,7 @@ export const doctor = verb({
   topLevel: 'doctor',
   summary: 'Find problems with hosts, networking and services',
   details:
-    'Checks the host of the daemon, even if the daemon is not running. On a manager, also checks every node, the tasks and updates of every service, and the proxies, DNS names and certificates of HTTP routes. Exits with 1 if there is a problem. Warnings do not change the exit code.',
+    'Checks the host of the daemon, even if the daemon is not running. On a manager, also checks every node, the tasks and updates of every service, the proxies, DNS names and certificates of HTTP routes, and whether each route and published port answers. Exits with 1 if there is a problem. Warnings do not change the exit code.',
   flags: {
     format: flag.string('Format the output: "text" or "json"', { default: 'text' }),
     ports: flag.bool('List the open ports of every node instead, and exit with 1 if those of a node are unknown'),
@@ -63,12 +69,6 @@ async function examineHere(environment: NodeJS.ProcessEnv): Promise<HostReport> 
   const program = existsSync(beside) ? beside : 'skepd'
   return JSON.parse(await execOk(program, [checkHostCommand], { env: environment })) as HostReport
 }
-
-const findingsOf = ({ Hosts: hosts, Between: between, Services: services = [] }: DoctorReport): Finding[] => [
-  ...hosts.flatMap(({ Findings: findings }) => findings),
-  ...between,
-  ...services,
-]
 
 /** The report for people. Each finding has a line, and its remedy another. */
 function doctorText(report: DoctorReport): string {

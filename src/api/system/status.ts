@@ -1,0 +1,17 @@
+import type { ApiDeps } from '../backends.js'
+import type { Exchange } from '../exchange.js'
+import type { Handler, Route } from '../route.js'
+import type { Selection } from './backend.js'
+
+/** What the client may see. */
+export function selectionOf({ scope }: Exchange): Selection {
+  return { seesService: (id) => scope?.sees('service', id) ?? true, seesProjects: !scope }
+}
+
+/** Not in Docker's API. A client names no address: only the routes and ports of the services that it sees are asked. */
+export function statusRoutes({ system }: Pick<ApiDeps, 'system'>): Route[] {
+  const select = (exchange: Exchange): Selection => ({ ...selectionOf(exchange), stack: exchange.query.text('stack') })
+  const sites: Handler = async (exchange) =>
+    exchange.json(200, await system.checkSites(exchange.signal, select(exchange)))
+  return [{ method: 'GET', path: '/skep/v1/sites', handle: sites }]
+}

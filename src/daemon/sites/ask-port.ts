@@ -1,0 +1,119 @@
+import { once } from 'node:events'
+import { request as sendRequest, type IncomingMessage } from 'node:http'
+import type { Socket } from 'node:net'
+import { finished } from 'node:stream/promises'
+import { TimeLimit, type Clock } from '#base/clock.js'
+import type { PortReply, SiteVerdict, WebRequest } from '#model/monitoring/site.js'
+import { version } from '#sys/version.js'
+
+/** A program that needs longer than this for its first page has lost its visitors. */
+export const answerWithinMs = 10_000
+/** Programs log an error if a client leaves in the middle of a page, so the body gets this long to end. */
+const bodyWithinMs = 100
+
+export interface AskDeps {
+  clock: Clock
+  signal?: AbortSignal | undefined
+}
+
+type Reply = PortReply & { location?: string | undefined }
+
+const redirectsMax = 3
+
+/**
+ * Opens a connection, and sends the request if there is one. It follows redirects to other paths of the same name,
+ * because the first page of many programs only leads to the one that fails.
+ */
+export async function askPort(
+  { clock, signal }: AskDeps,
+  open: () => Socket,
+  first?: WebRequest,
+  mayFollow: (path: string) => boolean = () => true,
+): Promise<PortReply> {
+  using limit = new TimeLimit(clock, answerWithinMs, () => new Error('timeout'), signal)
+  for (let [request, count] = [first, 0]; ; count++) {
+    const { location, ...reply } = await askOnce(clock, open(), request, limit.signal)
+    signal?.throwIfAborted()
+    const next = request && count < redirectsMax ? findRedirect(request, { ...reply, location }) : undefined
+    if (!request || !next || !mayFollow(next.pathname)) return reply
+    request = { ...request, path: next.pathname + next.search }
+  }
+}
+
+function findRedirect({ host, path }: WebRequest, { status = 0, location }: Reply): URL | undefined {
+  const from = `http://${host}${path}`
+  if (status < 300 || status > 399 || location === undefined || !URL.canParse(location, from)) return undefined
+  const next = new URL(location, from)
+  return /^https?:$/.test(next.protocol) && next.hostname === new URL(from).hostname ? next : undefined
+}
+
+async function askOnce(
+  clock: Clock,
+  socket: Socket,
+  request: WebRequest | undefined,
+  signal: AbortSignal,
+): Promise<Reply> {
+  let isConnected = false
+  socket.on('error', () => undefined)
+  try {
+    await once(socket, 'connect', { signal })
+    // A socket that happens to get the port as its own connects to itself.
+    const { localAddress, localPort, remoteAddress, remotePort } = socket
+    if (localPort && localPort === remotePort && localAddress === remoteAddress) return { result: 'refused' }
+    isConnected = true
+    return request ? await get(clock, socket, request, signal) : { result: 'accepted' }
+  } catch {
+    return { result: signal.aborted ? 'silent' : isConnected ? 'accepted' : 'refused' }
+  } finally {
+    socket.destroy()
+  }
+}
+
+/** The method is `GET`, because many programs refuse `HEAD` without running the code that would fail. */
+async function get(
+  clock: Clock,
+  socket: Socket,
+  { host, path, isHttps }: WebRequest,
+  signal: AbortSignal,
+): Promise<Reply> {
+  const headers = {
+    Host: host,
+    'User-Agent': `skep/${version}`,
+    Accept: '*/*',
+    ...(isHttps !== undefined && forwardingHeaders(host, isHttps)),
+  }
+  // The proxy accepts headers of up to 256 kB.
+  const sent = sendRequest({ path, headers, maxHeaderSize: 512 * 1024, createConnection: () => socket })
+  const [response] = (await once(sent.on('error', () => undefined).end(), 'response', { signal })) as [IncomingMessage]
+  using limit = new TimeLimit(clock, bodyWithinMs, () => new Error('timeout'), signal)
+  await finished(response.resume(), { signal: limit.signal }).catch(() => undefined)
+  return { result: 'answered', status: response.statusCode, location: response.headers.location }
+}
+
+/** Without these headers of the proxy, a program would redirect to HTTPS instead of making its page. */
+function forwardingHeaders(host: string, isHttps: boolean): Record<string, string> {
+  return {
+    'X-Forwarded-For': '127.0.0.1',
+    'X-Forwarded-Host': host,
+    'X-Forwarded-Proto': isHttps ? 'https' : 'http',
+    'X-Forwarded-Port': isHttps ? '443' : '80',
+  }
+}
+
+export const fails = (Detail: string): SiteVerdict => ({ State: 'fails', Detail })
+export const unchecked = (Detail: string): SiteVerdict => ({ State: 'unchecked', Detail })
+
+/** With `expectsErrors`, the user has said that failures are intended. */
+export function judgeReply({ result, status }: PortReply, expectsErrors: boolean): SiteVerdict {
+  const Status = status === undefined ? {} : { Status: status }
+  // 501 only says that the program does not know the request.
+  const isError = status !== undefined && status >= 500 && status !== 501
+  if (result === 'accepted' || (result === 'answered' && !isError))
+    return { State: 'answers', ...Status, Detail: status !== undefined && status >= 400 ? `status ${status}` : '' }
+  const cause = {
+    answered: `status ${status}`,
+    refused: 'the port is closed',
+    silent: `timeout after ${answerWithinMs / 1000} s`,
+  }[result]
+  return { ...(expectsErrors ? unchecked(`${cause}, as its label expects`) : fails(cause)), ...Status }
+}

@@ -1,0 +1,27 @@
+import { Socket } from 'node:net'
+import { familyOf } from '#base/ip-family.js'
+import { inNetns } from '#engine/kernel/netns.js'
+import { openSocket } from '#engine/kernel/socket.js'
+import type { NetworkController } from '#engine/network/controller.js'
+import type { PortQuery, PortReply } from '#model/monitoring/site.js'
+import { askPort, type AskDeps } from './ask-port.js'
+
+/**
+ * Asks a port from inside the container's network namespace. That passes by relays, which accept every connection, and by
+ * lists of allowed clients. Loopback is left out, because no published port leads there.
+ */
+export async function askContainerPort(
+  deps: AskDeps & { networks: Pick<NetworkController, 'sandbox' | 'endpointsOf'> },
+  { containerId, port, request }: PortQuery,
+): Promise<PortReply> {
+  const netns = deps.networks.sandbox(containerId)?.path
+  if (netns === undefined) return { result: 'refused' }
+  const addresses = deps.networks.endpointsOf(containerId).map((one) => one.ipv4Address || one.ipv6Address)
+  for (const address of addresses.filter((one) => one !== '')) {
+    const kind = { protocol: 'tcp', family: familyOf(address) } as const
+    const open = (): Socket => new Socket({ fd: inNetns(netns, () => openSocket(kind)) }).connect(port, address)
+    const reply = await askPort(deps, open, request)
+    if (reply.result !== 'refused') return reply
+  }
+  return { result: 'refused' }
+}

@@ -1,0 +1,124 @@
+import type { X509Certificate } from 'node:crypto'
+import { connect, type Socket } from 'node:net'
+import { hostname } from 'node:os'
+import { httpSettingsIn } from '#manager/http/rules/http-settings.js'
+import { listRoutes, routeStatuses, type ServiceRoute } from '#manager/http/status.js'
+import { isAddressName, type HttpRoute } from '#model/http/http-route.js'
+import { routeUrl } from '#model/http/http-settings.js'
+import type { HttpRouteWithoutTasks } from '#model/http/http-status.js'
+import type { SiteVerdict, WebRequest } from '#model/monitoring/site.js'
+import { containsAddress, parseSubnet } from '#model/networks/subnet.js'
+import type { Service } from '#model/service.js'
+import { maySleep } from '#model/services/sleep.js'
+import { findRoute } from '../http/route-checks.js'
+import { portsOf, visitPort, type Site, type VisitDeps } from '../http/visit.js'
+import { askPort, fails, judgeReply, unchecked } from './ask-port.js'
+import {
+  askTasks,
+  describeService,
+  hasExpectedErrors,
+  judgeWithoutTasks,
+  type ServiceCheckDeps,
+  type SiteCheck,
+} from './site-check.js'
+
+export interface RouteCheckDeps extends ServiceCheckDeps, VisitDeps {
+  signal: AbortSignal
+  /** The ports and the socket for checks of this node's proxy. */
+  proxy: { ports: readonly number[]; checkSocket: string }
+}
+
+const loopback = '127.0.0.1'
+/** It stands for the star of a wildcard. */
+const wildcardLabel = 'skep-status'
+
+/** The routes are asked at this node's proxy, so the answer depends on no name server. Doctor follows the names. */
+export function listRouteChecks(deps: RouteCheckDeps, isSelected: (service: Service) => boolean): SiteCheck[] {
+  const { view, clock } = deps
+  const routes = listRoutes(view)
+  const settings = httpSettingsIn(view)
+  const statuses = new Map(routeStatuses(view, clock.nowMs()).map((one) => [`${one.ServiceID} ${one.URL}`, one]))
+  return routes
+    .filter(({ service }) => isSelected(service))
+    .map(({ service, route }) => {
+      const Address = routeUrl(route, settings)
+      const name = route.name.replace(/^\*/, wildcardLabel)
+      const site: Site = { service, route, routes, name, usesTls: route.https !== 'off' }
+      return {
+        site: { Kind: 'route', Address, ...describeService(service) },
+        run: () => checkRoute(deps, site, statuses.get(`${service.id} ${Address}`)),
+      }
+    })
+}
+
+async function checkRoute(
+  deps: RouteCheckDeps,
+  site: Site,
+  status: HttpRouteWithoutTasks | undefined,
+): Promise<SiteVerdict> {
+  if (status?.Error !== undefined) return fails('its route is not served')
+  if (!leadsTo(site, firstPathOf(site.route))) return unchecked(`${site.name} has a route of its own`)
+  const [ofProxy, ofTasks] = await Promise.all([checkProxy(deps, site, status), checkTasks(deps, site, status)])
+  return ofTasks.State === 'fails' && ofProxy?.State !== 'fails' ? ofTasks : (ofProxy ?? ofTasks)
+}
+
+const firstPathOf = ({ path, addsSlash }: HttpRoute): string => (path === '' || addsSlash ? `${path}/` : path)
+
+/** A request must never reach another route, whose service may sleep or belong to somebody else. */
+const leadsTo = ({ routes, name, route }: Site, path: string): boolean => findRoute(routes, name, path)?.route === route
+
+/** Connects to the proxy's public port. Undefined if it answers there with a certificate that visitors accept. */
+async function checkProxy(
+  deps: RouteCheckDeps,
+  site: Site,
+  status: HttpRouteWithoutTasks | undefined,
+): Promise<SiteVerdict | undefined> {
+  const { view, proxy, clock, signal } = deps
+  const port = portsOf(deps, view, site).own
+  if (!proxy.ports.includes(port)) return fails(`the proxy on ${hostname()} does not listen`)
+  const { proxyProtocolSources, trustedProxies } = httpSettingsIn(view)
+  if (proxyProtocolSources.some((subnet) => containsAddress(parseSubnet(subnet), loopback))) return undefined
+  const visit = await visitPort(deps, view, site, { address: loopback, port }, signal)
+  if (visit.kind !== 'reached' && visit.kind !== 'olderNode') return fails(`the proxy on ${hostname()} fails`)
+  // Visitors who come through a trusted proxy see its certificate.
+  if (visit.kind !== 'reached' || !visit.certificate || trustedProxies.length > 0) return undefined
+  const own = status?.Certificates.find(({ Name }) => Name === site.route.name)
+  if (isFor(visit.certificate, site.name))
+    return own?.State === 'expired' || Date.parse(visit.certificate.validTo) < clock.nowMs()
+      ? fails('its certificate has expired')
+      : undefined
+  return own?.Error === undefined ? { State: 'pending', Detail: 'no certificate yet' } : fails('it has no certificate')
+}
+
+/** A node serves one certificate for all addresses, so any will do for those. */
+const isFor = (certificate: X509Certificate, name: string): boolean =>
+  isAddressName(name) || certificate.checkHost(name) !== undefined
+
+async function checkTasks(
+  deps: RouteCheckDeps,
+  site: Site,
+  status: HttpRouteWithoutTasks | undefined,
+): Promise<SiteVerdict> {
+  const { service, route, name, usesTls } = site
+  if (route.redirectsTo !== undefined) return { State: 'answers', Detail: `redirects to ${route.redirectsTo}` }
+  if (status?.Maintenance) return { State: 'maintenance', Detail: '' }
+  const withoutTasks = judgeWithoutTasks(deps.view, service)
+  if (withoutTasks) return withoutTasks
+  const request = { host: name.includes(':') ? `[${name}]` : name, path: firstPathOf(route), isHttps: usesTls }
+  // A request from the proxy would keep the service awake.
+  if (maySleep(service.spec)) return askTasks(deps, service, directQuery(site, request))
+  const open = (): Socket => connect(deps.proxy.checkSocket)
+  const reply = await askPort(deps, open, request, (path) => leadsTo(site, path))
+  if (reply.result === 'refused' || reply.result === 'accepted') return fails(`the proxy on ${hostname()} fails`)
+  const verdict = judgeReply(reply, hasExpectedErrors(service.spec.labels))
+  if (verdict.State !== 'fails' || ![502, 503].includes(reply.status ?? 0)) return verdict
+  // These may be the proxy's own answers, and then a closed port explains more.
+  const ofPort = await askTasks(deps, service, { port: route.port })
+  // Some gRPC servers reset the stream of any other request, which the proxy reports as 502.
+  return ofPort.State === 'fails' || (route.usesHttp2 && reply.status === 502) ? ofPort : verdict
+}
+
+function directQuery({ route }: ServiceRoute, request: WebRequest): { port: number; request?: WebRequest } {
+  if (route.usesHttp2 || route.usesTls) return { port: route.port }
+  return { port: route.port, request: route.stripsPrefix ? { ...request, path: '/' } : request }
+}

@@ -1,0 +1,64 @@
+import type { ReadTx } from '#manager/store/store.js'
+import type { PortQuery, PortReply, Site, SiteVerdict } from '#model/monitoring/site.js'
+import { NodeState } from '#model/node.js'
+import type { Service } from '#model/service.js'
+import { isAsleep } from '#model/services/sleep.js'
+import { getsTraffic } from '#model/services/traffic.js'
+import { serviceSettings } from '#model/settings/service-settings.js'
+import { valueOf } from '#model/settings/setting.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import type { Task } from '#model/task.js'
+import { fails, judgeReply, unchecked, type AskDeps } from './ask-port.js'
+
+/** A site, and the way to learn its state. */
+export interface SiteCheck {
+  site: Omit<Site, keyof SiteVerdict>
+  run(): Promise<SiteVerdict> | SiteVerdict
+}
+
+export interface ServiceCheckDeps extends AskDeps {
+  view: ReadTx
+  /** Undefined if the node cannot be asked. */
+  askOnNode(nodeId: string, query: PortQuery): Promise<PortReply | undefined>
+}
+
+/** So many tasks of a service are asked directly. */
+const askedTasksMax = 4
+
+export function describeService({ id, spec }: Service): Pick<Site, 'Service' | 'ServiceID' | 'Stack'> {
+  const stack = spec.labels[stackLabel]
+  return { Service: spec.name, ServiceID: id, ...(stack !== undefined && { Stack: stack }) }
+}
+
+export const hasExpectedErrors = (labels: Readonly<Record<string, string>>): boolean =>
+  valueOf(serviceSettings.expectsErrors, labels) === true
+
+function listServingTasks(view: ReadTx, { id }: Service): Task[] {
+  return view
+    .tasksByService(id)
+    .filter((task) => getsTraffic(task) && view.get('node', task.nodeId)?.status.state !== NodeState.down)
+}
+
+/** The state of a service without a task to ask. A request would wake it, or would wait for a task. */
+export function judgeWithoutTasks(view: ReadTx, service: Service): SiteVerdict | undefined {
+  const { spec, sleep } = service
+  if (isAsleep(spec)) return sleep?.kind === 'failed' ? fails('it cannot wake up') : { State: 'asleep', Detail: '' }
+  if (spec.mode.kind === 'replicated' && spec.mode.replicas === 0) return { State: 'stopped', Detail: '' }
+  return listServingTasks(view, service).length === 0 ? fails('no task is ready') : undefined
+}
+
+/** Has the nodes ask the service's tasks. The worst answer counts. */
+export async function askTasks(
+  deps: ServiceCheckDeps,
+  service: Service,
+  query: Omit<PortQuery, 'containerId'>,
+): Promise<SiteVerdict> {
+  const askTask = async ({ nodeId, status }: Task): Promise<SiteVerdict | undefined> => {
+    const reply = await deps.askOnNode(nodeId, { ...query, containerId: status.container?.containerId ?? '' })
+    return reply && judgeReply(reply, hasExpectedErrors(service.spec.labels))
+  }
+  const verdicts = await Promise.all(listServingTasks(deps.view, service).slice(0, askedTasksMax).map(askTask))
+  return (
+    verdicts.find((one) => one?.State === 'fails') ?? verdicts.find(Boolean) ?? unchecked('its node cannot be asked')
+  )
+}

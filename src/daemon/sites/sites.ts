@@ -1,0 +1,121 @@
+import { join } from 'node:path'
+import { checkSocket } from '#agent/http/proxy-checks.js'
+import type { NodeProxy } from '#agent/http/node-proxy.js'
+import { proxyDirectoryOf } from '#agent/http/proxy-directory.js'
+import type { Selection } from '#api/system/backend.js'
+import type { Clock } from '#base/clock.js'
+import { errnoOf } from '#base/errors.js'
+import type { IdSource } from '#base/id.js'
+import { Semaphore } from '#base/semaphore.js'
+import type { Container } from '#engine/containers/container.js'
+import type { ReadTx } from '#manager/store/store.js'
+import type { PortQuery, PortReply, Site } from '#model/monitoring/site.js'
+import { ask, canAnswer } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
+import { isJobMode, type Service } from '#model/service.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import type { SwarmNode } from '#node/swarm-node.js'
+import { resolveHostName } from '#sys/host-lookup.js'
+import type { DaemonConfig } from '../config.js'
+import type { HostParts } from '../host-parts.js'
+import { usualPorts } from '../http/visit.js'
+import { answerWithinMs, unchecked } from './ask-port.js'
+import { askContainerPort } from './container-port.js'
+import { listPortChecks } from './port-sites.js'
+import { groupByProject, listProjectChecks } from './project-sites.js'
+import { listRouteChecks } from './route-sites.js'
+import type { SiteCheck } from './site-check.js'
+
+interface SitesDeps {
+  config: Pick<DaemonConfig, 'exec-root'>
+  parts: Pick<HostParts, 'networks' | 'networkTables' | 'engine'>
+  swarm: Pick<SwarmNode, 'membership' | 'control'>
+  proxy: Pick<NodeProxy, 'openPorts'>
+  clock: Clock
+  ids: IdSource
+}
+
+const askedAtOnce = 32
+
+export function selectsService(selection: Selection, service: Service | undefined): boolean {
+  if (!service || !selection.seesService(service.id)) return false
+  return selection.stack === undefined || service.spec.labels[stackLabel] === selection.stack
+}
+
+/** The Compose projects of this host that a selection has. */
+export function selectProjects({ stack, seesProjects }: Selection, all: readonly Container[]): [string, Container[]][] {
+  return seesProjects ? [...groupByProject(all)].filter(([name]) => name === (stack ?? name)) : []
+}
+
+/** Finds out whether routes and published ports answer. It needs no leader, except to ask other nodes. */
+export class Sites {
+  constructor(private readonly deps: SitesDeps) {}
+
+  async check(signal: AbortSignal, selection: Selection): Promise<Site[]> {
+    const { swarm, parts, clock } = this.deps
+    const view = swarm.membership?.manager?.store.view()
+    const ofProjects = {
+      networks: parts.networks,
+      askContainer: (query: PortQuery) => this.askContainer(query, signal),
+    }
+    const checks = [
+      ...(view ? this.listServiceChecks(view, selection, signal) : []),
+      ...selectProjects(selection, parts.engine.all()).flatMap(([name, containers]) =>
+        containers.flatMap((container) => listProjectChecks(ofProjects, name, container)),
+      ),
+    ]
+    const turns = new Semaphore(askedAtOnce)
+    // Sites that hang hold up the others, so none is begun after this time.
+    const untilMs = clock.monotonicMs() + answerWithinMs
+    const run = async (one: SiteCheck): Promise<Site> => ({
+      ...one.site,
+      ...(clock.monotonicMs() < untilMs ? await one.run() : unchecked('other sites took too long')),
+    })
+    return Promise.all(checks.map((one) => turns.run(() => run(one), signal)))
+  }
+
+  async askContainer(query: PortQuery, signal?: AbortSignal): Promise<PortReply> {
+    const { parts, clock } = this.deps
+    try {
+      return await askContainerPort({ networks: parts.networks, clock, signal }, query)
+    } catch (thrown) {
+      // The container has just ended, and its namespace with it.
+      if (['ENOENT', 'EINVAL'].includes(errnoOf(thrown) ?? '')) return { result: 'refused' }
+      throw thrown
+    }
+  }
+
+  private listServiceChecks(view: ReadTx, selection: Selection, signal: AbortSignal): SiteCheck[] {
+    const { config, parts, proxy, clock, ids } = this.deps
+    const deps = {
+      view,
+      clock,
+      ids,
+      signal,
+      usualPorts,
+      lookUp: resolveHostName,
+      askOnNode: (nodeId: string, query: PortQuery) => this.askOnNode(view, nodeId, query, signal),
+      proxy: { ports: proxy.openPorts, checkSocket: join(proxyDirectoryOf(config['exec-root']), checkSocket) },
+      refusedPorts: parts.networkTables.refusedPorts().map(({ port }) => port),
+    }
+    const isSelected = (service: Service): boolean =>
+      selectsService(selection, service) && !isJobMode(service.spec.mode)
+    const services = view.list('service').filter(isSelected)
+    return [...listRouteChecks(deps, isSelected), ...services.flatMap((service) => listPortChecks(deps, service))]
+  }
+
+  private async askOnNode(
+    view: ReadTx,
+    nodeId: string,
+    query: PortQuery,
+    signal: AbortSignal,
+  ): Promise<PortReply | undefined> {
+    const { swarm, clock } = this.deps
+    const { membership } = swarm
+    if (nodeId === membership?.identity.nodeId) return this.askContainer(query, signal)
+    if (!membership?.manager?.hasLeader || !canAnswer(view.get('node', nodeId), questions.containerPort))
+      return undefined
+    const asking = { askNode: swarm.control().askNode, clock }
+    return ask(asking, nodeId, questions.containerPort, query, signal).catch(() => undefined)
+  }
+}

@@ -1,0 +1,83 @@
+import { complete, count, flag, maybe, oneOf, text } from '../schema/json-check.js'
+
+/** The first release whose daemons ask sites, and answer `GET /skep/v1/sites` and `GET /skep/v1/status`. */
+export const sitesSince = '0.5.0'
+
+/**
+ * - `answers`: a request got a status below 500, or a port that is not known to speak HTTP accepted a connection.
+ * - `fails`: visitors get an error, or nothing. Only this state is a problem.
+ * - `pending`: the service answers, but its first certificate is still being issued.
+ * - `asleep`: the service is not asked, because that would wake it.
+ * - `stopped`: a user has scaled the service to 0, or has stopped the container.
+ * - `maintenance`: visitors get the stack's maintenance page.
+ * - `unchecked`: skep cannot tell, as for a UDP port.
+ */
+export type SiteState = 'answers' | 'fails' | 'pending' | 'asleep' | 'stopped' | 'maintenance' | 'unchecked'
+
+/** An HTTP route or a published port, as `GET /skep/v1/sites` lists it. */
+export interface Site {
+  Kind: 'route' | 'port'
+  /** A route's URL, or a port such as `8080/tcp`, `127.0.0.1:5432/tcp` or `21000-21010/tcp`. */
+  Address: string
+  /** The name of the service, or of the container of a Compose project. */
+  Service: string
+  /** Absent for a container. */
+  ServiceID?: string
+  /** The stack or Compose project. Absent for a service outside of stacks. */
+  Stack?: string
+  State: SiteState
+  /** The status of the last answer, if a request was sent. */
+  Status?: number
+  /** A few words that explain the state, such as `the port is closed`. May be empty. */
+  Detail: string
+}
+
+export type SiteVerdict = Pick<Site, 'State' | 'Status' | 'Detail'>
+
+/** The name and path for a `GET`. */
+export interface WebRequest {
+  host: string
+  path: string
+  isHttps?: boolean | undefined
+}
+
+/** How a connection has ended, with its request if it had one. `accepted`: it was opened, and no HTTP came back. */
+export interface PortReply {
+  result: 'answered' | 'accepted' | 'refused' | 'silent'
+  status?: number | undefined
+}
+
+/** Has a node connect to a port of one of its containers. */
+export interface PortQuery {
+  containerId: string
+  port: number
+  request?: WebRequest | undefined
+}
+
+export const portQuery = complete<PortQuery>({
+  containerId: text,
+  port: count,
+  request: maybe(complete<WebRequest>({ host: text, path: text, isHttps: maybe(flag) })),
+})
+
+export const portReply = complete<PortReply>({
+  result: oneOf('answered', 'accepted', 'refused', 'silent'),
+  status: maybe(count),
+})
+
+/** `https://shop.example.com`, or `port 8080/tcp`. */
+export const siteName = ({ Kind, Address }: Site): string => (Kind === 'port' ? `port ${Address}` : Address)
+
+const stateWords: Record<SiteState, string> = {
+  answers: 'answers',
+  fails: 'does not answer',
+  pending: 'not ready',
+  asleep: 'asleep',
+  stopped: 'stopped',
+  maintenance: 'shows its maintenance page',
+  unchecked: 'not checked',
+}
+
+/** `answers`, or `does not answer: the port is closed`. */
+export const describeSiteState = ({ State, Detail }: SiteVerdict): string =>
+  Detail === '' ? stateWords[State] : `${stateWords[State]}: ${Detail}`
