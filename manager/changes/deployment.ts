@@ -65,6 +65,8 @@ function checkRequest(request: ChangeRequest): void {
   else if (rollbackTo !== undefined) throw invalid('only a stack can be rolled back to a revision: name it in Stack')
   else if (request.lifetime) throw invalid('only a stack can have a lifetime: name it in Stack')
   else if (request.defaults) throw invalid('only a stack can have the defaults: name it in Stack')
+  if (request.file && request.services.length === 0)
+    throw invalid('the file has no services: to remove a stack, use "skep stack rm"')
   if (commit !== undefined && !/^[!-~]{1,100}$/.test(commit))
     throw invalid(
       'invalid commit: give up to 100 printable characters without spaces, such as the output of "git rev-parse HEAD"',

@@ -208,7 +208,8 @@ class Expiries implements LoopHandler {
     }
     // A network that another stack uses stays, and with it the stack would go on following.
     if (sourceOf(tx, stack)) tx.remove('stackSource', stack)
-    updateStackRow(tx, stack, { lifetime: lifetime.removesVolumes ? { ...lifetime, hasEnded: true } : undefined })
+    const ended = lifetime.removesVolumes ? { ...lifetime, hasEnded: true } : undefined
+    updateStackRow(tx, stack, { lifetime: ended, hasDefaults: undefined })
     return true
   }
 

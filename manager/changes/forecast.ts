@@ -6,6 +6,7 @@ import { volumeUserOf } from '#model/data/local-volumes.js'
 import { dataOf, isOnNode, isSystemPath, keepsData } from '#model/data/task-data.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { mayStart, UpdateOrder, type Service } from '#model/service.js'
+import { isSilentAbout, summarizeDefaults } from '#model/services/service-defaults.js'
 import type { Task } from '#model/task.js'
 import { failureMessage } from '#model/monitoring/failure-message.js'
 import { isHelperJob } from '#model/jobs/helper-job.js'
@@ -109,7 +110,17 @@ export class Forecast {
     change.warnings.push(...warnOfRivals(this.after, service))
     if (old && change.hasVolumes && this.risksData(old, tasks)) change.risksData = true
     if (tasks.afterCanary !== undefined) change.afterCanary = tasks.afterCanary
+    const defaults = summarizeDefaults(service.spec)
+    const isNews = !old || replaced.length > 0 || !deepEqual(defaults, summarizeDefaults(old.spec))
+    if (isNews && defaults.length > 0) change.defaults = defaults.join('; ')
     if (!lacksRoom || problem !== '') return change
+    // Nobody has asked for this order, so it is no cause for a warning.
+    if (isSilentAbout(service.spec, 'update-order'))
+      return {
+        ...change,
+        startFirst: false,
+        defaults: defaults.with(0, 'stop-first, because no node has room for a second task').join('; '),
+      }
     const warning = `${service.spec.name} will be updated stop-first instead of start-first. No node has room for a second task, because of a host port, a reservation or the limit of replicas per node`
     return { ...change, startFirst: false, warnings: [...change.warnings, warning] }
   }

@@ -3,8 +3,10 @@ import { unknownActor, type Actor } from '#model/access/actor.js'
 import type { AppliedChange, ChangePlan, ChangeRequest, PlannedChange } from '#model/stacks/change-plan.js'
 import { withoutCredentials } from '#model/schema/equality.js'
 import { withoutTagTime } from '#model/images/pinned-image.js'
+import { stackDefaultsText } from '#model/stacks/stack-defaults.js'
 import type { ChangeDeps } from '../control/deps.js'
 import { changeBytesMax } from '../stacks/record.js'
+import { hasDefaults } from '../stacks/rules/defaults.js'
 import { sourceOf } from '../stacks/rules/source.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
 import { runSteps } from '../store/steps.js'
@@ -43,6 +45,9 @@ export async function planDeployment(
     outcome.errors.push(thrown.message)
   }
   const { changes: applied, errors, bases, revision: _, ...remarks } = outcome
+  const { stack } = deployment.request
+  if (hasDefaults(copy.view(), stack) && !hasDefaults(before, stack))
+    remarks.notes = [`stack ${stack} gets the defaults, and keeps them: ${stackDefaultsText}`, ...(remarks.notes ?? [])]
   const warningsOf = new Map(applied.map(({ kind, name, warnings }) => [`${kind} ${name}`, warnings]))
   const steps = new Forecast(before, copy.view(), deps, remarks.rollbackTo !== undefined).changes()
   const forecast = (await runSteps(steps, deps.clock, () => deps.store.nextTurn())).map((change) => ({
@@ -53,7 +58,7 @@ export async function planDeployment(
   }))
   const others = applied
     .flatMap(plannedChangeOf)
-    .map((change) => (losesSecret(before, change, deployment.request.stack) ? { ...change, risksData: true } : change))
+    .map((change) => (losesSecret(before, change, stack) ? { ...change, risksData: true } : change))
   const isPruned = ({ action }: PlannedChange): boolean => action === 'remove'
   const changes = [...others.filter((change) => !isPruned(change)), ...forecast, ...others.filter(isPruned)]
   return { plan: { id: planIdOf(before, deployment.request, changes, errors), changes, errors, ...remarks }, bases }

@@ -2,9 +2,10 @@ import { messageOf } from '#base/errors.js'
 import type { AppliedChange, ChangeRequest } from '#model/stacks/change-plan.js'
 import { keptSecretError } from '#model/data/volume-backup.js'
 import { httpRoutesOf, secretsOf } from '#model/http/http-route.js'
-import type { ServiceSpec } from '#model/service.js'
+import type { Service, ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import type { Rights } from '#model/access/user.js'
+import { listDataLostWith, prunesByDefault } from './left-behind.js'
 import { retireFile } from '../control/file-versions.js'
 import { checkRemovable } from '../control/files.js'
 import { removeNetwork } from '../control/networks.js'
@@ -31,22 +32,28 @@ export function recordOrigins(tx: WriteTx, request: ChangeRequest): void {
   }
 }
 
-/** The names of the stack's services that a request with `prune` no longer has. */
+/** The names of the stack's services that a request prunes. */
 export function servicesToPrune(tx: ReadTx, request: ChangeRequest): string[] {
-  return leftOut(tx, 'service', request).map(({ spec }) => spec.name)
+  const isSpared = (service: Service): boolean =>
+    request.file?.inactiveServices.includes(service.spec.name) || listDataLostWith(tx, service).length > 0
+  return leftOut(tx, 'service', request)
+    .filter((service) => request.prune || !isSpared(service))
+    .map(({ spec }) => spec.name)
 }
 
 /**
  * Removes the secrets, configs and networks from the stack's file that a request with `prune` no longer has, unless a service uses them
- * or would after a rollback. An object that something else holds stays, with a warning.
+ * or would after a rollback. An object that something else holds stays, with a warning. The defaults prune no secret,
+ * because nobody can read its value back.
  */
 export function* pruneUnused(tx: WriteTx, request: ChangeRequest, rights: Rights): Steps<AppliedChange[]> {
-  if (!request.prune) return []
+  if (!request.prune && !prunesByDefault(tx, request)) return []
   const specs = tx.list('service').flatMap(({ spec, previousSpec }) => (previousSpec ? [spec, previousSpec] : spec))
   const usedIds = new Set(specs.flatMap(referencesOf))
   const routeSecrets = new Set(specs.flatMap(({ labels }) => httpRoutesOf(labels)).flatMap(secretsOf))
   const changes: AppliedChange[] = []
   for (const kind of fileObjectKinds) {
+    if (kind === 'secret' && !request.prune) continue
     for (const object of leftOut(tx, kind, request)) {
       const { id, spec } = object
       const { name } = spec
@@ -76,7 +83,7 @@ function pruneFile(tx: WriteTx, table: 'secret' | 'config', file: Tables['secret
 
 function leftOut<K extends Kind>(tx: ReadTx, kind: K, request: ChangeRequest): Tables[K][] {
   const { stack, prune } = request
-  if (!prune || stack === undefined) return []
+  if (stack === undefined || !(prune || prunesByDefault(tx, request))) return []
   const given: readonly { name: string }[] = request[`${kind as Kind}s`]
   const wanted = new Set(given.map(({ name }) => name.toLowerCase()))
   return membersOf(tx, stack, kind).filter(({ spec }) => !wanted.has(spec.name.toLowerCase()))

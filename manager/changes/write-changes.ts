@@ -41,6 +41,7 @@ import type { WriteTx } from '../store/store.js'
 import { rightsOf } from '../users/rules/rights.js'
 import type { Deployment } from './deployment.js'
 import { createFirstTasks, keepImportedRuns } from './first-tasks.js'
+import { describeLeftBehind } from './left-behind.js'
 import { pruneUnused, recordOrigins, servicesToPrune } from './prune.js'
 import { refuseRemovedMembers } from './removed-members.js'
 import { planRollback } from './rollback.js'
@@ -98,7 +99,11 @@ export function* writeChanges(
     rolledBackServices: request.rolledBackServices,
   })
   if (stack !== undefined) recordOrigin(tx, stack, deployment.request.origin)
-  const notes = [...(rollback?.notes ?? []), ...listSteeringNotes(tx, request)]
+  const notes = [
+    ...(rollback?.notes ?? []),
+    ...listSteeringNotes(tx, request),
+    ...describeLeftBehind(tx.base, tx, request),
+  ]
   return { ...outcome, ...remarks, ...(notes.length > 0 && { notes }), ...(revision !== undefined && { revision }) }
 }
 

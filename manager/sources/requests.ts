@@ -6,6 +6,7 @@ import { deepEqual } from '#model/schema/equality.js'
 import { parseRepositoryAddress } from '#model/stacks/repository-address.js'
 import type { SourceChange, SourceDetails, SyncRequest } from '#model/stacks/source-requests.js'
 import { checkStackName } from '#model/stacks/stack.js'
+import { defaultsSince } from '#model/stacks/stack-defaults.js'
 import { withoutOutput } from '#model/monitoring/failure.js'
 import { failureOfRevision } from '#model/monitoring/failure-of.js'
 import { describeRevisionFailure } from '#model/monitoring/failure-text.js'
@@ -14,12 +15,13 @@ import { cancelBuild } from './builds.js'
 import { changeSettings } from './settings.js'
 import { isGranted } from '../specs/access/owners.js'
 import { checkMayDeploy, deployerRights, lackOf, Refusal } from '../specs/access/refusal.js'
+import { endDefaultsIfRemoved, turnOnDefaults } from '../stacks/rules/defaults.js'
 import { explainStackLimit } from '../stacks/rules/stack-limit.js'
 import { explainHold, holdOf } from '../stacks/rules/hold.js'
 import { isProtected } from '../stacks/rules/protection.js'
 import { listFailedDigests, sourceOf } from '../stacks/rules/source.js'
 import { summarizeSource } from '../stacks/rules/source-summary.js'
-import { useRelease } from '../store/releases.js'
+import { managersBefore, useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 
 /** Each costs the leader a few processes a minute. */
@@ -48,6 +50,8 @@ export function changeSource(tx: WriteTx, change: SourceChange, actor: Actor): S
     if (tx.count('stackSource') >= sourcesMax)
       throw conflict(`${sourcesMax} stacks may follow a repository: end that for one with "skep stack unfollow"`)
     tx.create('stackSource', { id: stack, settings, request: 1, answered: 0, error: '', failedDigests: [] })
+    // Older managers can follow too, so they are no reason to refuse.
+    if (managersBefore(tx, defaultsSince).length === 0) turnOnDefaults(tx, stack)
   } else {
     const { head: _, ...unread } = old
     const next = deepEqual(old.settings, settings) ? old : { ...unread, settings, error: '' }
@@ -83,6 +87,7 @@ export function removeSource(tx: WriteTx, stack: string, actor: Actor): void {
   if (isProtected(tx, stack)) throw protectedError(stack, 'its source and stored variables cannot be deleted')
   checkNotHeld(tx, stack, actor)
   tx.remove('stackSource', stack)
+  endDefaultsIfRemoved(tx, stack)
 }
 
 /** Refuses a deployer's change during a hold. Otherwise the admin who ends the hold would deploy it without seeing it. */

@@ -3,6 +3,7 @@ import { emptyEndpointOf, needSameTasks } from '#model/networks/empty-endpoint.j
 import { deepEqual, taskSpecsEqual, withoutCredentials } from '#model/schema/equality.js'
 import { UpdateState, type Service, type ServiceSpec } from '#model/service.js'
 import { defaultMonitorMs, monitorMsOf, trialMsOf } from '#model/services/lasting.js'
+import { withoutDefaults } from '#model/services/service-defaults.js'
 import { isAsleep, maySleep } from '#model/services/sleep.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
@@ -72,7 +73,10 @@ export function makesSameTasks(a: ServiceSpec, b: ServiceSpec): boolean {
  */
 function keepsPrevious(tx: ReadTx, service: Service, next: ServiceSpec): boolean {
   if (!service.previousSpec) return false
-  const toComparable = (spec: ServiceSpec): ServiceSpec => ({ ...spec, task: withoutCredentials(spec.task) })
+  const toComparable = (spec: ServiceSpec): ServiceSpec => ({
+    ...withoutDefaults(spec),
+    task: withoutCredentials(spec.task),
+  })
   if (deepEqual(toComparable(service.spec), toComparable(next))) return true
   if (service.canary || service.updateStatus?.state === UpdateState.paused) return true
   const { current, previous } = workedOf(service)

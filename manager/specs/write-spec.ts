@@ -13,6 +13,7 @@ import { confinementOf } from './access/services.js'
 import { admit, type Admitted } from './admit.js'
 import { withCanary } from './canaries.js'
 import type { CheckContext } from './check.js'
+import { withDefaults } from './defaults/fill.js'
 import { useServiceFeatures } from './features.js'
 import { failedDigestsAfter } from './followed-images.js'
 import { findReplacedServices, releaseSuccessors, type StackFile } from './replaced-services.js'
@@ -70,9 +71,13 @@ export interface Written {
 export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Written {
   const { actor, nowMs, alongside, takenOverNodes, file } = origin
   const [id, present] = 'service' in change ? [change.service.id, change.service] : [change.id, undefined]
-  const asked = 'spec' in change ? change.spec : previousSpecOf(change.service)
+  const given = 'spec' in change ? change.spec : previousSpecOf(change.service)
   const isRollback = !('spec' in change) || change.cause === 'restore'
   const owner = 'owner' in change ? change.owner : undefined
+  const isFromFile = file !== undefined
+  // The other causes are steps of loops, which keep the defaults that the spec has.
+  const isNewSpec = isRollback || change.cause === 'create' || change.cause === 'update'
+  const asked = isNewSpec ? withDefaults(given, { tx, id, present, isRollback, isFromFile, alongside }) : given
   const admitted = admit(tx, {
     id,
     present,
@@ -82,7 +87,7 @@ export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Writ
     takenOverNodes,
     spec: change.cause === 'scale' ? asked : withScaledReplicas(asked, present?.spec),
     isRollback,
-    isFromFile: file !== undefined,
+    isFromFile,
     owner,
   })
   // Only an admitted spec has the ids of its networks, and can be compared with the stored one.

@@ -5,7 +5,7 @@ import { hasCompleted, type StoredRevision } from '#model/stacks/stack-record.js
 import { isGitFollower, shortCommit } from '#model/stacks/stack-source.js'
 import { membersOf } from './rules/members.js'
 import { isWatched } from './outcome.js'
-import { isFromStackFile } from './rules/file-objects.js'
+import { hasServicesOrNetworks } from './rules/existence.js'
 import { explainHold } from './rules/hold.js'
 import { isProtected } from './rules/protection.js'
 import { listFailedDigests, sourceOf, withDigest } from './rules/source.js'
@@ -81,14 +81,9 @@ function leadsBefore(revisions: readonly StoredRevision[], own: number, target: 
   return between?.rollbackTo === undefined ? target < own : leadsBefore(revisions, own, between.rollbackTo)
 }
 
-/**
- * Ends the following of a stack that the transaction removes, or the next commit would bring it back. A secret may
- * outlast the stack, and the removal of one service leaves its network.
- */
+/** Ends the following of a stack that the transaction removes, or the next commit would bring it back. */
 export function unfollowIfRemoved(tx: WriteTx, stack: string, actor: Actor): void {
-  const exists = (state: ReadTx): boolean =>
-    membersOf(state, stack, 'service').length > 0 ||
-    membersOf(state, stack, 'network').some((network) => isFromStackFile(state, 'network', network))
+  const exists = (state: ReadTx): boolean => hasServicesOrNetworks(state, stack)
   if (!sourceOf(tx, stack) || isGitFollower(actor) || !exists(tx.base) || exists(tx)) return
   // Neither guard refuses a rollback, or the removal of a last network.
   if (!isProtected(tx, stack) && explainHold(tx.base, stack, actor) === undefined) tx.remove('stackSource', stack)

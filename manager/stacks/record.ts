@@ -13,6 +13,7 @@ import { isSameRevision, memberKinds, membersOf, stackOf } from './rules/members
 import { isWatched, judgeAtAGlance, withVerdict } from './outcome.js'
 import { isRemoved } from './removal.js'
 import { dropOldRevisions, removeStack } from './retention.js'
+import { endDefaultsIfRemoved } from './rules/defaults.js'
 import { sourceOf } from './rules/source.js'
 import { entriesOf } from './rules/stack-entries.js'
 import { steerStack } from './steering.js'
@@ -86,6 +87,7 @@ export function* recordChanges(tx: WriteTx, origin: Origin, intent: Intent = {})
   for (const [name, touched] of findTouched(tx, deployment?.stack)) {
     steerStack(tx, name, touched, origin, intent)
     unfollowIfRemoved(tx, name, origin.actor)
+    endDefaultsIfRemoved(tx, name)
     if (isRemoved(tx, name)) {
       if (tx.get('stack', name)) removeStack(tx, name)
       continue

@@ -37,6 +37,11 @@ export interface Changes {
   Lifetime?: string
   /** Gives the stack the defaults of `skep deploy` for good. A daemon before 0.5.0 ignores it. */
   Defaults?: boolean
+  /**
+   * Says that these changes are a whole Compose file, so that a stack with the defaults loses what they lack, except data.
+   * It names the services whose profiles are not active, which stay, and those that have `expose`.
+   */
+  File?: { InactiveServices?: string[]; ExposedServices?: string[] }
   /** Where the project is. Only a stack with the defaults stores it. */
   Origin?: StackOriginJson
   /** In place of objects: see `StacksClient.prepareRollback`. */

@@ -4,6 +4,7 @@ import * as json from './schema/json-check.js'
 import type { Canary } from './services/canary.js'
 import { containerHook } from './containers/container-extensions.js'
 import { containerSpec } from './containers/container-spec.js'
+import { defaultsRecord } from './services/defaults-record.js'
 import type { Decisions } from './services/decision.js'
 import type { PluginPrivilege } from './engine-api/plugin.js'
 import type { Confinement } from './access/grant.js'
@@ -324,6 +325,8 @@ export const serviceSpec = message('ServiceSpec', {
   hasEmptyPrivileges: stored(10, flag),
   /** The client set one of `Limits` and `Reservations`, and left the other out. Only answers depend on this too. */
   omitsEmptyResources: stored(11, flag),
+  /** Only in a stack with the defaults of `skep deploy`. */
+  defaults: stored(12, defaultsRecord),
 })
 export interface ServiceSpec extends ModelOf<typeof serviceSpec.fields> {}
 

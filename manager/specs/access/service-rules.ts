@@ -103,4 +103,12 @@ export const serviceRule = fields<ServiceSpec>({
   }),
   hasEmptyPrivileges: open,
   omitsEmptyResources: open,
+  // No client can send it, and it only chooses among values that are open.
+  defaults: fields({
+    silent: open,
+    role: open,
+    mention: open,
+    isExposed: open,
+    image: fields({ volumes: open, listens: open, hasHealthCheck: open }),
+  }),
 })

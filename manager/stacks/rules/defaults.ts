@@ -1,4 +1,6 @@
-import { defaultsSince } from '#model/stacks/stack-defaults.js'
+import { defaultsFeature, defaultsSince } from '#model/stacks/stack-defaults.js'
+import { hasServicesOrNetworks } from './existence.js'
+import { sourceOf } from './source.js'
 import { updateStackRow } from './stack-row.js'
 import { useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
@@ -11,6 +13,12 @@ export function hasDefaults(tx: ReadTx, stack: string | undefined): boolean {
 /** Throws `conflict` with the managers to upgrade, if some would lose the defaults. */
 export function turnOnDefaults(tx: WriteTx, stack: string): void {
   if (hasDefaults(tx, stack)) return
-  useRelease(tx, defaultsSince, '"skep deploy"')
+  useRelease(tx, defaultsSince, defaultsFeature)
   updateStackRow(tx, stack, { hasDefaults: true })
+}
+
+/** A stack that follows a repository keeps them for its next commit, also while it has no services. */
+export function endDefaultsIfRemoved(tx: WriteTx, stack: string): void {
+  if (hasDefaults(tx, stack) && !sourceOf(tx, stack) && !hasServicesOrNetworks(tx, stack))
+    updateStackRow(tx, stack, { hasDefaults: undefined })
 }

@@ -2,14 +2,21 @@ import { autoscaleOf, withReplicas } from '#model/services/autoscale.js'
 import { deepEqual, withoutCredentials } from '#model/schema/equality.js'
 import { withoutTagTime } from '#model/images/pinned-image.js'
 import type { ServiceSpec } from '#model/service.js'
+import { withoutDefaults } from '#model/services/service-defaults.js'
 
-/** Whether two specs are the same to a stack's history, which ignores restarts, logins, and replicas that loops set. */
+/**
+ * Whether two specs are the same to a stack's history, which ignores restarts, logins, replicas that loops set, and the
+ * values of defaults.
+ */
 export function isSameRevision(a: ServiceSpec | undefined, b: ServiceSpec | undefined): boolean {
-  return a === b || (a !== undefined && b !== undefined && deepEqual(toComparable(a), toComparable(b)))
+  if (a === b || a === undefined || b === undefined) return a === b
+  // Silence differs from a written `stop-first` only where both specs have the defaults.
+  if (a.defaults && b.defaults && !deepEqual(a.defaults.silent, b.defaults.silent)) return false
+  return deepEqual(toComparable(a), toComparable(b))
 }
 
 export function toComparable(spec: ServiceSpec): ServiceSpec {
-  const { hasEmptyPrivileges: _, omitsEmptyResources: _onlyForAnswers, ...rest } = spec
+  const { hasEmptyPrivileges: _, omitsEmptyResources: _onlyForAnswers, ...rest } = withoutDefaults(spec)
   const task = { ...withoutTagTime(withoutCredentials(spec.task)), forceUpdate: 0 }
   const autoscale = autoscaleOf(spec)
   return autoscale ? withReplicas({ ...rest, task }, autoscale.min) : { ...rest, task }

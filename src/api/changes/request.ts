@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events'
-import { messageOf } from '#base/errors.js'
+import { conflict, messageOf } from '#base/errors.js'
 import { own } from '#base/own.js'
 import { Semaphore } from '#base/semaphore.js'
 import type { AppliedChange, ChangeRequest, FirstTask, PlannedChange } from '#model/stacks/change-plan.js'
@@ -11,6 +11,7 @@ import {
   listOf,
   mapOf,
   orNull,
+  shape,
   text,
   type Check,
 } from '#model/schema/json-check.js'
@@ -18,6 +19,10 @@ import { configSpec, secretSpec } from '#model/secret.js'
 import { checkServiceCount, stackLabel } from '#model/stacks/stack.js'
 import { parseLifetime } from '#model/stacks/stack-lifetime.js'
 import { originLengthMax, type StackOrigin, type StackOriginJson } from '#model/stacks/stack-origin.js'
+import { defaultsSince, explainOlderManagers } from '#model/stacks/stack-defaults.js'
+import { withNotedFacts } from '#model/services/service-defaults.js'
+import { nodeName } from '#model/node.js'
+import { runsAtLeast } from '#model/release.js'
 import { coversStack } from '#model/access/user.js'
 import { isSameImageName } from '#model/images/pinned-image.js'
 import { plannedNameOf } from '#model/images/planned-build.js'
@@ -64,6 +69,11 @@ const stackOrigin: Check<StackOrigin> = (value, path) => {
   return { machine: shorten(Machine), directory: shorten(Directory), repository: shorten(Repository) }
 }
 
+const fileJson = shape<{ InactiveServices?: string[]; ExposedServices?: string[] }>({
+  InactiveServices: listOf(text),
+  ExposedServices: listOf(text),
+})
+
 const subjectLengthMax = 200
 
 /** `RegistryAuth` has the credentials for services by their names, as `X-Registry-Auth` has them. */
@@ -86,6 +96,7 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
     'RollbackTo',
     'Lifetime',
     'Defaults',
+    'File',
     'Origin',
     'FirstTasks',
     'Builds',
@@ -102,13 +113,16 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
   const origin = read('Origin', stackOrigin, undefined)
   const images = list('Builds', text)
   const firstTasks = list('FirstTasks', firstTask)
+  const file = read('File', fileJson, undefined)
+  const exposed = new Set(file?.ExposedServices)
+  checkServiceCount(file?.InactiveServices?.length ?? 0)
   return {
     secrets: list('Secrets', secretSpec.fromJson),
     configs: list('Configs', configSpec.fromJson),
     networks: list('Networks', createBody),
-    services: list('Services', decodeServiceSpec).map((spec) =>
-      withAuth(spec, rawAuthHeader({ 'x-registry-auth': own(auth, spec.name) })),
-    ),
+    services: list('Services', decodeServiceSpec)
+      .map((spec) => (file ? withNotedFacts(spec, { isExposed: exposed.has(spec.name) }) : spec))
+      .map((spec) => withAuth(spec, rawAuthHeader({ 'x-registry-auth': own(auth, spec.name) }))),
     removedServices: list('RemovedServices', text),
     rolledBackServices: list('RolledBackServices', text),
     restartedServices: list('RestartedServices', text),
@@ -122,6 +136,7 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
     ...(lifetime !== undefined && { lifetime: parseLifetime(lifetime) }),
     ...(read('Defaults', flag, false) && { defaults: true }),
     ...(origin && { origin }),
+    ...(file && { file: { inactiveServices: file.InactiveServices ?? [] } }),
     ...(firstTasks.length > 0 && { firstTasks }),
     ...(images.length > 0 && { builds: { images } }),
   }
@@ -148,6 +163,7 @@ export async function completeRequest(
 ): Promise<CompletedRequest> {
   const { stack, rollbackTo } = sent
   checkServiceCount(plannedImages.length)
+  if (sent.defaults) await checkLeaderHasDefaults(deps)
   const lostImages =
     stack !== undefined && rollbackTo !== undefined && coversStack(rights, stack)
       ? await findLostImages(deps, stack, rollbackTo)
@@ -164,6 +180,10 @@ export async function completeRequest(
     const { spec, warnings } = keepLaterSettings({ headers }, old, written)
     return { spec, warnings, error: old && explainStrippedOptions({ headers }, 'deployment', old, spec) }
   })
+  const hasDefaults =
+    sent.defaults === true ||
+    sent.file !== undefined ||
+    allowed.some(({ spec }) => spec.defaults && spec.labels[stackLabel] === stack)
   // Each service that waits for its turn listens.
   setMaxListeners(0, signal)
   const turns = new Semaphore(completedAtOnce)
@@ -175,6 +195,7 @@ export async function completeRequest(
         isRollback: sent.rolledBackServices?.includes(spec.name) ?? false,
         keepsImage: restartedServices.includes(spec.name),
         plannedName: planned && plannedNameOf(planned),
+        ...(stack !== undefined && { hasDefaults }),
       }
       return turns.run(() => completeSpec(deps, spec, stored.get(spec.name), intent), signal)
     }),
@@ -193,6 +214,13 @@ export async function completeRequest(
         ? { ...change, warnings: [...(warningsOf.get(change.name) ?? []), ...change.warnings] }
         : change,
   }
+}
+
+/** An older leader would drop the field, and deploy without the defaults. A newer one checks the other managers. */
+async function checkLeaderHasDefaults({ swarm }: RequestDeps): Promise<void> {
+  const leader = (await swarm.control().listNodes()).find(({ managerStatus }) => managerStatus?.leader)
+  if (leader?.description && !runsAtLeast(leader, defaultsSince))
+    throw conflict(explainOlderManagers([`${nodeName(leader)} (${leader.description.engineVersion})`]))
 }
 
 async function findNetworkErrors({ swarm, networks }: RequestDeps, bodies: NetworkCreateBody[]): Promise<string[]> {

@@ -115,8 +115,8 @@ export interface ImagesBackend {
     auth: RegistryAccess,
     signal: AbortSignal,
   ): Promise<boolean>
-  /** The paths of the `VOLUME`s of an image in a registry. */
-  declaredVolumes(name: string, auth: RegistryAccess, signal: AbortSignal): Promise<string[]>
+  /** Reads the configuration of an image in a registry. */
+  declaredConfig(name: string, auth: RegistryAccess, signal: AbortSignal): Promise<DeclaredConfig>
   /** Lists the manifests that can be signed under a name in a registry. */
   manifests(name: string, auth: RegistryAccess, signal: AbortSignal): Promise<SignableImage>
   /** Stores a signature beside an image in its registry. */
@@ -134,4 +134,12 @@ export interface ImagesBackend {
     options: { limit: number; filters: Filters; auth: RegistryAccess },
     signal: AbortSignal,
   ): Promise<ImageSearchResponseItem[]>
+}
+
+/** The parts of an image's configuration that say what its containers do. */
+export interface DeclaredConfig {
+  Volumes?: object | null
+  ExposedPorts?: object | null
+  Cmd?: string[] | null
+  Healthcheck?: { Test?: string[] | null } | null
 }

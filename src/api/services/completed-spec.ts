@@ -1,5 +1,7 @@
 import type { Service, ServiceSpec } from '#model/service.js'
 import { isPinnedForm } from '#model/images/pinned-digest.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import { ImageConfigReader, withImageTraits } from './image-traits.js'
 import { imageVolumeWarnings } from './image-volumes.js'
 import type { ApiDeps } from '../backends.js'
 import { foreignLoginWarnings } from '../registry-auth.js'
@@ -34,11 +36,15 @@ export async function completeSpec(
   const { spec, warnings, notices } = await deps.serviceImages.pin(kept.spec, stored, intent)
   // A client without notices has heard nothing when it created the service. At its first update, there may be data.
   const wasUntold = !getsNotices && !stored?.previousSpec && stored?.spec.task.container?.mounts.length === 0
-  const uncovered = await imageVolumeWarnings(deps, spec, stored, wasUntold)
+  const reader = spec.task.container && new ImageConfigReader(deps, spec.task.container, stored)
+  const uncovered = reader ? await imageVolumeWarnings(deps, reader, spec, stored, wasUntold) : []
+  // Only the leader knows it for a single new service, whose image was just read anyway.
+  const mayHaveDefaults = stored ? stored.spec.defaults !== undefined : stackLabel in spec.labels
+  const needsTraits = reader && !intent.isRollback && (intent.hasDefaults ?? mayHaveDefaults)
   // A new service without mounts has no data yet, and no mount that misses the image's volume.
   const isOrdinary = !stored && spec.task.container?.mounts.length === 0
   return {
-    spec,
+    spec: needsTraits ? await withImageTraits(spec, stored?.spec, reader) : spec,
     notices: [...notices, ...(isOrdinary ? uncovered : [])],
     warnings: [
       ...kept.warnings,

@@ -3,6 +3,7 @@ import type { Check } from '#model/schema/json-check.js'
 import { serviceSpec, type ServiceSpec } from '#model/service.js'
 import { respellSpec } from '#model/settings/settings.js'
 import { encodeTaskSpec, isOfStack } from '../tasks/encode-spec.js'
+import { withSilentFields } from './silent-fields.js'
 
 /*
  * Docker answers with an empty object only if the client sent one. Terraform's provider takes any other answer about
@@ -14,7 +15,7 @@ import { encodeTaskSpec, isOfStack } from '../tasks/encode-spec.js'
 export const decodeServiceSpec: Check<ServiceSpec> = (value, path) => {
   const spec = respellSpec(serviceSpec.fromJson(value, path))
   // A stack that an earlier release has stored must stay unchanged when it is deployed again.
-  if (isOfStack(spec.labels)) return spec
+  if (isOfStack(spec.labels)) return withSilentFields(spec, value)
   const { ContainerSpec: container, Resources: sent } = (value as ServiceSpecJson | null)?.TaskTemplate ?? {}
   const { limits, reservations } = spec.task.resources ?? {}
   const omits = (limits && sent?.Limits && !sent.Reservations) || (reservations && sent?.Reservations && !sent.Limits)

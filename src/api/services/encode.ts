@@ -2,6 +2,7 @@ import { rfc3339 } from '#base/clock.js'
 import { hasCanaryFailed } from '#model/services/canary.js'
 import type { ServiceTaskCounts } from '#model/control.js'
 import { defaultRestartPolicy, defaultUpdateConfig, defaults } from '#model/defaults.js'
+import { listDefaults } from '#model/services/service-defaults.js'
 import { encodeRollout } from '#model/services/rollout-record.js'
 import type { OwnRollout } from '#model/engine-api/swarm.js'
 import type { ServiceExtensions, ServiceRun, SwarmService } from '#model/engine-api/extensions.js'
@@ -74,7 +75,9 @@ export function encodeOwnRollout({ rollouts }: Service): OwnRollout {
 function encodeExtensions(service: Service): ServiceExtensions {
   const { decisions, runs, rollouts, stopWait } = service
   const failure = failureOfUpdate(service)
+  const chosen = listDefaults(service.spec)
   return {
+    ...(chosen.length > 0 && { Defaults: chosen }),
     ...(failure && { UpdateFailure: encodeFailure(failure) }),
     ...(stopWait && {
       StopWait: { Message: stopWait.message, Members: stopWait.members, Since: rfc3339(stopWait.sinceMs) },

@@ -12,6 +12,8 @@ export interface ImageIntent {
   keepsImage?: boolean
   /** In a plan: the name of a build that is not approved yet, which stands for the image. */
   plannedName?: string | undefined
+  /** Whether the service's stack has or gets the defaults of `skep deploy`, if the request shows that. */
+  hasDefaults?: boolean
 }
 
 /** A spec as the managers get it. All clients get the warnings, and only skep's own the notices. */

@@ -12,11 +12,10 @@ import {
 } from '#model/data/task-data.js'
 import { deepEqual } from '#model/schema/equality.js'
 import type { Service, ServiceSpec } from '#model/service.js'
-import { loginFor } from '#model/images/registry-login.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { inheritedPathLabel } from '#model/stacks/takeover.js'
 import type { ApiDeps } from '../backends.js'
-import { serviceLogin } from '../registry-auth.js'
+import { referenceOf, type ImageConfigReader } from './image-traits.js'
 
 type Deps = Pick<ApiDeps, 'images' | 'swarm' | 'volumes' | 'clock'>
 
@@ -29,13 +28,14 @@ const lookUpTimeoutMs = 3_000
  */
 export async function imageVolumeWarnings(
   deps: Deps,
+  reader: ImageConfigReader,
   spec: ServiceSpec,
   stored: Service | undefined,
   repeats: boolean,
 ): Promise<string[]> {
   const { container } = spec.task
   if (!container || !keepsData(spec)) return []
-  const declared = await findDeclaredPaths(deps, container, stored).catch(() => [])
+  const declared = await findDeclaredPaths(deps, reader, container, stored).catch(() => [])
   const uncovered = findUncoveredPaths(declared, targetsOf(container))
   const known = stored && !repeats && uncovered.length > 0 ? await findKnownGaps(deps, stored, container, declared) : []
   const gaps = uncovered.filter((path) => !known.includes(path))
@@ -72,32 +72,22 @@ async function findKnownGaps(
   return findUncoveredPaths(paths, targetsOf(container))
 }
 
-const referenceOf = ({ image, fixedImage }: ContainerSpec): string => fixedImage?.builds[0]?.id ?? image
-
 async function findDeclaredPaths(
-  { images, swarm, clock }: Deps,
+  { swarm }: Deps,
+  reader: ImageConfigReader,
   container: ContainerSpec,
   stored: Service | undefined,
 ): Promise<string[]> {
   const { image } = container
-  const here = await images.inspect(referenceOf(container), {}).catch(() => undefined)
-  if (here) return Object.keys(here.Config?.Volumes ?? {})
+  const here = await reader.readHere()
+  if (here) return Object.keys(here.Volumes ?? {})
   const before = stored?.spec.task.container
   // Registries limit their requests, so one is made only if the answer can have changed.
   if (stored && before?.image === image && deepEqual(targetsOf(before), targetsOf(container))) {
     const tasks = slotCountOf(stored.spec) === 1 ? await swarm.control().listTasks({ serviceId: stored.id }) : []
     return imageVolumePathsOf(tasks.filter(({ spec }) => spec.container?.image === image))
   }
-  // Without a digest, the client was told not to ask the registry, or has asked it in vain.
-  if (!image.includes('@')) return []
-  const over = new AbortController()
-  try {
-    const auth = serviceLogin(container.registryAuth ?? loginFor(before, image), image)
-    const lookUp = images.declaredVolumes(image, auth, over.signal)
-    return await withTimeout(clock, lookUpTimeoutMs, lookUp, () => new Error('the registry does not answer'))
-  } finally {
-    over.abort()
-  }
+  return Object.keys((await reader.askRegistry())?.Volumes ?? {})
 }
 
 const targetsOf = ({ mounts }: ContainerSpec): string[] => mounts.map(({ target }) => target)

@@ -1,14 +1,60 @@
-import { kindOf } from '#base/errors.js'
+import { conflict, invalid, kindOf } from '#base/errors.js'
 import type { EngineApi } from '#client/engine.js'
+import type { Changes } from '#client/plans.js'
+import { isAtLeast } from '#model/release.js'
+import { defaultsSince, explainOlderManagers } from '#model/stacks/stack-defaults.js'
+import type { StackFile } from './load.js'
+import { scopedName } from './names.js'
 
-/** Whether a deployment of the stack has the defaults of `skep deploy`: it asks for them, or the stack has them. */
+/**
+ * Whether a deployment of the stack has the defaults of `skep deploy`: it asks for them, or the stack has them. Throws
+ * `conflict` if it asks for them in vain.
+ */
 export async function findHasDefaults(api: EngineApi, stack: string, isAsked = false): Promise<boolean> {
-  if (isAsked) return true
+  if (await isStoredWithDefaults(api, stack)) return true
+  if (isAsked) await checkManagers(api)
+  return isAsked
+}
+
+async function isStoredWithDefaults(api: EngineApi, stack: string): Promise<boolean> {
   try {
     return (await api.stacks.inspect(stack)).Defaults === true
   } catch (thrown) {
     // The stack is new, or the daemon or an authorization plugin knows only Docker's routes.
     if (['notFound', 'unsupported', 'forbidden'].includes(kindOf(thrown))) return false
     throw thrown
+  }
+}
+
+/** An older daemon would deploy without the defaults. A newer one refuses for older managers, but only after the builds. */
+async function checkManagers(api: EngineApi): Promise<void> {
+  const [{ Version: release = '' }, managers] = await Promise.all([
+    api.system.version(),
+    // Not every user may see the nodes.
+    api.nodes.list({ role: ['manager'] }).catch(() => []),
+  ])
+  const older = managers.flatMap(({ Description: { Hostname: name, Engine: engine } = {} }) =>
+    isAtLeast(engine?.EngineVersion ?? '', defaultsSince) ? [] : `${name} (${engine?.EngineVersion})`,
+  )
+  if (older.length === 0 && !isAtLeast(release, defaultsSince)) older.push(`this daemon (${release})`)
+  if (older.length > 0)
+    throw conflict(`${explainOlderManagers(older)}. Until then, "skep stack deploy" works as before`)
+}
+
+/** A pipe whose first command has failed gives an empty file, and a full disk a truncated one. */
+export function checkHasServices(stack: string, { services, inactive }: StackFile): void {
+  if (Object.keys(services).length > 0) return
+  if (inactive.length > 0)
+    throw invalid('each service of the Compose file has a profile, and none is active: set COMPOSE_PROFILES')
+  throw invalid(`the Compose file has no services, so it would remove all of ${stack}: for that, use "skep stack rm"`)
+}
+
+/** What the defaults have to know about the file, and its specs do not say. */
+export function describeFile(stack: string, { services, inactive }: StackFile): NonNullable<Changes['File']> {
+  return {
+    InactiveServices: inactive.map((key) => scopedName(stack, key)),
+    ExposedServices: Object.entries(services).flatMap(([key, { expose }]) =>
+      expose?.length ? scopedName(stack, key) : [],
+    ),
   }
 }

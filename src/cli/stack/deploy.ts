@@ -8,7 +8,7 @@ import type { WaitFlags } from '../progress/wait-flags.js'
 import { applyChanges, printChanges, type Deployed } from './apply.js'
 import { StackBuilds } from './builds.js'
 import { withImageNames } from './built-images.js'
-import { findHasDefaults } from './defaults.js'
+import { checkHasServices, describeFile, findHasDefaults } from './defaults.js'
 import { warnOfFile } from './file-warnings.js'
 import type { StackFile } from './load.js'
 import { ofStack, scopedName } from './names.js'
@@ -51,6 +51,7 @@ export async function deployStack(
   await using builds = new StackBuilds(context, stack)
   if (ifPlan !== undefined && !options.build) await builds.takeFromPlan(withImageNames(file, stack), ifPlan)
   const hasDefaults = await findHasDefaults(context.api, stack, options.defaults)
+  if (hasDefaults) checkHasServices(stack, file)
   const deployed = await deployWith(context, stack, file, { ...options, hasDefaults }, builds).catch(
     (thrown: unknown) => {
       throw withConfigHints(thrown, stack, file)
@@ -80,7 +81,7 @@ async function deployWith(
     builds,
   )
   const takeover = prepared.project && new Takeover(context, prepared.project, prepared, file)
-  const changes = changesOf(prepared, options)
+  const changes = { ...changesOf(prepared, options), ...(options.hasDefaults && { File: describeFile(stack, file) }) }
   const { sharedNames } = builds
   const planned = {
     ...(takeover?.toPlan(changes) ?? changes),

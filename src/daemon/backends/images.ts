@@ -63,13 +63,13 @@ export function imagesBackend(
       const options = { credentials: credentialsOf(auth), ...(platform !== undefined && { platform }) }
       await registries.push(reference, options, progress, signal)
     },
-    declaredVolumes: async (name, auth, signal) => {
+    declaredConfig: async (name, auth, signal) => {
       const { config } = await registries.imageConfig(
         parseReference(name),
         { credentials: credentialsOf(auth) },
         signal,
       )
-      return Object.keys(config?.Volumes ?? {})
+      return config ?? {}
     },
     distribution: async (name, auth, signal) => registries.inspect(parseReference(name), credentialsOf(auth), signal),
     hasSameImages: async (name, otherDigest, architectures, auth, signal) =>

@@ -2,6 +2,7 @@
  * Additions of skep to the Engine API. They are in objects named `Skep`, which cannot clash with Docker's fields.
  * Clients that do not know them see no difference.
  */
+import type { ServiceDefaultJson } from '../services/service-defaults.js'
 import type { RestartsJson } from '../monitoring/problem-json.js'
 import type { RevisionOutcome } from '../stacks/stack-history.js'
 import type { Service, Task } from './swarm.js'
@@ -24,6 +25,8 @@ export interface RolloutJson {
 
 /** The leader's data about a service, outside its spec. */
 export interface ServiceExtensions {
+  /** The settings that are defaults of `skep deploy`, because its file is silent about them. */
+  Defaults?: ServiceDefaultJson[]
   /** The latest changes of the service with the leader's verdicts, oldest first. */
   Rollouts?: RolloutJson[]
   /** The latest steps that the leader took by itself, oldest first. */

@@ -6,19 +6,21 @@ import { privatePortsLabel } from '../networks/private-port-label.js'
 import { buildInputsLabel } from '../stacks/stack-source.js'
 import { pinnedIdsOf, withPinnedImage } from '../images/pinned-image.js'
 import { serviceSpec, type PortConfig, type ServiceSpec } from '../service.js'
+import { withoutDefaults } from './service-defaults.js'
 
 type Fields = Record<string, unknown>
 
 /** How many routes, ports, mounts or files a plan names for each kind of change. */
 const namedMax = 10
 
-/** Names the differences of two specs for a person: `image web:1 → web:2`, `replicas 2 → 3`, `restart policy`. */
+/** Names the differences of two specs for a person: `image web:1 → web:2`, `replicas 2 → 3`, `restart policy`. It leaves out defaults. */
 export function specDifferences(
-  old: ServiceSpec,
-  next: ServiceSpec,
+  stored: ServiceSpec,
+  written: ServiceSpec,
   networkName: (id: string) => string,
   isRollback: boolean,
 ): string[] {
+  const [old, next] = [withoutDefaults(stored), withoutDefaults(written)]
   const found: string[] = []
   const image = ({ task }: ServiceSpec): string => task.container?.image ?? ''
   const tag = (name: string): string => name.split('@', 1)[0] ?? name

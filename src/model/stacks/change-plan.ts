@@ -42,6 +42,11 @@ export interface ChangeRequest {
   lifetime?: Lifetime
   /** Gives the stack the defaults of `skep deploy`, which it then keeps without being asked again. */
   defaults?: boolean
+  /**
+   * Set if the request has all that a Compose file has. A stack with the defaults then loses what the request lacks, except
+   * data and the services of profiles that are not active.
+   */
+  file?: { inactiveServices: string[] }
   /** Only a stack with the defaults stores it. */
   origin?: StackOrigin
   firstTasks?: FirstTask[]
@@ -121,6 +126,8 @@ export interface PlannedChange {
   startsEmpty?: boolean
   /** Set if the service may go on without some of its data, or with a second writer on it. For a removal: if it has data. */
   risksData?: boolean
+  /** The defaults of `skep deploy` that a service has, if it is new, gets new tasks, or they change. */
+  defaults?: string
   /** Why there is no node for some of the new tasks, in the scheduler's words. Empty if there is. */
   problem: string
   /** The condition for the start of the new tasks, such as `waits until db is healthy`. Empty if there is none. */

@@ -31,7 +31,10 @@ export function planLines({ Changes: changes, Errors: errors }: ChangePlanJson, 
   // Managers of 0.1.0 give no warnings.
   const warnings = changes.flatMap((change) => change.Warnings ?? []).map((warning) => `warning: ${warning}`)
   return [
-    ...changes.map((change) => changeLine(change, stripPrefix)),
+    ...changes.flatMap((change) => [
+      changeLine(change, stripPrefix),
+      ...(change.Defaults ? [`  defaults: ${change.Defaults}`] : []),
+    ]),
     ...warnings,
     ...errors.map((error) => stripPrefix(`error: ${error}`)),
   ]

@@ -18638,6 +18638,172 @@ export namespace skep {
         }
 
         /**
+         * Properties of an ImageTraits.
+         * @deprecated Use skep.v1.ImageTraits.$Properties instead.
+         */
+        interface IImageTraits extends skep.v1.ImageTraits.$Properties {
+        }
+
+        /** Represents an ImageTraits. */
+        class ImageTraits {
+
+            /**
+             * Constructs a new ImageTraits.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ImageTraits.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ImageTraits volumes. */
+            volumes: string[];
+
+            /** ImageTraits listens. */
+            listens: boolean;
+
+            /** ImageTraits hasHealthCheck. */
+            hasHealthCheck: boolean;
+
+            /**
+             * Creates a new ImageTraits instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ImageTraits instance
+             */
+            static create(properties: skep.v1.ImageTraits.$Shape): skep.v1.ImageTraits & skep.v1.ImageTraits.$Shape;
+            static create(properties?: skep.v1.ImageTraits.$Properties): skep.v1.ImageTraits;
+
+            /**
+             * Encodes the specified ImageTraits message. Does not implicitly {@link skep.v1.ImageTraits.verify|verify} messages.
+             * @param message ImageTraits message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ImageTraits.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an ImageTraits message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ImageTraits & skep.v1.ImageTraits.$Shape} ImageTraits
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ImageTraits & skep.v1.ImageTraits.$Shape;
+        }
+
+        namespace ImageTraits {
+
+            /** Properties of an ImageTraits. */
+            interface $Properties {
+
+                /** ImageTraits volumes */
+                volumes?: (string[]|null);
+
+                /** ImageTraits listens */
+                listens?: (boolean|null);
+
+                /** ImageTraits hasHealthCheck */
+                hasHealthCheck?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an ImageTraits. */
+            type $Shape = skep.v1.ImageTraits.$Properties;
+        }
+
+        /**
+         * Properties of a DefaultsRecord.
+         * @deprecated Use skep.v1.DefaultsRecord.$Properties instead.
+         */
+        interface IDefaultsRecord extends skep.v1.DefaultsRecord.$Properties {
+        }
+
+        /** Represents a DefaultsRecord. */
+        class DefaultsRecord {
+
+            /**
+             * Constructs a new DefaultsRecord.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.DefaultsRecord.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** DefaultsRecord silent. */
+            silent: string[];
+
+            /** DefaultsRecord role. */
+            role?: (string|null);
+
+            /** DefaultsRecord mention. */
+            mention?: (string|null);
+
+            /** DefaultsRecord isExposed. */
+            isExposed?: (boolean|null);
+
+            /** DefaultsRecord image. */
+            image?: (skep.v1.ImageTraits.$Properties|null);
+
+            /**
+             * Creates a new DefaultsRecord instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns DefaultsRecord instance
+             */
+            static create(properties: skep.v1.DefaultsRecord.$Shape): skep.v1.DefaultsRecord & skep.v1.DefaultsRecord.$Shape;
+            static create(properties?: skep.v1.DefaultsRecord.$Properties): skep.v1.DefaultsRecord;
+
+            /**
+             * Encodes the specified DefaultsRecord message. Does not implicitly {@link skep.v1.DefaultsRecord.verify|verify} messages.
+             * @param message DefaultsRecord message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.DefaultsRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DefaultsRecord message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.DefaultsRecord & skep.v1.DefaultsRecord.$Shape} DefaultsRecord
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.DefaultsRecord & skep.v1.DefaultsRecord.$Shape;
+        }
+
+        namespace DefaultsRecord {
+
+            /** Properties of a DefaultsRecord. */
+            interface $Properties {
+
+                /** DefaultsRecord silent */
+                silent?: (string[]|null);
+
+                /** DefaultsRecord role */
+                role?: (string|null);
+
+                /** DefaultsRecord mention */
+                mention?: (string|null);
+
+                /** DefaultsRecord isExposed */
+                isExposed?: (boolean|null);
+
+                /** DefaultsRecord image */
+                image?: (skep.v1.ImageTraits.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a DefaultsRecord. */
+            type $Shape = skep.v1.DefaultsRecord.$Properties;
+        }
+
+        /**
          * Properties of a ServiceSpec.
          * @deprecated Use skep.v1.ServiceSpec.$Properties instead.
          */
@@ -18688,6 +18854,9 @@ export namespace skep {
 
             /** ServiceSpec omitsEmptyResources. */
             omitsEmptyResources?: (boolean|null);
+
+            /** ServiceSpec defaults. */
+            defaults?: (skep.v1.DefaultsRecord.$Properties|null);
 
             /**
              * Creates a new ServiceSpec instance using the specified properties.
@@ -18753,6 +18922,9 @@ export namespace skep {
 
                 /** ServiceSpec omitsEmptyResources */
                 omitsEmptyResources?: (boolean|null);
+
+                /** ServiceSpec defaults */
+                defaults?: (skep.v1.DefaultsRecord.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -24462,6 +24634,9 @@ export namespace skep {
             /** ChangeRequest defaults. */
             defaults?: (boolean|null);
 
+            /** ChangeRequest file. */
+            file?: (skep.v1.DeployedFile.$Properties|null);
+
             /** ChangeRequest origin. */
             origin?: (skep.v1.StackOrigin.$Properties|null);
 
@@ -24544,6 +24719,9 @@ export namespace skep {
 
                 /** ChangeRequest defaults */
                 defaults?: (boolean|null);
+
+                /** ChangeRequest file */
+                file?: (skep.v1.DeployedFile.$Properties|null);
 
                 /** ChangeRequest origin */
                 origin?: (skep.v1.StackOrigin.$Properties|null);
@@ -24702,6 +24880,71 @@ export namespace skep {
 
             /** Shape of an Expiry. */
             type $Shape = skep.v1.Expiry.$Properties;
+        }
+
+        /**
+         * Properties of a DeployedFile.
+         * @deprecated Use skep.v1.DeployedFile.$Properties instead.
+         */
+        interface IDeployedFile extends skep.v1.DeployedFile.$Properties {
+        }
+
+        /** Represents a DeployedFile. */
+        class DeployedFile {
+
+            /**
+             * Constructs a new DeployedFile.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.DeployedFile.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** DeployedFile inactiveServices. */
+            inactiveServices: string[];
+
+            /**
+             * Creates a new DeployedFile instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns DeployedFile instance
+             */
+            static create(properties: skep.v1.DeployedFile.$Shape): skep.v1.DeployedFile & skep.v1.DeployedFile.$Shape;
+            static create(properties?: skep.v1.DeployedFile.$Properties): skep.v1.DeployedFile;
+
+            /**
+             * Encodes the specified DeployedFile message. Does not implicitly {@link skep.v1.DeployedFile.verify|verify} messages.
+             * @param message DeployedFile message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.DeployedFile.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DeployedFile message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.DeployedFile & skep.v1.DeployedFile.$Shape} DeployedFile
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.DeployedFile & skep.v1.DeployedFile.$Shape;
+        }
+
+        namespace DeployedFile {
+
+            /** Properties of a DeployedFile. */
+            interface $Properties {
+
+                /** DeployedFile inactiveServices */
+                inactiveServices?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a DeployedFile. */
+            type $Shape = skep.v1.DeployedFile.$Properties;
         }
 
         /**
@@ -25174,6 +25417,9 @@ export namespace skep {
             /** PlannedChange risksData. */
             risksData?: (boolean|null);
 
+            /** PlannedChange defaults. */
+            defaults?: (string|null);
+
             /**
              * Creates a new PlannedChange instance using the specified properties.
              * @param [properties] Properties to set
@@ -25253,6 +25499,9 @@ export namespace skep {
 
                 /** PlannedChange risksData */
                 risksData?: (boolean|null);
+
+                /** PlannedChange defaults */
+                defaults?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

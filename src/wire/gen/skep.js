@@ -29050,6 +29050,263 @@ export const skep = $root.skep = (() => {
             return StartSettings;
         })();
 
+        v1.ImageTraits = (function() {
+
+            const ImageTraits = function (properties) {
+                this.volumes = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ImageTraits.prototype.volumes = $util.emptyArray;
+            ImageTraits.prototype.listens = false;
+            ImageTraits.prototype.hasHealthCheck = false;
+
+            ImageTraits.create = function(properties) {
+                return new ImageTraits(properties);
+            };
+
+            ImageTraits.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.volumes != null && message.volumes.length)
+                    for (let i = 0; i < message.volumes.length; ++i)
+                        writer.uint32(10).string(message.volumes[i]);
+                if (message.listens != null && message.listens !== false)
+                    writer.uint32(16).bool(message.listens);
+                if (message.hasHealthCheck != null && message.hasHealthCheck !== false)
+                    writer.uint32(24).bool(message.hasHealthCheck);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ImageTraits.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.ImageTraits();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.volumes && message.volumes.length))
+                                message.volumes = [];
+                            message.volumes.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.listens = value;
+                            else
+                                delete message.listens;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hasHealthCheck = value;
+                            else
+                                delete message.hasHealthCheck;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ImageTraits;
+        })();
+
+        v1.DefaultsRecord = (function() {
+
+            const DefaultsRecord = function (properties) {
+                this.silent = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            DefaultsRecord.prototype.silent = $util.emptyArray;
+            DefaultsRecord.prototype.role = null;
+            DefaultsRecord.prototype.mention = null;
+            DefaultsRecord.prototype.isExposed = null;
+            DefaultsRecord.prototype.image = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(DefaultsRecord.prototype, "_role", {
+                get: $util.oneOfGetter($oneOfFields = ["role"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(DefaultsRecord.prototype, "_mention", {
+                get: $util.oneOfGetter($oneOfFields = ["mention"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(DefaultsRecord.prototype, "_isExposed", {
+                get: $util.oneOfGetter($oneOfFields = ["isExposed"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            DefaultsRecord.create = function(properties) {
+                return new DefaultsRecord(properties);
+            };
+
+            DefaultsRecord.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.silent != null && message.silent.length)
+                    for (let i = 0; i < message.silent.length; ++i)
+                        writer.uint32(10).string(message.silent[i]);
+                if (message.role != null)
+                    writer.uint32(18).string(message.role);
+                if (message.mention != null)
+                    writer.uint32(26).string(message.mention);
+                if (message.isExposed != null)
+                    writer.uint32(32).bool(message.isExposed);
+                if (message.image != null)
+                    $root.skep.v1.ImageTraits.encode(message.image, writer.uint32(42).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            DefaultsRecord.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.DefaultsRecord();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.silent && message.silent.length))
+                                message.silent = [];
+                            message.silent.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.role = reader.stringVerify();
+                            message._role = "role";
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.mention = reader.stringVerify();
+                            message._mention = "mention";
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            message.isExposed = reader.bool();
+                            message._isExposed = "isExposed";
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            message.image = $root.skep.v1.ImageTraits.decode(reader, reader.size(), $undefined, _depth + 1, message.image);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return DefaultsRecord;
+        })();
+
         v1.ServiceSpec = (function() {
 
             const ServiceSpec = function (properties) {
@@ -29072,6 +29329,7 @@ export const skep = $root.skep = (() => {
             ServiceSpec.prototype.before = null;
             ServiceSpec.prototype.hasEmptyPrivileges = null;
             ServiceSpec.prototype.omitsEmptyResources = null;
+            ServiceSpec.prototype.defaults = null;
 
             let $oneOfFields;
 
@@ -29122,6 +29380,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(80).bool(message.hasEmptyPrivileges);
                 if (message.omitsEmptyResources != null)
                     writer.uint32(88).bool(message.omitsEmptyResources);
+                if (message.defaults != null)
+                    $root.skep.v1.DefaultsRecord.encode(message.defaults, writer.uint32(98).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -29256,6 +29516,12 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.omitsEmptyResources = reader.bool();
                             message._omitsEmptyResources = "omitsEmptyResources";
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            message.defaults = $root.skep.v1.DefaultsRecord.decode(reader, reader.size(), $undefined, _depth + 1, message.defaults);
                             continue;
                         }
                     }
@@ -37621,6 +37887,7 @@ export const skep = $root.skep = (() => {
             ChangeRequest.prototype.builds = null;
             ChangeRequest.prototype.lifetime = null;
             ChangeRequest.prototype.defaults = null;
+            ChangeRequest.prototype.file = null;
             ChangeRequest.prototype.origin = null;
 
             let $oneOfFields;
@@ -37710,6 +37977,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Lifetime.encode(message.lifetime, writer.uint32(242).fork(), _depth + 1).ldelim();
                 if (message.defaults != null)
                     writer.uint32(248).bool(message.defaults);
+                if (message.file != null)
+                    $root.skep.v1.DeployedFile.encode(message.file, writer.uint32(258).fork(), _depth + 1).ldelim();
                 if (message.origin != null)
                     $root.skep.v1.StackOrigin.encode(message.origin, writer.uint32(330).fork(), _depth + 1).ldelim();
                 if (message.subject != null)
@@ -37863,6 +38132,12 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.defaults = reader.bool();
                             message._defaults = "defaults";
+                            continue;
+                        }
+                    case 32: {
+                            if (wireType !== 2)
+                                break;
+                            message.file = $root.skep.v1.DeployedFile.decode(reader, reader.size(), $undefined, _depth + 1, message.file);
                             continue;
                         }
                     case 41: {
@@ -38103,6 +38378,93 @@ export const skep = $root.skep = (() => {
             };
 
             return Expiry;
+        })();
+
+        v1.DeployedFile = (function() {
+
+            const DeployedFile = function (properties) {
+                this.inactiveServices = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            DeployedFile.prototype.inactiveServices = $util.emptyArray;
+
+            DeployedFile.create = function(properties) {
+                return new DeployedFile(properties);
+            };
+
+            DeployedFile.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.inactiveServices != null && message.inactiveServices.length)
+                    for (let i = 0; i < message.inactiveServices.length; ++i)
+                        writer.uint32(10).string(message.inactiveServices[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            DeployedFile.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.DeployedFile();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.inactiveServices && message.inactiveServices.length))
+                                message.inactiveServices = [];
+                            message.inactiveServices.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return DeployedFile;
         })();
 
         v1.Builds = (function() {
@@ -38742,6 +39104,7 @@ export const skep = $root.skep = (() => {
             PlannedChange.prototype.afterCanary = null;
             PlannedChange.prototype.startsEmpty = null;
             PlannedChange.prototype.risksData = null;
+            PlannedChange.prototype.defaults = null;
 
             let $oneOfFields;
 
@@ -38760,6 +39123,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(PlannedChange.prototype, "_risksData", {
                 get: $util.oneOfGetter($oneOfFields = ["risksData"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(PlannedChange.prototype, "_defaults", {
+                get: $util.oneOfGetter($oneOfFields = ["defaults"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -38808,6 +39177,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(120).bool(message.startsEmpty);
                 if (message.risksData != null)
                     writer.uint32(128).bool(message.risksData);
+                if (message.defaults != null)
+                    writer.uint32(242).string(message.defaults);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -38975,6 +39346,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.risksData = reader.bool();
                             message._risksData = "risksData";
+                            continue;
+                        }
+                    case 30: {
+                            if (wireType !== 2)
+                                break;
+                            message.defaults = reader.stringVerify();
+                            message._defaults = "defaults";
                             continue;
                         }
                     }

@@ -218,7 +218,7 @@ export class FakeImages implements ImagesBackend {
     this.pushes.push({ name, options })
     progress({ status: `The push refers to repository [${name}]` })
   }
-  declaredVolumes: ImagesBackend['declaredVolumes'] = async () => []
+  declaredConfig: ImagesBackend['declaredConfig'] = async () => ({})
   hasSameImages: ImagesBackend['hasSameImages'] = async () => false
   async distribution(name: string) {
     await this.inspect(name)

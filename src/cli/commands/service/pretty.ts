@@ -31,6 +31,8 @@ export function prettyService(
   placement(page, task)
   updateConfig(page, 'UpdateConfig:', 'update', spec.UpdateConfig)
   updateConfig(page, 'RollbackConfig:', 'rollback', spec.RollbackConfig as ServiceSpec['UpdateConfig'])
+  if (service.Skep?.Defaults) page.line('Defaults:')
+  for (const { Text: text } of service.Skep?.Defaults ?? []) page.line(` ${text}`)
   container(page, task)
   resources(page, task)
   const attached = [...(task.Networks ?? []), ...(spec.Networks ?? [])].map(
