@@ -43,6 +43,8 @@ export const errorCodes = [
   /** An authorization plugin has refused the request. */
   'denied-by-plugin',
   'not-a-manager',
+  /** A new node has several addresses, and none was named. */
+  'several-addresses',
   /** The kind `outOfSequence`, for which the Engine API has no status. */
   'out-of-sequence',
   'no-such-image',

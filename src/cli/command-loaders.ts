@@ -28,6 +28,7 @@ const nouns: Readonly<Record<string, () => Promise<Noun>>> = {
 const verbs: Readonly<Record<string, () => Promise<Verb | undefined>>> = {
   audit: async () => (await import('./commands/system/audit.js')).audit,
   dashboard: async () => (await import('./commands/system/dashboard.js')).dashboard,
+  deploy: async () => (await import('./commands/deploy/verb.js')).deploy,
   exec: async () => topLevelVerb('container', (await import('./commands/container/exec.js')).exec),
   images: async () => topLevelVerb('image', (await import('./commands/image/ls.js')).ls),
   inspect: async () => (await import('./commands/system/inspect.js')).inspect,

@@ -25,6 +25,7 @@ export const commonFlags: Readonly<Record<string, string>> = {
   'container ls': 'all all-nodes filter format quiet',
   'container run': `detach ${container}`,
   'container update': 'restart memory cpus',
+  deploy: 'file env-file plan yes',
   'image build': build,
   'image ls': 'all-nodes filter format quiet',
   'image scan': 'fail-on fixed format',

@@ -5,6 +5,7 @@ import { compose } from './commands/compose/noun.js'
 import { container } from './commands/container/noun.js'
 import { context } from './commands/context/noun.js'
 import { config, secret } from './commands/data/noun.js'
+import { deploy } from './commands/deploy/verb.js'
 import { http } from './commands/http/noun.js'
 import { image } from './commands/image/noun.js'
 import { issuer } from './commands/issuer/noun.js'
@@ -35,6 +36,7 @@ const shorthands: Verb[] = [
   ...topLevelVerbs([...management, ...cluster]),
   audit,
   dashboard,
+  deploy,
   inspect,
   login,
   logout,
@@ -47,7 +49,7 @@ const shorthands: Verb[] = [
 const commonNames = ['run', 'exec', 'ps', 'logs', 'build', 'pull', 'push', 'images', 'version', 'info']
 const common = commonNames.flatMap((name) => shorthands.filter((verb) => verb.name === name))
 const forSwarm = shorthands.filter(({ name }) =>
-  ['audit', 'dashboard', 'doctor', 'port-forward', 'whoami'].includes(name),
+  ['audit', 'dashboard', 'deploy', 'doctor', 'port-forward', 'whoami'].includes(name),
 )
 const others = shorthands.filter((verb) => !common.includes(verb) && !forSwarm.includes(verb))
 const all = (): readonly (Verb | Noun)[] => sections.flatMap(({ commands }) => commands)

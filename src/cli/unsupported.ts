@@ -29,6 +29,14 @@ const reasonsOf: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'compose publish': {
     app: 'images stay in their registries: push them, and publish with --resolve-image-digests',
   },
+  deploy: {
+    build: 'this command always builds',
+    'compose-file': 'use --file',
+    detach: 'this command always waits; --timeout limits that',
+    'project-name': 'give the name as the argument',
+    prune: 'this command always removes what the file no longer has',
+    'with-registry-auth': 'this command always sends the logins that the images need',
+  },
 }
 
 const lookUp = (table: Readonly<Record<string, string>>, name: string): string | undefined =>

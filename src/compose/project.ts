@@ -80,7 +80,8 @@ export async function loadProject(options: ProjectOptions): Promise<Project> {
   const found = findComposeFiles(options)
   if (found.files.length === 0) throw invalid('no configuration file provided: not found')
   const loader = new ComposeLoader(options)
-  const name = await projectName(options, found, loader)
+  const { name } = await projectName(options, found, loader)
+  if (name === '') throw invalid('project name must not be empty: give one with --project-name')
   const environment = new Map([...found.environment, ['COMPOSE_PROJECT_NAME', name]])
   const file = await loader.load(found.files, { folder: found.folder, environment })
   const all = new Map([...loader.included, ...environment])
@@ -141,19 +142,37 @@ function defaultFiles(folder: string): string[] {
   return dirname(folder) === folder ? [] : defaultFiles(dirname(folder))
 }
 
+/** Where a project has its name from. `files` includes the variable `COMPOSE_PROJECT_NAME`. */
+export type NameSource = 'argument' | 'files' | 'directory'
+
+/**
+ * The name and the directory of a project, without reading all of it. `given` is taken as it is. The name is empty if
+ * nothing gives one. Undefined without a Compose file.
+ */
+export async function findProjectName(
+  options: LoadSettings & Pick<ProjectOptions, 'environment' | 'files' | 'envFiles'>,
+  given?: string,
+): Promise<{ name: string; source: NameSource; folder: string } | undefined> {
+  const found = findComposeFiles(options)
+  const { folder, files } = found
+  if (files.length === 0) return undefined
+  if (given !== undefined) return { name: given, source: 'argument', folder }
+  return { ...(await projectName(options, found, new ComposeLoader(options))), folder }
+}
+
 /** The name that is given, or the name from the environment, the files or their directory. */
 async function projectName(
-  options: ProjectOptions,
+  options: Pick<ProjectOptions, 'name' | 'namedAfter' | 'onMissing'>,
   { files, folder, environment }: Found,
   loader: ComposeLoader,
-): Promise<string> {
+): Promise<{ name: string; source: NameSource }> {
   const given = options.name ?? (environment.get('COMPOSE_PROJECT_NAME') || undefined)
   if (given !== undefined) {
     if (given !== normalName(given) || given === '')
       throw invalid(
         `invalid project name ${JSON.stringify(given)}: must consist only of lowercase alphanumeric characters, hyphens, and underscores as well as start with a letter or number`,
       )
-    return given
+    return { name: given, source: options.name === undefined ? 'files' : 'argument' }
   }
   let named = ''
   for (const file of files) {
@@ -163,9 +182,8 @@ async function projectName(
         named = interpolate(name, (variable) => environment.get(variable), options.onMissing)
     }
   }
-  const name = normalName(named) || normalName(basename(options.namedAfter ?? folder))
-  if (name === '') throw invalid('project name must not be empty: give one with --project-name')
-  return name
+  if (normalName(named) !== '') return { name: normalName(named), source: 'files' }
+  return { name: normalName(basename(options.namedAfter ?? folder)), source: 'directory' }
 }
 
 function normalName(text: string): string {

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net'
 import type { NetworkInterfaceInfo } from 'node:os'
-import { invalid } from '#base/errors.js'
+import { invalid, StatusError } from '#base/errors.js'
 import { defaults } from '#model/defaults.js'
 import { innerInterfaces } from '#model/networks/inner-interfaces.js'
 import { containsAddress, parseSubnet } from '#model/networks/subnet.js'
@@ -157,8 +157,10 @@ function chooseOwnAddress(interfaces: Interfaces, route: ManagerRoute | undefine
     const routed = route?.source === undefined ? undefined : findRoutedAddress(found, route.source)
     if (routed !== undefined) return routed
     const where = first.name === second.name ? `on interface ${first.name}` : `on different interfaces`
-    throw invalid(
+    throw new StatusError(
+      'invalid',
       `could not choose an IP address to advertise since this system has multiple addresses ${where} (${first.address}${first.name === second.name ? '' : ` on ${first.name}`} and ${second.address}${first.name === second.name ? '' : ` on ${second.name}`}) - specify one with --advertise-addr`,
+      { errorCode: 'several-addresses' },
     )
   }
   return first.address

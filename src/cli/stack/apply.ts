@@ -28,11 +28,12 @@ export async function applyChanges(
   { api }: Context,
   changes: Changes,
   shown: ChangePlanJson | undefined,
-  { ifPlan }: ReviewOptions,
+  { ifPlan, yes, brief }: ReviewOptions,
 ): Promise<AppliedChangesJson> {
+  const wasAsked = shown && (brief ? !yes && brief.examine(shown).concerns.length > 0 : needsConsent(shown))
   try {
     // A user who was asked has agreed to that plan, and to no other.
-    return await api.plans.apply(changes, shown && needsConsent(shown) ? shown.Id : ifPlan)
+    return await api.plans.apply(changes, wasAsked ? shown.Id : ifPlan)
   } catch (thrown) {
     // A refusal reads the same as after a plan, without a word on who has found it.
     if (errorCodeOf(thrown) === 'changes-refused')
@@ -68,6 +69,8 @@ export interface Deployed {
   applied?: AppliedChangesJson | undefined
   /** The ids of the changes that `applied` does not name, by the names of their services. */
   rollouts?: ReadonlyMap<string, number | undefined>
+  /** The names of the services that are unchanged, and whose last change has completed. */
+  settled?: ReadonlySet<string>
 }
 
 /** Whether the command returns at once. A timeout asks for waiting, unless `--detach` is given too. */

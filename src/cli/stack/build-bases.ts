@@ -1,7 +1,9 @@
 /** Finds the builds of a file that other builds of it are based on. */
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { registryOf } from '#client/config/credentials/store.js'
 import type { Build } from '#compose/specification.js'
+import { isImageReference } from '#model/images/image-reference.js'
 import { isSameImageName } from '#model/images/pinned-image.js'
 import { afterDependencies, allServices, buildOrder, type BuildProject } from '../compose/build-order.js'
 import { imageName } from '../compose/names.js'
@@ -35,6 +37,19 @@ export function orderBuilds(project: BuildProject): Map<string, string[]> {
 /** The names of the Dockerfile's stages. */
 export function listStages(build: Build): string[] {
   return findAll(readDockerfile(build), /^[ \t]*FROM .*\sAS[ \t]+(\S+)/gim).map((name) => name.toLowerCase())
+}
+
+/** The registries that a build may pull from or push its cache to. Undefined if its Dockerfile does not tell. */
+export function listBuildRegistries(build: Build): string[] | undefined {
+  const images = listUsedImages(build)
+  const text = readDockerfile(build)
+  // Only the builder knows all forms of variables.
+  const isUnclear = /^[ \t]*FROM .*\$|from=\S*\$/im.test(text) || images.some((name) => !isImageReference(name))
+  if (text === '' || isUnclear) return undefined
+  const caches = [...(build.cache_from ?? []), ...(build.cache_to ?? [])].map(
+    (cache) => /(?:^|,)ref=([^,]+)/.exec(cache)?.[1] ?? cache,
+  )
+  return [...new Set([...images, ...caches].map(registryOf))]
 }
 
 /** The images in `FROM`, in `from=` of `COPY` and `RUN --mount`, and in named contexts. */

@@ -4,7 +4,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import { kindOf } from '#base/errors.js'
-import type { Build, Service } from '#compose/specification.js'
+import type { Build } from '#compose/specification.js'
 import { splitReference } from '#model/images/image-reference.js'
 import { isSameImageName } from '#model/images/pinned-image.js'
 import { approvedBuildsSince, buildIdsSince, plannedNameOf, temporaryNameOf } from '#model/images/planned-build.js'
@@ -13,12 +13,15 @@ import { allServices, type BuildProject } from '../compose/build-order.js'
 import { buildService } from '../compose/build-service.js'
 import { imageName } from '../compose/names.js'
 import type { Context } from '../context.js'
-import { listStages, orderBuilds } from './build-bases.js'
+import { listStages, listBuildRegistries, orderBuilds } from './build-bases.js'
 import { readBuiltImage, type BuiltImage } from './built-images.js'
 import type { StackFile } from './load.js'
+import { buildSideBySide, groupBuilds, type BuildGroup, type ServiceBuild } from './side-by-side.js'
 
 export interface BuildOptions {
   quiet: boolean
+  /** Builds at the same time, equal builds once, and each with only the logins that it needs. Not with `reused`. */
+  isSideBySide?: boolean
   /** The builds that need not be repeated, by the keys of their services. Each has its id, unless no service runs it. */
   reused?: ReadonlyMap<string, string | undefined>
 }
@@ -63,8 +66,8 @@ export class StackBuilds implements AsyncDisposable {
     return this.builds.find((build) => isSameImageName(build.name, name))
   }
 
-  /** Builds the images of the services that have `build`, one after the other. */
-  async build(file: StackFile, { quiet, reused }: BuildOptions, needsApproval: boolean): Promise<void> {
+  /** Builds the images of the services that have `build`. */
+  async build(file: StackFile, { quiet, reused, isSideBySide }: BuildOptions, needsApproval: boolean): Promise<void> {
     const { context, stack } = this
     const project = projectOf(file, stack)
     const all = listBuilds(project)
@@ -75,23 +78,27 @@ export class StackBuilds implements AsyncDisposable {
         'WARNING: this daemon tags the builds before the plan is approved, so a forced update of a service would roll them out. Upgrade the managers\n',
       )
     const nonce = randomBytes(6).toString('hex')
-    for (const { key, service, build, image, names } of all) {
-      if (reused?.has(key)) {
-        const id = reused.get(key)
-        if (id !== undefined) for (const name of names) this.add({ name, id, repoDigests: [] })
-        continue
-      }
+    const run = async (shown: Context, one: ServiceBuild, after?: readonly BuildGroup[]): Promise<void> => {
+      const { key, service, build, image, names } = one
       const nameOf = (name: string): string => this.temporaryNameFor(name, image, nonce)
       const tags = [...new Set(names.map(nameOf))].filter((tag) => tag !== nameOf(image))
-      const changed = { ...build, tags, additional_contexts: this.contextsOf(project, build) }
+      const changed = { ...build, tags, additional_contexts: this.contextsOf(project, build, after) }
       const services = { ...project.services, [key]: { ...service, build: changed } }
-      await buildService(context, { ...project, services }, key, {
-        quiet,
+      const registries = after && listBuildRegistries(build)
+      await buildService(shown, { ...project, services }, key, {
+        quiet: quiet && !isSideBySide,
         tag: nameOf(image),
-        more: ['--for-services'],
+        more: ['--for-services', ...(registries ? [`--only-logins=${registries.join(',')}`] : [])],
       })
       if (this.tagging === 'own') for (const name of names) this.namesToRemove.add(nameOf(name))
       for (const name of names) await this.addTagged(name, nameOf(name))
+    }
+    if (isSideBySide)
+      return buildSideBySide(context, groupBuilds(all), quiet, (shown, group) => run(shown, group, group.after))
+    for (const one of all) {
+      const id = reused?.get(one.key)
+      if (!reused?.has(one.key)) await run(context, one)
+      else if (id !== undefined) for (const name of one.names) this.add({ name, id, repoDigests: [] })
     }
   }
 
@@ -162,9 +169,12 @@ export class StackBuilds implements AsyncDisposable {
   }
 
   /** Adds named contexts, so that a Dockerfile that names an image of this deployment gets that very build. */
-  private contextsOf(project: BuildProject, build: Build): Record<string, string> {
+  private contextsOf(project: BuildProject, build: Build, after?: readonly BuildGroup[]): Record<string, string> {
+    // Other builds may have ended by chance, which must not change this one.
+    const isAwaited = (name: string): boolean =>
+      after?.some(({ names }) => names.some((one) => isSameImageName(one, name))) ?? true
     const earlier = this.builds.flatMap(({ name, temporaryName }) =>
-      temporaryName === undefined ? [] : [[name, `docker-image://${temporaryName}`] as const],
+      temporaryName === undefined || !isAwaited(name) ? [] : [[name, `docker-image://${temporaryName}`] as const],
     )
     // A named context would replace a stage of that name too.
     const stages = earlier.length > 0 ? listStages(build) : []
@@ -184,21 +194,12 @@ function projectOf({ services, disabled, environment, secrets = {} }: StackFile,
   return { name: stack.toLowerCase(), services, disabled, environment, secrets }
 }
 
-interface ServiceBuild {
-  key: string
-  service: Service
-  build: Build
-  image: string
-  /** `image` is last, because a daemon of 0.4.0 drops the temporary tag when the build gets that name. */
-  names: string[]
-}
-
 function listBuilds(project: BuildProject): ServiceBuild[] {
   const services = allServices(project)
-  return [...orderBuilds(project).keys()].flatMap((key) => {
+  return [...orderBuilds(project)].flatMap(([key, bases]) => {
     const service = services[key]
     if (!service?.build) return []
     const image = imageName(project, key, service)
-    return { key, service, build: service.build, image, names: [...(service.build.tags ?? []), image] }
+    return { key, service, build: service.build, image, names: [...(service.build.tags ?? []), image], bases }
   })
 }

@@ -1,7 +1,8 @@
 import { invalid, kindOf } from '#base/errors.js'
 import type { Changes } from '#client/plans.js'
 import { hasPinnedImage } from '#client/service-images.js'
-import type { ChangePlanJson } from '#model/stacks/change-plan.js'
+import type { AppliedChangesJson, ChangePlanJson } from '#model/stacks/change-plan.js'
+import type { StackOriginJson } from '#model/stacks/stack-origin.js'
 import { checkServiceCount } from '#model/stacks/stack.js'
 import type { Context } from '../context.js'
 import type { WaitFlags } from '../progress/wait-flags.js'
@@ -25,6 +26,9 @@ export interface DeployOptions
   prune: boolean
   /** Gives the stack the defaults of `skep deploy`. */
   defaults?: boolean
+  origin?: StackOriginJson
+  /** It is called just before the stack is changed. */
+  onApply?: () => void
   /** As `--lifetime` takes it. */
   lifetime?: string | undefined
   /** Lets a new stack take the place of the project of its name, and says how to wait for that. */
@@ -94,7 +98,7 @@ async function deployWith(
     return deployWith(context, stack, file, options, new StackBuilds(context, stack))
   let made: ChangePlanJson | undefined
   const amend = (plan: ChangePlanJson): ChangePlanJson => (made = takeover?.amend(plan) ?? plan)
-  const review = () => reviewChanges(context, planned, options, scopedName(stack, ''), amend)
+  const review = () => reviewChanges(context, planned, withProject(options, prepared), scopedName(stack, ''), amend)
   const isReviewed = showsPlan(context, options) || (needsApproval && builds.awaitApproval) || takeover
   const shown = isReviewed ? await review() : undefined
   if (options.plan && made?.Changes.length && made.Errors.length === 0) await builds.keepForPlan(made.Id)
@@ -102,18 +106,37 @@ async function deployWith(
   await builds.approve()
   const { commit, subject } = file
   const request = { ...changes, ...(commit !== undefined && { Commit: commit }), ...(subject && { Subject: subject }) }
+  options.onApply?.()
   if (takeover) return takeover.run(request, { ...options, ...options.takeover }).then(() => 0)
   // Requests for single objects cannot carry a lifetime, or turn on the defaults.
   const needsApply = options.decide !== undefined || options.lifetime !== undefined || options.defaults
   const applied = await applyChanges(context, request, shown, options).catch(needsApply ? undefined : unlessUnavailable)
   const specs = prepared.targets.map(({ spec }) => spec)
   if (applied) {
-    printChanges(context, applied, await findUnpinned(context, prepared))
-    return { stack, specs, applied }
+    const unpinned = await findUnpinned(context, prepared)
+    // The plan has said all else.
+    if (options.brief) for (const warning of [...unpinned.values()].flat()) context.stderr.write(`${warning}\n`)
+    else printChanges(context, applied, unpinned)
+    return { stack, specs, applied, settled: findSettled(prepared, applied) }
   }
   const plan = shown ?? (await review())
   if (typeof plan === 'number') return plan
   return { stack, specs, rollouts: await deployOneByOne(context, prepared, options.prune, plan) }
+}
+
+/** Lets a brief review see the project that the stack replaces. */
+function withProject(options: ReviewOptions, { project }: PreparedStack): ReviewOptions {
+  const { brief } = options
+  return brief ? { ...options, brief: { ...brief, examine: (plan) => brief.examine(plan, project) } } : options
+}
+
+function findSettled({ targets }: PreparedStack, { Changes: changes }: AppliedChangesJson): Set<string> {
+  const last = new Map(targets.map(({ spec, present }) => [spec.Name, present?.Skep?.Rollouts?.at(-1)]))
+  const settled = changes.filter(({ Kind: kind, Name: name, Action: action, Rollout: rollout }) => {
+    const { ID: id, Outcome: outcome } = last.get(name) ?? {}
+    return kind === 'service' && action === 'unchanged' && id === rollout && outcome === 'completed'
+  })
+  return new Set(settled.map(({ Name }) => Name))
 }
 
 function changesOf({ stack, secrets, configs, networks, targets }: PreparedStack, options: DeployOptions): Changes {
@@ -130,6 +153,7 @@ function changesOf({ stack, secrets, configs, networks, targets }: PreparedStack
     ...(options.prune && { Prune: true }),
     ...(options.lifetime !== undefined && { Lifetime: options.lifetime }),
     ...(options.defaults && { Defaults: true }),
+    ...(options.origin && { Origin: options.origin }),
     ...((options.prune || external.length > 0) && { External: external }),
     ...(options.withRegistryAuth && {
       RegistryAuth: Object.fromEntries(targets.flatMap(({ spec, auth }) => (auth ? [[spec.Name ?? '', auth]] : []))),

@@ -29,3 +29,18 @@ export async function readGitSubject(folder: string, commit: string, environment
   const result = await exec('git', args, options).catch(() => undefined)
   return (result?.code === 0 && result.stdout.split('\n')[1]) || ''
 }
+
+/** The URL of the remote `origin`, and the path of a directory in its work tree. Undefined without either. */
+export async function readGitPlace(
+  folder: string,
+  environment: NodeJS.ProcessEnv,
+): Promise<{ remote: string; prefix: string } | undefined> {
+  const options = { env: environment, signal: AbortSignal.timeout(gitTimeoutMs), outputBytesMax: 4 * 1024 }
+  const read = async (...args: string[]): Promise<string | undefined> => {
+    const result = await exec('git', ['-C', folder, ...args], options).catch(() => undefined)
+    return result?.code === 0 ? result.stdout.trim() : undefined
+  }
+  const remote = await read('config', '--local', '--get', 'remote.origin.url')
+  const prefix = remote && (await read('rev-parse', '--show-prefix'))
+  return remote && prefix !== undefined ? { remote, prefix } : undefined
+}

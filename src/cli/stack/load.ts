@@ -40,6 +40,8 @@ export interface StackOptions extends Omit<LoadSettings, 'onRelativePath'> {
   stack?: string | undefined
   /** Files of variables to read in place of `.env`. Later ones have priority. */
   envFiles?: readonly string[]
+  /** In place of `COMPOSE_PROFILES`. */
+  profiles?: readonly string[]
   /** Finds the commit of the files in a directory. It becomes the variable `SKEP_COMMIT`, unless that is set. */
   readCommit?: (folder: string) => Promise<string | undefined>
   /** As `MissingEnvFile`, with the directory of the Compose file. By default, a required file must exist. */
@@ -69,7 +71,7 @@ export async function loadStackFile(files: readonly string[], options: StackOpti
   const complete = completeServices({ ...services, ...scheduled }, environment)
   const [cycle] = dependencyCycles(complete)
   if (cycle !== undefined) throw invalid(cycle)
-  const active = activeProfiles([], environment)
+  const active = activeProfiles(options.profiles ?? [], environment)
   const all = Object.entries(complete).map(([name, service]) => {
     const located = withOwnNetworks(withBuildFolder(service, options.resolvePaths ? folder : '.'), complete)
     return [name, withCommitArgument(located, environment)] as const

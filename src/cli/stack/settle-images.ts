@@ -1,5 +1,13 @@
 /** Decides which content each service of a deployment runs. */
-import { keepImage, lookUpImages, pinImage, sentAuth, type LookUp } from '#client/service-images.js'
+import {
+  askForOwnImage,
+  hasPinnedImage,
+  keepImage,
+  lookUpImages,
+  pinImage,
+  sentAuth,
+  type LookUp,
+} from '#client/service-images.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { deploysNewImages } from '#model/images/followed-image.js'
@@ -15,6 +23,7 @@ import {
   useEarlierBuild,
 } from './built-images.js'
 import type { StackBuilds } from './builds.js'
+import { addNeededLogins } from './logins.js'
 import { imageLabel } from './names.js'
 
 /** A service to create or update, with warnings about its image for when that is done. */
@@ -27,8 +36,9 @@ export interface Target {
 }
 
 export interface ResolveOptions {
-  resolveImage: 'always' | 'changed' | 'never'
-  withRegistryAuth: boolean
+  /** `by-pull-policy` asks a registry when Compose would pull. */
+  resolveImage: 'always' | 'changed' | 'never' | 'by-pull-policy'
+  withRegistryAuth: boolean | 'needed'
   /** Nobody sees the plan, or watches the deployment. */
   isUnattended?: boolean
 }
@@ -66,7 +76,9 @@ export async function settleImages(
       if (!useEarlierBuild(spec, present, isResolved)) newBuilds.push(spec)
     } else if (isUnattended && runsNamedTag(target) && deploysNewImages({ labels: spec.Labels ?? {} }))
       keepImage(spec, present?.Spec)
-    else if (isResolved || (resolveImage === 'changed' && isChanged)) toPin.push(target)
+    else if (resolveImage === 'by-pull-policy') {
+      if (!settleWithoutRegistry(target)) toPin.push(target)
+    } else if (isResolved || (resolveImage === 'changed' && isChanged)) toPin.push(target)
     else if (!isChanged) keepImage(spec, present.Spec)
   }
   await checkBuilt(context, newBuilds)
@@ -78,7 +90,26 @@ export async function settleImages(
   for (const target of toPin)
     if (isUnattended && runsNamedTag(target) && writesData(target.spec)) await keepImageOfData(context, target, lookUp)
     else target.unpinned = await pinImage(context, target.spec, target.present?.Spec, lookUp)
+  if (withRegistryAuth === 'needed') return addNeededLogins(context, targets)
   for (const target of targets) Object.assign(target, await sentAuth(context, target.spec, withRegistryAuth))
+}
+
+/**
+ * Gives a service the image that it has for this tag, or the swarm's newest build of it. Returns false if the registry
+ * has to be asked. The Compose specification pulls `latest` under each policy but `never`. A service with data is
+ * exempt from that, because a newer image may convert the data.
+ */
+function settleWithoutRegistry(target: Target): boolean {
+  const { spec, present } = target
+  const container = spec.TaskTemplate?.ContainerSpec
+  const policy = container?.Skep?.PullPolicy
+  if (!container || !present || !runsNamedTag(target) || policy === 'always') return false
+  const isLatest = ['', 'latest'].includes(splitReference(imageOf(spec)).tag)
+  const isOwn = hasPinnedImage(present)
+  if (isLatest && !isOwn && policy !== 'never' && !writesData(spec)) return false
+  keepImage(spec, present.Spec)
+  if (isOwn) askForOwnImage(spec)
+  return true
 }
 
 /** Whether the service runs some image of the tag that the file names. */

@@ -58,6 +58,7 @@ const flags = {
   network: flag.string('Set the networking mode for the RUN instructions during build', { default: 'default' }),
   'no-cache': flag.bool('Do not use cache when building the image'),
   'no-cache-filter': flag.list('Do not use the cache for these stages'),
+  'only-logins': flag.string('Send only the logins of these registries, separated by commas', { hidden: true }),
   output: flag.list('Output destination (format: "type=local,dest=path")', { short: 'o' }),
   platform: flag.list('Set target platforms for build (e.g., "linux/amd64,linux/arm64")'),
   progress: flag.string('Set type of progress output ("auto", "plain", "tty", "quiet", "rawjson")', {
@@ -127,7 +128,7 @@ export const build = verb({
       definitionOnly: call !== undefined,
       sent: (bytes) => (sentBytes += bytes),
     })
-    const auths = await registryConfig(environment, warn)
+    const auths = await registryConfig(environment, warn, values['only-logins']?.split(','))
     if (call) {
       const question = { ...query, ...prepared.query, call: call.name }
       return printAnswer(

@@ -1,10 +1,8 @@
-import { relative } from 'node:path'
 import { invalid, StatusError } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { isAtLeast } from '#model/release.js'
 import { lifetimesSince, parseLifetime } from '#model/stacks/stack-lifetime.js'
 import { checkStackName } from '#model/stacks/stack.js'
-import { readTextStream } from '#sys/read-text.js'
 import { wrongSettingValues } from '#compose/setting-keys.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
@@ -12,8 +10,8 @@ import { applyFlags, followStack, isDetached } from '../../stack/apply.js'
 import { deployStack } from '../../stack/deploy.js'
 import { configText } from '../../stack/config.js'
 import { warnOfFile } from '../../stack/file-warnings.js'
-import { readGitCommit, readGitSubject } from '../../stack/git-commit.js'
-import { loadStackFile, type StackFile } from '../../stack/load.js'
+import type { StackFile } from '../../stack/load.js'
+import { readSettingsOf, readStackFile } from '../../stack/read-file.js'
 
 const composeFile = flag.list(
   'Path to a Compose file, or "-" to read from stdin (default: the Compose file in the current directory)',
@@ -101,32 +99,14 @@ async function checkLifetime({ api }: Context, text: string): Promise<void> {
     throw new StatusError('unsupported', `--lifetime needs skep ${lifetimesSince} on all managers: upgrade them first`)
 }
 
-async function load(
+function load(
   context: Context,
   { 'compose-file': files, 'env-file': envFiles }: Record<'compose-file' | 'env-file', readonly string[]>,
   interpolate: boolean,
   stack?: string,
 ): Promise<StackFile> {
-  const file = await loadStackFile(
-    files.flatMap((one) => one.split(',')),
-    {
-      cwd: process.cwd(),
-      environment: context.environment,
-      envFiles,
-      home: context.environment['HOME'],
-      interpolate,
-      stack,
-      resolvePaths: true,
-      ...(interpolate && { readCommit: (folder: string) => readGitCommit(folder, context.environment) }),
-      stdin: () => readTextStream(context.stdin, 'standard input'),
-      onMissing: (name) => context.stderr.write(`The "${name}" variable is not set. Defaulting to a blank string.\n`),
-    },
-  )
-  // An override is often meant for development, and the file of a directory above for another application.
-  if (files.length === 0 && (file.files.length > 1 || file.folder !== process.cwd()))
-    context.stderr.write(`Using ${file.files.map((path) => relative(process.cwd(), path)).join(' and ')}\n`)
-  const subject = file.commit && (await readGitSubject(file.folder, file.commit, context.environment))
-  return subject ? { ...file, subject } : file
+  const paths = files.flatMap((one) => one.split(','))
+  return readStackFile(context, paths, { ...readSettingsOf(context), envFiles, interpolate, stack })
 }
 
 function warn({ stderr }: Context, sentences: readonly string[]): void {

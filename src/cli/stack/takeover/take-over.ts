@@ -86,7 +86,7 @@ export class Takeover {
       report.release()
       for (const network of plan.networks) await session.ifOpen(() => this.replaceNetwork(network))
       const applied = await session.ifOpen(() => api.plans.apply({ ...changes, FirstTasks: plan.firstTasks }))
-      printChanges(context, applied)
+      if (!options.brief) printChanges(context, applied)
       await followApplied(
         context,
         { stack: name, specs, applied },
@@ -97,6 +97,7 @@ export class Takeover {
       throw await this.goBack(thrown)
     }
     await api.takeovers.end(name, { keep: true })
+    if (options.brief) return void stdout.write(`The stack ${name} has replaced the project.\n`)
     stdout.write(`The stack ${name} has replaced the project. From now on, change it with "skep stack deploy".\n`)
     stdout.write(await routeLines(api, specs, { ...options, detach: false }))
   }

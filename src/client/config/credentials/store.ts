@@ -132,16 +132,17 @@ function authConfig(registry: string, { auth, identitytoken, registrytoken }: St
 }
 
 /**
- * The value of `X-Registry-Config`: credentials of all known registries. Undefined without any. A credential helper
+ * The value of `X-Registry-Config`: credentials of all known registries, or of `only` these. Undefined without any. A credential helper
  * that fails is only reported with `warn`, because the build may not need it.
  */
 export async function registryConfig(
   environment: NodeJS.ProcessEnv,
   warn: (text: string) => void,
+  only?: readonly string[],
 ): Promise<string | undefined> {
   const store = new CredentialStore(environment)
   const known: Record<string, AuthConfig> = {}
-  for (const registry of await store.registries((thrown) => warn(messageOf(thrown)))) {
+  for (const registry of only?.filter(Boolean) ?? (await store.registries((thrown) => warn(messageOf(thrown))))) {
     try {
       const auth = await store.get(registry)
       if (Object.keys(auth).length > 0) known[registry] = auth

@@ -1,0 +1,107 @@
+import { flag, type FlagValues } from '#base/flags.js'
+import { invalid } from '#base/errors.js'
+import { composeFileNames, findProjectName } from '#compose/project.js'
+import { checkStackName } from '#model/stacks/stack.js'
+import { verb } from '../../command.js'
+import { rootFlags } from '../../compose/root-flags.js'
+import type { Context } from '../../context.js'
+import { planFlags } from '../../plan-flags.js'
+import { waitFlags } from '../../progress/wait-flags.js'
+import { followApplied, type Deployed } from '../../stack/apply.js'
+import { deployStack } from '../../stack/deploy.js'
+import { scopedName } from '../../stack/names.js'
+import { readSettingsOf, readStackFile } from '../../stack/read-file.js'
+import { listDataConcerns } from './concerns.js'
+import { Interruption } from './interruption.js'
+import { compareOrigins, findOrigin } from './origin.js'
+import { reportServing, type Serving } from './serving.js'
+import { inspectTarget, offerSwarm } from './swarm.js'
+
+const deployFlags = {
+  'env-file': flag.list('Read the variables of the Compose file from this file instead of .env'),
+  file: flag.list('Compose file, or "-" to read from stdin (default: as Compose finds it)', { short: 'f' }),
+  ...planFlags,
+  profile: flag.list('Also deploy the services of this profile'),
+  quiet: flag.bool('Print only questions, warnings, failures and the addresses', { short: 'q' }),
+  ...waitFlags,
+  yes: flag.bool('Answer each question with yes', { short: 'y' }),
+} as const
+
+export const deploy = verb({
+  name: 'deploy',
+  summary: 'Deploy the Compose project in this directory',
+  details:
+    "Builds, shows the plan, and waits until the new version serves. It asks only where data is at stake. If a service fails, the stack goes back. What the file no longer has is removed, but never a volume. Without STACK, the name is the project's, as Compose finds it.\n\nThe exit code is 0 if the new version serves, and 2 if a canary or a maintenance page still keeps visitors from it.",
+  usage: '[STACK]',
+  maxArgs: 1,
+  flags: deployFlags,
+  async run({ context, args: [given], flags }) {
+    const envFiles = flags['env-file'].length > 0 ? flags['env-file'] : rootFlags(context)['env-file']
+    const settings = { ...readSettingsOf(context), envFiles, profiles: flags.profile }
+    const project = await findProjectName({ ...settings, files: flags.file }, given)
+    if (!project)
+      throw invalid(
+        `there is no Compose file in ${settings.cwd} or above it. Name one with --file, or write ${composeFileNames[0]}`,
+      )
+    const { name: stack, source, folder } = project
+    if (stack === '') throw invalid(`the directory ${folder} gives no name for the stack: add one to the command`)
+    checkStackName(stack)
+    using interruption = new Interruption(context, stack)
+    const looking = Promise.all([inspectTarget(context, stack), findOrigin(folder, context.environment)])
+    // A mistake in the file is reported first.
+    looking.catch(() => undefined)
+    const environment = { ...context.environment, COMPOSE_PROJECT_NAME: stack }
+    const file = await readStackFile(context, flags.file, { ...settings, stack, environment })
+    const services = Object.keys(file.services).map((key) => scopedName(stack, key))
+    if (services.length === 0)
+      throw invalid(`the Compose file has no service to deploy${file.inactive.length > 0 ? ': add --profile' : ''}`)
+    const [{ isInSwarm, present }, origin] = await looking
+    if (!isInSwarm && !(await offerSwarm(context, flags))) return 1
+    const deployed = await deployStack(context, stack, file, {
+      defaults: true,
+      // The defaults remove what the file no longer has, and spare the data.
+      prune: false,
+      origin,
+      resolveImage: 'by-pull-policy',
+      withRegistryAuth: 'needed',
+      build: { quiet: flags.quiet, isSideBySide: true },
+      plan: flags.plan,
+      ifPlan: flags['if-plan'],
+      yes: flags.yes,
+      brief: {
+        quiet: flags.quiet,
+        examine(plan, replaced) {
+          const { notes, concerns } = compareOrigins({ stack, source, origin, services, present, replaced, plan })
+          return { notes, concerns: [...concerns, ...listDataConcerns(plan)] }
+        },
+      },
+      onApply: () => interruption.beginApplying(),
+      takeover: { quiet: flags.quiet, timeout: flags.timeout },
+    }).catch((thrown: unknown) => interruption.explain(thrown))
+    if (typeof deployed === 'number' && (flags.plan || deployed !== 0)) return deployed
+    interruption.endApplying()
+    const { quiet, timeout } = flags
+    // A takeover has waited already.
+    const waited =
+      typeof deployed === 'number' ? { revision: undefined, isChanged: true } : await follow(context, deployed, flags)
+    return reportServing(context, { stack, ...waited, quiet, timeout }).catch((thrown: unknown) =>
+      interruption.explain(thrown),
+    )
+  },
+})
+
+/** Waits for what has no good verdict yet. */
+async function follow(
+  context: Context,
+  { stack, specs, applied, settled }: Deployed,
+  { quiet, timeout }: FlagValues<typeof deployFlags>,
+): Promise<Pick<Serving, 'revision' | 'isChanged'>> {
+  const open = specs.filter(({ Name: name = '' }) => !settled?.has(name))
+  if (open.length === 0) return { revision: applied?.Revision, isChanged: applied?.Revision !== undefined }
+  const newest =
+    applied?.Revision === undefined ? (await context.api.stacks.inspect(stack)).Revisions.at(-1) : undefined
+  // An interrupted command has left its revision running, and this one takes over the wait.
+  const followed = applied && newest?.Outcome === 'running' ? { ...applied, Revision: newest.Number } : applied
+  await followApplied(context, { stack, specs: open, applied: followed }, { quiet, timeout })
+  return { revision: applied?.Revision ?? newest?.Number, isChanged: true }
+}

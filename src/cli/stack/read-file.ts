@@ -1,0 +1,39 @@
+import { relative } from 'node:path'
+import { readTextStream } from '#sys/read-text.js'
+import type { Context } from '../context.js'
+import { readGitCommit, readGitSubject } from './git-commit.js'
+import { loadStackFile, type StackFile, type StackOptions } from './load.js'
+
+/** How a command reads Compose files: in its directory, with its variables and its input. */
+export function readSettingsOf(context: Context): StackOptions & { envFiles: readonly string[] } {
+  let input: Promise<string> | undefined
+  return {
+    cwd: process.cwd(),
+    environment: context.environment,
+    envFiles: [],
+    home: context.environment['HOME'],
+    interpolate: true,
+    resolvePaths: true,
+    // Only the reading of the whole files reports those, so that each is named once.
+    onMissing: () => undefined,
+    stdin: () => (input ??= readTextStream(context.stdin, 'standard input')),
+  }
+}
+
+/** Loads the files with their commit, and tells the user about unset variables and files that nobody has named. */
+export async function readStackFile(
+  context: Context,
+  files: readonly string[],
+  options: StackOptions,
+): Promise<StackFile> {
+  const file = await loadStackFile(files, {
+    ...options,
+    ...(options.interpolate && { readCommit: (folder: string) => readGitCommit(folder, context.environment) }),
+    onMissing: (name) => context.stderr.write(`The "${name}" variable is not set. Defaulting to a blank string.\n`),
+  })
+  // An override is often meant for development, and the file of a directory above for another application.
+  if (files.length === 0 && (file.files.length > 1 || file.folder !== options.cwd))
+    context.stderr.write(`Using ${file.files.map((path) => relative(options.cwd, path)).join(' and ')}\n`)
+  const subject = file.commit && (await readGitSubject(file.folder, file.commit, context.environment))
+  return subject ? { ...file, subject } : file
+}
