@@ -62,6 +62,7 @@ export function ignoredOptions(
   { conflicts }: Pick<ImpliedNames, 'conflicts'>,
   isBuilt = false,
   deployed: ReadonlyMap<string, SwarmService> = new Map(),
+  hasDefaults = false,
 ): string {
   const reasons = new Map<string, string>([
     ...Object.entries(file.services).flatMap(([key, service]) =>
@@ -79,6 +80,8 @@ export function ignoredOptions(
       : []),
   ])
   if (isBuilt) reasons.delete('pull_policy: build')
+  // It tells the defaults that a service gets requests.
+  if (hasDefaults) reasons.delete('expose')
   // A service that runs a registry's image is built elsewhere.
   const isFromRegistry = (key: string): boolean =>
     deployed.get(key)?.Spec?.TaskTemplate?.ContainerSpec?.Image?.includes('@') === true &&

@@ -88,7 +88,7 @@ export async function prepareStack(
   const present = await listPresent()
   const deployed = new Map(present.map((service) => [shortName(stack, service.Spec?.Name ?? ''), service]))
   const isBuilt = options.build !== undefined || builds.awaitApproval
-  context.stderr.write(ignoredOptions(written, impliedNames(written.services), isBuilt, deployed))
+  context.stderr.write(ignoredOptions(written, impliedNames(written.services), isBuilt, deployed, options.hasDefaults))
   const kept = dropIgnoredByDocker(file, stack, present)
   for (const warning of kept.warnings) context.stderr.write(warning)
   const { unordered, ...objects } = kept.warnings.length > 0 ? convertFile(kept.file, stack) : converted

@@ -3,6 +3,7 @@ import './stacks.css'
 import type { VNode } from 'preact'
 import { describeSource, shortCommit } from '#model/stacks/revision-text.js'
 import { describeDifferences, describeSourceState, hasDrifted, restoreRemedy } from '#model/stacks/source-text.js'
+import { stackDefaultsText } from '#model/stacks/stack-defaults.js'
 import type { StackJson } from '#model/stacks/stack-history.js'
 import type { ExpiryJson } from '#model/stacks/stack-lifetime.js'
 import { describeVisitors, endMaintenanceCommand } from '#model/stacks/stack-maintenance.js'
@@ -19,7 +20,7 @@ export function DeploymentFacts({ stack }: { stack: StackJson }): VNode | null {
     source?.State === 'failed' || source?.State === 'waiting for approval' || source?.State === 'unreadable'
   const skip = !hasMessage || isViewer.value
   const { value: details } = useCall('stack.source', name, { version: JSON.stringify(source), skip })
-  if (!source && !hold && !expiry && !maintenance) return null
+  if (!source && !hold && !expiry && !maintenance && !stack.Defaults) return null
   const newest = stack.Revisions.at(-1)
   const running = source?.Running
   const facts = {
@@ -58,6 +59,7 @@ export function DeploymentFacts({ stack }: { stack: StackJson }): VNode | null {
       </>
     ),
     Expires: expiry && <Expiry {...expiry} />,
+    Defaults: stack.Defaults && `On: ${stackDefaultsText}`,
   }
   return (
     <Section title="Deployment">
