@@ -1,3 +1,4 @@
+import type { PathFinding } from './data/path-gap.js'
 import { invalid } from '#base/errors.js'
 import { isSameDriver, type CsiDriver } from './data/csi.js'
 import type { CopiedVolume, RestoredVolume } from './data/volume-standby.js'
@@ -220,6 +221,8 @@ export interface Node {
   httpAddress?: string
   /** When it was lost the last few times, the oldest first. Planned absences do not count. */
   outages?: { timesMs: number[] }
+  /** What the leader has found out about the paths that services bind. Only services with a gap on some node are listed. */
+  paths?: { findings: PathFinding[] }
 }
 
 /** The state of the node's certificate request, which the CA loop processes. */

@@ -34,6 +34,8 @@ export interface VolumeMove {
   cause: 'user' | 'drain' | 'rebalance' | 'failover' | 'promote' | 'auto-promote' | 'restore'
   /** Set for the last three causes. */
   takeover?: Takeover
+  /** Set if this directory of the node is copied into the one volume, which is new. The source is then the target too. */
+  directory?: string
   phase: MovePhase
   /** Why it failed, was cancelled or waits, with the remedy. Otherwise empty. */
   error: string
@@ -101,6 +103,8 @@ export interface MoveRequest {
   target: string
   /** Needed only if several nodes have a volume of that name. */
   source?: string
+  /** A directory of the target, from which the volume is made. */
+  directory?: string
 }
 
 export function hasEnded({ phase }: Pick<VolumeMove, 'phase'>): boolean {

@@ -391,6 +391,9 @@ export namespace skep {
             /** Node outages. */
             outages?: (skep.v1.NodeOutages.$Properties|null);
 
+            /** Node paths. */
+            paths?: (skep.v1.NodePaths.$Properties|null);
+
             /**
              * Creates a new Node instance using the specified properties.
              * @param [properties] Properties to set
@@ -456,12 +459,234 @@ export namespace skep {
                 /** Node outages */
                 outages?: (skep.v1.NodeOutages.$Properties|null);
 
+                /** Node paths */
+                paths?: (skep.v1.NodePaths.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Node. */
             type $Shape = skep.v1.Node.$Properties;
+        }
+
+        /**
+         * Properties of a NodePaths.
+         * @deprecated Use skep.v1.NodePaths.$Properties instead.
+         */
+        interface INodePaths extends skep.v1.NodePaths.$Properties {
+        }
+
+        /** Represents a NodePaths. */
+        class NodePaths {
+
+            /**
+             * Constructs a new NodePaths.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.NodePaths.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** NodePaths findings. */
+            findings: skep.v1.PathFinding.$Properties[];
+
+            /**
+             * Creates a new NodePaths instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns NodePaths instance
+             */
+            static create(properties: skep.v1.NodePaths.$Shape): skep.v1.NodePaths & skep.v1.NodePaths.$Shape;
+            static create(properties?: skep.v1.NodePaths.$Properties): skep.v1.NodePaths;
+
+            /**
+             * Encodes the specified NodePaths message. Does not implicitly {@link skep.v1.NodePaths.verify|verify} messages.
+             * @param message NodePaths message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.NodePaths.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a NodePaths message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.NodePaths & skep.v1.NodePaths.$Shape} NodePaths
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NodePaths & skep.v1.NodePaths.$Shape;
+        }
+
+        namespace NodePaths {
+
+            /** Properties of a NodePaths. */
+            interface $Properties {
+
+                /** NodePaths findings */
+                findings?: (skep.v1.PathFinding.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a NodePaths. */
+            type $Shape = skep.v1.NodePaths.$Properties;
+        }
+
+        /**
+         * Properties of a PathFinding.
+         * @deprecated Use skep.v1.PathFinding.$Properties instead.
+         */
+        interface IPathFinding extends skep.v1.PathFinding.$Properties {
+        }
+
+        /** Represents a PathFinding. */
+        class PathFinding {
+
+            /**
+             * Constructs a new PathFinding.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.PathFinding.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** PathFinding serviceId. */
+            serviceId: string;
+
+            /** PathFinding gaps. */
+            gaps: skep.v1.PathGap.$Properties[];
+
+            /**
+             * Creates a new PathFinding instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns PathFinding instance
+             */
+            static create(properties: skep.v1.PathFinding.$Shape): skep.v1.PathFinding & skep.v1.PathFinding.$Shape;
+            static create(properties?: skep.v1.PathFinding.$Properties): skep.v1.PathFinding;
+
+            /**
+             * Encodes the specified PathFinding message. Does not implicitly {@link skep.v1.PathFinding.verify|verify} messages.
+             * @param message PathFinding message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.PathFinding.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a PathFinding message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.PathFinding & skep.v1.PathFinding.$Shape} PathFinding
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.PathFinding & skep.v1.PathFinding.$Shape;
+        }
+
+        namespace PathFinding {
+
+            /** Properties of a PathFinding. */
+            interface $Properties {
+
+                /** PathFinding serviceId */
+                serviceId?: (string|null);
+
+                /** PathFinding gaps */
+                gaps?: (skep.v1.PathGap.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a PathFinding. */
+            type $Shape = skep.v1.PathFinding.$Properties;
+        }
+
+        /**
+         * Properties of a PathGap.
+         * @deprecated Use skep.v1.PathGap.$Properties instead.
+         */
+        interface IPathGap extends skep.v1.PathGap.$Properties {
+        }
+
+        /** Represents a PathGap. */
+        class PathGap {
+
+            /**
+             * Constructs a new PathGap.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.PathGap.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** PathGap path. */
+            path: string;
+
+            /** PathGap cause. */
+            cause: string;
+
+            /** PathGap holder. */
+            holder?: (string|null);
+
+            /** PathGap slots. */
+            slots: number[];
+
+            /**
+             * Creates a new PathGap instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns PathGap instance
+             */
+            static create(properties: skep.v1.PathGap.$Shape): skep.v1.PathGap & skep.v1.PathGap.$Shape;
+            static create(properties?: skep.v1.PathGap.$Properties): skep.v1.PathGap;
+
+            /**
+             * Encodes the specified PathGap message. Does not implicitly {@link skep.v1.PathGap.verify|verify} messages.
+             * @param message PathGap message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.PathGap.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a PathGap message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.PathGap & skep.v1.PathGap.$Shape} PathGap
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.PathGap & skep.v1.PathGap.$Shape;
+        }
+
+        namespace PathGap {
+
+            /** Properties of a PathGap. */
+            interface $Properties {
+
+                /** PathGap path */
+                path?: (string|null);
+
+                /** PathGap cause */
+                cause?: (string|null);
+
+                /** PathGap holder */
+                holder?: (string|null);
+
+                /** PathGap slots */
+                slots?: (number[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a PathGap. */
+            type $Shape = skep.v1.PathGap.$Properties;
         }
 
         /**
@@ -6932,6 +7157,9 @@ export namespace skep {
             /** VolumeMove takeover. */
             takeover?: (skep.v1.Takeover.$Properties|null);
 
+            /** VolumeMove directory. */
+            directory?: (string|null);
+
             /**
              * Creates a new VolumeMove instance using the specified properties.
              * @param [properties] Properties to set
@@ -7017,6 +7245,9 @@ export namespace skep {
 
                 /** VolumeMove takeover */
                 takeover?: (skep.v1.Takeover.$Properties|null);
+
+                /** VolumeMove directory */
+                directory?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -21895,6 +22126,9 @@ export namespace skep {
             /** MoveVolumeRequest source. */
             source?: (string|null);
 
+            /** MoveVolumeRequest directory. */
+            directory?: (string|null);
+
             /**
              * Creates a new MoveVolumeRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -21935,6 +22169,9 @@ export namespace skep {
 
                 /** MoveVolumeRequest source */
                 source?: (string|null);
+
+                /** MoveVolumeRequest directory */
+                directory?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

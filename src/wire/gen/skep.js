@@ -536,6 +536,7 @@ export const skep = $root.skep = (() => {
             Node.prototype.specChangedAfter = null;
             Node.prototype.httpAddress = null;
             Node.prototype.outages = null;
+            Node.prototype.paths = null;
 
             let $oneOfFields;
 
@@ -584,6 +585,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(82).string(message.httpAddress);
                 if (message.outages != null)
                     $root.skep.v1.NodeOutages.encode(message.outages, writer.uint32(122).fork(), _depth + 1).ldelim();
+                if (message.paths != null)
+                    $root.skep.v1.NodePaths.encode(message.paths, writer.uint32(130).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -691,6 +694,12 @@ export const skep = $root.skep = (() => {
                             message.outages = $root.skep.v1.NodeOutages.decode(reader, reader.size(), $undefined, _depth + 1, message.outages);
                             continue;
                         }
+                    case 16: {
+                            if (wireType !== 2)
+                                break;
+                            message.paths = $root.skep.v1.NodePaths.decode(reader, reader.size(), $undefined, _depth + 1, message.paths);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -709,6 +718,326 @@ export const skep = $root.skep = (() => {
             };
 
             return Node;
+        })();
+
+        v1.NodePaths = (function() {
+
+            const NodePaths = function (properties) {
+                this.findings = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            NodePaths.prototype.findings = $util.emptyArray;
+
+            NodePaths.create = function(properties) {
+                return new NodePaths(properties);
+            };
+
+            NodePaths.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.findings != null && message.findings.length)
+                    for (let i = 0; i < message.findings.length; ++i)
+                        $root.skep.v1.PathFinding.encode(message.findings[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            NodePaths.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.NodePaths();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.findings && message.findings.length))
+                                message.findings = [];
+                            message.findings.push($root.skep.v1.PathFinding.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return NodePaths;
+        })();
+
+        v1.PathFinding = (function() {
+
+            const PathFinding = function (properties) {
+                this.gaps = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            PathFinding.prototype.serviceId = "";
+            PathFinding.prototype.gaps = $util.emptyArray;
+
+            PathFinding.create = function(properties) {
+                return new PathFinding(properties);
+            };
+
+            PathFinding.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.serviceId != null && message.serviceId !== "")
+                    writer.uint32(10).string(message.serviceId);
+                if (message.gaps != null && message.gaps.length)
+                    for (let i = 0; i < message.gaps.length; ++i)
+                        $root.skep.v1.PathGap.encode(message.gaps[i], writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            PathFinding.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.PathFinding();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.serviceId = value;
+                            else
+                                delete message.serviceId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.gaps && message.gaps.length))
+                                message.gaps = [];
+                            message.gaps.push($root.skep.v1.PathGap.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return PathFinding;
+        })();
+
+        v1.PathGap = (function() {
+
+            const PathGap = function (properties) {
+                this.slots = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            PathGap.prototype.path = "";
+            PathGap.prototype.cause = "";
+            PathGap.prototype.holder = null;
+            PathGap.prototype.slots = $util.emptyArray;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(PathGap.prototype, "_holder", {
+                get: $util.oneOfGetter($oneOfFields = ["holder"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            PathGap.create = function(properties) {
+                return new PathGap(properties);
+            };
+
+            PathGap.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.path != null && message.path !== "")
+                    writer.uint32(10).string(message.path);
+                if (message.cause != null && message.cause !== "")
+                    writer.uint32(18).string(message.cause);
+                if (message.holder != null)
+                    writer.uint32(26).string(message.holder);
+                if (message.slots != null && message.slots.length)
+                    writer.uint32(34).uint32s(message.slots);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            PathGap.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.PathGap();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.path = value;
+                            else
+                                delete message.path;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.cause = value;
+                            else
+                                delete message.cause;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.holder = reader.stringVerify();
+                            message._holder = "holder";
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType === 2) {
+                                if (!(message.slots && message.slots.length))
+                                    message.slots = [];
+                                reader.uint32s(message.slots);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.slots && message.slots.length))
+                                message.slots = [];
+                            message.slots.push(reader.uint32());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return PathGap;
         })();
 
         v1.NodeOutages = (function() {
@@ -10469,6 +10798,7 @@ export const skep = $root.skep = (() => {
             VolumeMove.prototype.uncleanNodeIds = $util.emptyArray;
             VolumeMove.prototype.triedNodeIds = $util.emptyArray;
             VolumeMove.prototype.takeover = null;
+            VolumeMove.prototype.directory = null;
 
             let $oneOfFields;
 
@@ -10481,6 +10811,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(VolumeMove.prototype, "_endedAtMs", {
                 get: $util.oneOfGetter($oneOfFields = ["endedAtMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(VolumeMove.prototype, "_directory", {
+                get: $util.oneOfGetter($oneOfFields = ["directory"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -10535,6 +10871,8 @@ export const skep = $root.skep = (() => {
                         writer.uint32(138).string(message.triedNodeIds[i]);
                 if (message.takeover != null)
                     $root.skep.v1.Takeover.encode(message.takeover, writer.uint32(146).fork(), _depth + 1).ldelim();
+                if (message.directory != null)
+                    writer.uint32(154).string(message.directory);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -10714,6 +11052,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.takeover = $root.skep.v1.Takeover.decode(reader, reader.size(), $undefined, _depth + 1, message.takeover);
+                            continue;
+                        }
+                    case 19: {
+                            if (wireType !== 2)
+                                break;
+                            message.directory = reader.stringVerify();
+                            message._directory = "directory";
                             continue;
                         }
                     }
@@ -33960,12 +34305,19 @@ export const skep = $root.skep = (() => {
             MoveVolumeRequest.prototype.volume = "";
             MoveVolumeRequest.prototype.target = "";
             MoveVolumeRequest.prototype.source = null;
+            MoveVolumeRequest.prototype.directory = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(MoveVolumeRequest.prototype, "_source", {
                 get: $util.oneOfGetter($oneOfFields = ["source"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(MoveVolumeRequest.prototype, "_directory", {
+                get: $util.oneOfGetter($oneOfFields = ["directory"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -33986,6 +34338,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(18).string(message.target);
                 if (message.source != null)
                     writer.uint32(26).string(message.source);
+                if (message.directory != null)
+                    writer.uint32(34).string(message.directory);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -34042,6 +34396,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.source = reader.stringVerify();
                             message._source = "source";
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.directory = reader.stringVerify();
+                            message._directory = "directory";
                             continue;
                         }
                     }
