@@ -23,6 +23,8 @@ const connectTimeoutMs = 5_000
 const retryMs = 100
 /** The time for connections that were being opened when the last node removed the task. */
 const openingConnectionsGraceMs = 200
+/** A caller that then waits for the connections which it sees needs only the time that a packet takes between nodes. */
+const firstPacketGraceMs = 30
 /** If this host's timers are late, its packets are probably late too, by a multiple of this. */
 const lateFactor = 5
 const settleMaxMs = 2_000
@@ -31,7 +33,12 @@ const settleMaxMs = 2_000
  * Waits for a limited time until the other nodes have removed a task from load balancing, and until requests on their
  * way have arrived. If the leader changes, asks the next one. Rejects only with the signal's reason.
  */
-export async function drainTask(deps: DrainDeps, taskId: string, signal: AbortSignal): Promise<void> {
+export async function drainTask(
+  deps: DrainDeps,
+  taskId: string,
+  signal: AbortSignal,
+  watchesSockets = false,
+): Promise<void> {
   const { clock, log } = deps
   using limit = new TimeLimit(clock, drainTimeoutMs, () => unavailable('no manager answered in time'), signal)
   try {
@@ -41,8 +48,9 @@ export async function drainTask(deps: DrainDeps, taskId: string, signal: AbortSi
     log.info(`task ${taskId} ends without waiting for the other nodes`, { err: thrown })
   }
   const fromMs = clock.monotonicMs()
-  await delay(clock, openingConnectionsGraceMs, signal)
-  const lateMs = clock.monotonicMs() - fromMs - openingConnectionsGraceMs
+  const graceMs = watchesSockets ? firstPacketGraceMs : openingConnectionsGraceMs
+  await delay(clock, graceMs, signal)
+  const lateMs = clock.monotonicMs() - fromMs - graceMs
   if (lateMs >= 1) await delay(clock, Math.min(lateMs * lateFactor, settleMaxMs), signal)
 }
 

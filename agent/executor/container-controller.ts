@@ -9,7 +9,7 @@ import { exitCodeUnknown } from '#model/hosts/host-shutdown.js'
 import type { PortHolders } from '#model/hosts/port-holder.js'
 import { buildFor, listMountedImages } from '#model/images/pinned-image.js'
 import type { PortConfig } from '#model/service.js'
-import type { Task } from '#model/task.js'
+import type { ListeningPorts, Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { mountVolumes, type ClusterVolumes } from './cluster-volumes.js'
 import { checkConfinement, checkImageLogins, type LocalOwners } from './confinement.js'
@@ -22,6 +22,7 @@ import { LocalData, type LocalDataDeps } from './local-data.js'
 import { attach, type ClusterNetworks } from './network-attachment.js'
 import { taskFiles, type FileKeeper, type FileSource } from './task-files.js'
 import type { ContainerSpec } from '#model/containers/container-spec.js'
+import { isReadyByPort } from '#model/services/readiness.js'
 import { taskTemplateValues, type TemplateNode } from '#model/services/task-template-values.js'
 import { loginFor } from '#model/images/registry-login.js'
 import type { Failure } from '#model/monitoring/failure.js'
@@ -64,7 +65,7 @@ export interface ContainerDeps extends LocalDataDeps {
   files: FileKeeper
   fileSource: FileSource
   /** Resolves when no node sends new connections to the task, or waiting is not possible. */
-  drain?: (taskId: string, signal: AbortSignal) => Promise<void>
+  drain?: (taskId: string, signal: AbortSignal, watchesSockets?: boolean) => Promise<void>
   /** Without it, tasks with routes wait neither for their ports nor for their requests. */
   routedPorts?: TaskPorts
   /** Without it, tasks with a traffic check get no traffic. */
@@ -94,6 +95,8 @@ export class ContainerController implements Controller {
   private pullProgress: string | undefined
   /** Why a routed port does not accept. Empty once that is over, to clear the task's status. */
   private portProblem: string | undefined
+  /** The ports of a task that is ready by its port, once it is ready. */
+  private listening: ListeningPorts | undefined
   private readonly data: LocalData
 
   constructor(
@@ -103,6 +106,7 @@ export class ContainerController implements Controller {
     this.data = new LocalData(deps)
     this.name = containerName(task)
     this.id = task.status.container?.containerId
+    this.listening = task.status.container?.listening
   }
 
   get containerId(): string | undefined {
@@ -204,6 +208,7 @@ export class ContainerController implements Controller {
     using events = hasHealthCheck(container) ? this.deps.events.subscribe((event) => concerns(event, id)) : undefined
     const sick = events && this.whenUnhealthy(id, events, either)
     sick?.catch(() => undefined)
+    this.watchLaterPorts(container, changed, either)
     try {
       const exit = this.deps.engine.waitForEnd(id, changed, either)
       const result = await (sick ? Promise.race([exit, sick]) : exit)
@@ -278,6 +283,7 @@ export class ContainerController implements Controller {
         ...(data && { data }),
         ...(hasImageCheck(this.task, container) && { hasImageCheck: true }),
         ...(failsHealthCheck(container) && { failsHealthCheck: true }),
+        ...(this.listening && { listening: this.listening }),
       },
       ports: publishedPorts(this.task, container),
       ...(this.portProblem !== undefined && errorFields({ kind: 'obstacle', detail: this.portProblem })),
@@ -352,10 +358,22 @@ export class ContainerController implements Controller {
       changed()
     }
     try {
-      await this.deps.routedPorts?.waitUntilOpen(this.task, inspect, onProblem, signal)
+      this.listening = await this.deps.routedPorts?.waitUntilOpen(this.task, inspect, onProblem, signal)
     } finally {
       if (this.portProblem !== undefined) onProblem('')
     }
+  }
+
+  /** The next task of the slot waits for the ports that this one has opened, also those that came after it was ready. */
+  private watchLaterPorts(container: ContainerInspectResponse, changed: () => void, signal: AbortSignal): void {
+    if (!this.listening) return
+    const onChange = (listening: ListeningPorts): void => {
+      this.listening = listening
+      changed()
+    }
+    this.deps.routedPorts?.watchLaterPorts(container, this.listening, onChange, signal).catch((err: unknown) => {
+      if (!signal.aborted) this.deps.log.warn('cannot read the ports of a task', { task: this.task.id, err })
+    })
   }
 
   /** Removes the task from every node's tables, and lets proxies finish their requests, so that none is lost. */
@@ -363,7 +381,7 @@ export class ContainerController implements Controller {
     if (!this.deps.drain || !this.task.networks.some(({ addresses }) => addresses.length > 0)) return
     const container = await this.find().catch(() => undefined)
     if (!container?.State?.Running) return
-    await this.deps.drain(this.task.id, signal)
+    await this.deps.drain(this.task.id, signal, isReadyByPort(this.task))
     try {
       await this.deps.routedPorts?.drain(this.task, container, this.graceMs, signal)
     } catch (thrown) {

@@ -20,6 +20,7 @@ import type {
 import type { Driver } from '#model/object.js'
 import { isOneOff } from '#model/jobs/one-off.js'
 import { gpuResource, type GenericResource, type ResourceRequirements } from '#model/services/resources.js'
+import { readinessOf } from '#model/services/readiness.js'
 import { awaitedLabel, mayBeAwaited } from '#model/services/sleep.js'
 import { serviceSettings } from '#model/settings/service-settings.js'
 import { valueOf } from '#model/settings/setting.js'
@@ -97,7 +98,7 @@ export function containerRequest(
     ...(spec.stopGracePeriodNs !== undefined && { StopTimeout: Math.ceil(spec.stopGracePeriodNs / nsPerSecond) }),
     ...(spec.healthCheck && { Healthcheck: healthConfig(spec.healthCheck) }),
     ExposedPorts: exposedPorts(task),
-    Labels: { ...spec.labels, ...taskLabels(task, node), ...(mayBeAwaited(task) && { [awaitedLabel]: 'true' }) },
+    Labels: { ...spec.labels, ...taskLabels(task, node), ...(checksEarly(task) && { [awaitedLabel]: 'true' }) },
     HostConfig: hostConfig(task, spec, values, network, binds, volumes),
     NetworkingConfig: { EndpointsConfig: network.endpoints },
   }
@@ -364,4 +365,9 @@ function genericResourceEnv(assigned: readonly GenericResource[]): string[] {
     values.set(kind, known)
   }
   return [...values].map(([kind, list]) => `DOCKER_RESOURCE_${kind.toUpperCase()}=${list.join(',')}`)
+}
+
+/** Requests or a deployment may be waiting for such a task, so its health check does not wait for the first interval. */
+function checksEarly(task: Task): boolean {
+  return mayBeAwaited(task) || readinessOf(task.serviceAnnotations) !== undefined
 }

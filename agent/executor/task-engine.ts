@@ -7,7 +7,7 @@ import type {
 } from '#model/engine-api/container.js'
 import type { CreateRequest } from '#model/engine-api/create.js'
 import type { EventMessage } from '#model/engine-api/system.js'
-import type { Task } from '#model/task.js'
+import type { ListeningPorts, Task } from '#model/task.js'
 import type { Subscription } from '#base/watch-queue.js'
 import type { ExitNotice } from '#engine/containers/container.js'
 import type { ListFilters } from '#engine/containers/types.js'
@@ -55,19 +55,27 @@ export interface TaskEvents {
   subscribe(accept?: (event: EventMessage) => boolean): Subscription<EventMessage>
 }
 
-/** The ports at which HTTP proxies reach tasks. Both methods resolve at once for a task without routes. */
+/** The ports at which tasks get requests. A task that has no routes, and is not ready by its port, waits for nothing. */
 export interface TaskPorts {
   /**
    * Resolves when the ports accept connections. `inspect` returns the task's container, and throws if the wait has to
    * end. `onProblem` gets the reason of a long wait. Throws if the container ends, or a port stays closed for too long.
+   * Returns the open ports of a task that is ready by its port.
    */
   waitUntilOpen(
     task: Task,
     inspect: () => Promise<ContainerInspectResponse>,
     onProblem: (text: string) => void,
     signal: AbortSignal,
+  ): Promise<ListeningPorts | undefined>
+  /** Calls `onChange` whenever the program has opened another port, for a limited time. */
+  watchLaterPorts(
+    container: ContainerInspectResponse,
+    known: ListeningPorts,
+    onChange: (listening: ListeningPorts) => void,
+    signal: AbortSignal,
   ): Promise<void>
-  /** Refuses new connections of proxies. Resolves when they have finished their requests, or after `limitMs`. */
+  /** Refuses new connections of proxies. Resolves when the open requests are answered, or after `limitMs`. */
   drain(task: Task, container: ContainerInspectResponse, limitMs: number, signal: AbortSignal): Promise<void>
 }
 

@@ -1,9 +1,11 @@
+import { clientsHeldForMs } from '#model/services/readiness.js'
 import { backendNames, type Pool, type Servers } from './proxy-backends.js'
 import type { ProxyState } from './proxy-state.js'
 
 /**
  * When a pool loses its last server while another task stops or starts, as in the update of a single replica, requests
  * wait for a new server. The time counts from that loss, so a service that stays broken answers with the page at once.
+ * The requests of a service that holds its clients also wait while it has no task, as during a move or before a rollback.
  */
 const holdForSeconds = 60
 
@@ -21,7 +23,7 @@ interface PoolsAndServers {
 
 export function planHolds(
   { pools, servers }: PoolsAndServers,
-  tasks: ProxyState['tasks'],
+  { tasks, holdingServices }: ProxyState,
   { nowMs, occupiedSlots }: { nowMs: number; occupiedSlots: Iterable<number> },
   previous?: { holds: Holds; servers: PoolsAndServers['servers'] },
 ): Holds {
@@ -32,10 +34,13 @@ export function planHolds(
   for (const [key, { slot, serviceId }] of pools) {
     if (servers.get(slot)?.size) continue
     const hadServers = occupied.has(slot) || Boolean(previous?.servers.get(slot)?.size)
-    const deadline = hadServers ? Math.ceil(nowMs / 1000) + holdForSeconds : previous?.holds.deadlines.get(key)
+    const holdsClients = holdingServices?.has(serviceId) === true
+    const seconds = holdsClients ? clientsHeldForMs / 1000 : holdForSeconds
+    const deadline = hadServers ? Math.ceil(nowMs / 1000) + seconds : previous?.holds.deadlines.get(key)
     if (deadline === undefined) continue
     deadlines.set(key, deadline)
-    if (tasks.get(serviceId)?.length) for (const backend of backendNames(slot)) entries.set(backend, String(deadline))
+    if (holdsClients || tasks.get(serviceId)?.length)
+      for (const backend of backendNames(slot)) entries.set(backend, String(deadline))
   }
   return { deadlines, entries }
 }

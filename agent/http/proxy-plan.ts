@@ -82,7 +82,7 @@ export function planProxy(state: ProxyState, context: PlanContext, previous?: Pr
     compressingSlots: routing.compressingSlots,
     pages: pages.files,
   })
-  const holds = planHolds({ pools: routing.pools, servers }, state.tasks, context, previous)
+  const holds = planHolds({ pools: routing.pools, servers }, state, context, previous)
   const ordered = unchanged('orderedNames')?.maps.ordered ?? orderedEntries(state)
   const maps = {
     ...routing.maps,

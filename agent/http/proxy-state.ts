@@ -20,6 +20,8 @@ export interface ProxyState {
   tasks: ReadonlyMap<string, readonly ProxyTask[]>
   /** The services that may sleep and have no serving task, by ID. Their requests wait for the daemon's answer. */
   sleepers?: ReadonlyMap<string, SleepState>
+  /** The services whose requests wait for a new task, even if none is on its way yet. */
+  holdingServices?: ReadonlySet<string>
   /** The users' maintenance pages, by the ID of the service. They also answer while it has no task. */
   pages?: ReadonlyMap<string, Uint8Array>
   /** The digests of the stacks' rows from which pages and rules of maintenance were read, by the stack's name. */

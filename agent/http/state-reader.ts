@@ -59,6 +59,7 @@ export class ProxyStateReader {
       stacks,
       tasks: new Map([...this.services].map(([id, { tasks }]) => [id, tasks])),
       sleepers: this.readSleepers(),
+      holdingServices: new Set([...table.services].flatMap(([id, { holdsClients }]) => (holdsClients ? [id] : []))),
       ...this.secrets.read(table.httpRows, routes, this.listHostAddresses),
     }
     this.last = { table, version: table.version, lost, state }

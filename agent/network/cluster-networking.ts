@@ -20,6 +20,7 @@ import { FormerPrimaries } from './primaries/former-primaries.js'
 import { SizeProbe } from './size-probe.js'
 import { listSizedPaths } from './sized-paths.js'
 import { listPaths } from './probed-paths.js'
+import { ClientHolds } from './tables/client-holds.js'
 import { VipBalancer } from './vip/vip-balancer.js'
 import { macOfNode } from '#engine/network/drivers/overlay/data-path.js'
 import type { Reachable } from '#engine/network/drivers/overlay/forwarding.js'
@@ -57,6 +58,7 @@ export class ClusterNetworking implements Disposable {
   private readonly formerPrimaries: FormerPrimaries
   private readonly httpDevice: HttpDevice
   private readonly closedPorts: ClosedPorts
+  private readonly holds: ClientHolds
   private readonly awaited = new Map<string, Set<() => void>>()
   private readonly repairs: Repairs
   /** Runs updates and repairs one after another. */
@@ -77,6 +79,12 @@ export class ClusterNetworking implements Disposable {
       exclusively: (act) => this.work.run(act),
     })
     this.repairs.watch(() => [this.tunnelsPart, this.httpPart, this.meshPart, this.refusedPortsPart])
+    this.holds = new ClientHolds(
+      tables,
+      deps.clock,
+      (touched) => void this.work.run(() => this.updateBalancing(touched)),
+    )
+    tables.isHeld = (networkId, serviceId) => this.holds.has(networkId, serviceId)
     this.closedPorts = new ClosedPorts(deps)
     tables.closedPorts = () => this.closedPorts.confirmed
     tables.ipv4Listeners = () => findIpv4Listeners(controller, tables)
@@ -118,6 +126,7 @@ export class ClusterNetworking implements Disposable {
     await this.ingress.end()
     tables.setLostNodes(new Set())
     const touched = tables.apply('complete', [])
+    this.holds.follow(touched)
     await this.balancer.update(touched.services)
     await this.work.run(() => this.attempt(this.httpPart, () => this.httpDevice.reconcile()))
     for (const id of touched.gone) {
@@ -140,6 +149,7 @@ export class ClusterNetworking implements Disposable {
       await this.applySettings(port, mtu)
       const slice = new TimeSlice()
       const touched = tables.apply(kind, rows)
+      this.holds.follow(touched)
       await slice.pause()
       // Before the remote endpoints, which sweep away the entries that a restarted daemon has not confirmed.
       await this.attempt(this.httpPart, () => this.httpDevice.reconcile())
@@ -229,6 +239,7 @@ export class ClusterNetworking implements Disposable {
   [Symbol.dispose](): void {
     this.repairs[Symbol.dispose]()
     this.closedPorts[Symbol.dispose]()
+    this.holds[Symbol.dispose]()
     this.balancer[Symbol.dispose]()
     this.ingress[Symbol.dispose]()
   }

@@ -1,72 +1,86 @@
-import { delay, type Clock } from '#base/clock.js'
-import { errnoOf, unavailable } from '#base/errors.js'
+import { delay } from '#base/clock.js'
+import { unavailable } from '#base/errors.js'
 import { inNetns } from '#engine/kernel/netns.js'
 import { Nft } from '#engine/kernel/nft.js'
-import { acceptsConnection, readTcpSockets, TcpState, type TcpSocket } from '#engine/kernel/tcp-sockets.js'
+import { readTcpSockets, TcpState, type TcpSocket } from '#engine/kernel/tcp-sockets.js'
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import { httpAddressOf, isHttpNetwork } from '#model/http/http-network.js'
-import { httpLabel, parseHttpRoutes } from '#model/http/http-route.js'
+import { parseHttpRoutes } from '#model/http/http-route.js'
+import { isReadyByPort } from '#model/services/readiness.js'
 import { mayBeAwaited } from '#model/services/sleep.js'
 import { portOfTask } from '#model/http/task-routes.js'
-import type { Task } from '#model/task.js'
+import type { ListeningPorts, Task } from '#model/task.js'
+import { openWithinMs } from './readiness/awaited-port.js'
+import { explainClosedPort } from './readiness/closed-port-cause.js'
+import { waitForAnswers } from './readiness/open-requests.js'
+import { pauseAfter } from './readiness/pause.js'
+import {
+  explainAfterMs,
+  hasOwnNetwork,
+  listPublishedTargets,
+  portUsers,
+  waitUntilAnswering,
+  watchLaterPorts,
+  type PortReadinessDeps,
+  type PortWait,
+} from './readiness/port-readiness.js'
+import { connects } from './readiness/port-survey.js'
 import type { ClusterTables } from './tables/cluster-tables.js'
 
-interface RoutedPortsDeps {
+interface RoutedPortsDeps extends PortReadinessDeps {
   tables: Pick<ClusterTables, 'networks'>
-  clock: Clock
 }
 
-interface Wait {
-  inspect: () => Promise<ContainerInspectResponse>
-  onProblem: (text: string) => void
-  signal: AbortSignal
-}
-
-/** A task whose port stays closed fails, so that its update does. Kubernetes' progress deadline is as long. */
-const openWithinMinutes = 10
-/** Shorter waits are part of an ordinary start. */
-const explainAfterMs = 2_000
-/** Each pause is this share of the time so far, so a program is found at most that much later than it listens. */
-const pauseShare = 0.1
-const pauseMaxMs = 500
 const probePauseMinMs = 2
 const drainPauseMinMs = 25
 const refusalMarginMs = 60_000
-const listenersShownMax = 5
 /** In `finWait1` the program has closed the connection, but the end of its answer may not have arrived. */
 const openStates = [TcpState.synReceived, TcpState.established, TcpState.finWait1]
 
-/** The waits at the start and at the end of a task to which HTTP proxies send requests. Other tasks do not wait. */
+/** The waits at the start and at the end of a task that has routes, or is ready by its port. Other tasks do not wait. */
 export class RoutedPorts {
   constructor(private readonly deps: RoutedPortsDeps) {}
 
   /**
    * Follows the service's current routes, so a task goes on when a wrong port is corrected. The task of a service that may
-   * sleep also waits for its published TCP ports, because connections are held for them.
+   * sleep also waits for its published TCP ports, because connections are held for them. Returns the open ports of a task that
+   * is ready by its port.
    */
   async waitUntilOpen(
     task: Task,
     inspect: () => Promise<ContainerInspectResponse>,
     onProblem: (text: string) => void,
     signal: AbortSignal,
-  ): Promise<void> {
+  ): Promise<ListeningPorts | undefined> {
     const wait = { inspect, onProblem, signal }
     const routed = httpAddressOf(task)
+    if (isReadyByPort(task))
+      return waitUntilAnswering(this.deps, task, () => (routed === undefined ? [] : this.portsOf(task)), wait)
     if (routed !== undefined) await this.waitForPorts(routed, () => this.portsOf(task), wait)
-    if (!mayBeAwaited(task)) return
+    if (!mayBeAwaited(task)) return undefined
     const [ingress] = task.networks.find(({ network }) => network.spec.ingress)?.addresses[0]?.split('/') ?? []
     const published = (task.endpoint?.ports ?? []).flatMap(({ protocol, publishMode, targetPort }) =>
       protocol === 'tcp' && publishMode === 'ingress' ? [targetPort] : [],
     )
     if (ingress !== undefined && published.length > 0)
       await this.waitForPorts(ingress, () => published, wait, 'correct the target of --publish')
+    return undefined
+  }
+
+  watchLaterPorts(
+    container: ContainerInspectResponse,
+    known: ListeningPorts,
+    onChange: (listening: ListeningPorts) => void,
+    signal: AbortSignal,
+  ): Promise<void> {
+    return watchLaterPorts(this.deps.clock, container, known, onChange, signal)
   }
 
   private async waitForPorts(
     address: string,
     listPorts: () => number[] | undefined,
-    { inspect, onProblem, signal }: Wait,
-    remedy = `correct the port in --http or the label ${httpLabel}`,
+    { inspect, onProblem, signal }: PortWait,
+    remedy = portUsers.route.remedy,
   ): Promise<void> {
     const { clock } = this.deps
     let fromMs = clock.monotonicMs()
@@ -83,17 +97,32 @@ export class RoutedPorts {
       const waitedMs = clock.monotonicMs() - fromMs
       if (closed !== undefined && waitedMs >= explainAfterMs) {
         const listeners = await readTcpSockets(container.State.Pid ?? 0, [TcpState.listen])
-        const cause = explainClosedPort(closed, listeners, remedy)
-        if (waitedMs >= openWithinMinutes * 60_000)
-          throw unavailable(`port ${closed} has not opened in ${openWithinMinutes} minutes: ${cause}`)
+        const cause = explainClosedPort(closed, listeners, { ...portUsers.route, remedy })
+        if (waitedMs >= openWithinMs)
+          throw unavailable(`port ${closed} has not opened in ${openWithinMs / 60_000} minutes: ${cause}`)
         onProblem(`waiting for port ${closed}: ${cause}`)
       }
       await delay(clock, pauseAfter(clock.monotonicMs() - startMs, probePauseMinMs), signal)
     }
   }
 
-  /** Proxies close the connections that they do not use, so one that stays has a request. */
   async drain(task: Task, container: ContainerInspectResponse, limitMs: number, signal: AbortSignal): Promise<void> {
+    const waits = [this.drainProxies(task, container, limitMs, signal)]
+    if (isReadyByPort(task) && hasOwnNetwork(container)) {
+      const webPorts = [...listPublishedTargets(task), ...(this.portsOf(task) ?? [])]
+      const netns = container.NetworkSettings?.SandboxKey ?? ''
+      waits.push(waitForAnswers(this.deps.clock, netns, webPorts, limitMs, signal))
+    }
+    await Promise.all(waits)
+  }
+
+  /** Proxies close the connections that they do not use, so one that stays has a request. */
+  private async drainProxies(
+    task: Task,
+    container: ContainerInspectResponse,
+    limitMs: number,
+    signal: AbortSignal,
+  ): Promise<void> {
     const own = httpAddressOf(task)
     if (own === undefined) return
     // The wait, the hooks and the stop may each take the limit.
@@ -126,16 +155,7 @@ export class RoutedPorts {
     address: string,
     ports: readonly number[],
   ): Promise<number | undefined> {
-    const netns = container.NetworkSettings?.SandboxKey ?? ''
-    for (const port of ports) {
-      try {
-        if (!(await acceptsConnection(this.deps.clock, netns, address, port))) return port
-      } catch (thrown) {
-        // The container has just ended, and its namespace with it.
-        if (['ENOENT', 'EINVAL'].includes(errnoOf(thrown) ?? '')) return port
-        throw thrown
-      }
-    }
+    for (const port of ports) if (!(await connects(this.deps.clock, container, address, port))) return port
     return undefined
   }
 }
@@ -155,20 +175,4 @@ function refuseConnections(netns: string, address: string, forMs: number): void 
     ip daddr @closed ip saddr != ${address} tcp flags & (syn | ack) == syn reject with tcp reset
   }`,
   )
-}
-
-function pauseAfter(waitedMs: number, minMs: number): number {
-  return Math.min(Math.max(waitedMs * pauseShare, minMs), pauseMaxMs)
-}
-
-function explainClosedPort(port: number, listeners: readonly TcpSocket[], remedy: string): string {
-  const addresses = [...new Set(listeners.filter((one) => one.port === port).map(({ address }) => address))]
-  if (addresses.includes('0.0.0.0')) return 'the program listens on it, but accepts no connection'
-  if (addresses.length > 0)
-    return `the program listens only on ${addresses.join(' and ')}, where the proxy cannot reach it: make it listen on 0.0.0.0`
-  // The container's name server is among those on loopback.
-  const reachable = listeners.filter(({ address }) => !address.startsWith('127.') && address !== '::1')
-  const others = [...new Set(reachable.map((one) => one.port))].sort((a, b) => a - b).slice(0, listenersShownMax)
-  if (others.length === 0) return 'the program does not listen on it'
-  return `the program listens on ${others.join(', ')}: ${remedy} if it is wrong`
 }

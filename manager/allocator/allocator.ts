@@ -18,6 +18,7 @@ import {
 import type { Failure } from '#model/monitoring/failure.js'
 import { errorFields } from '#model/monitoring/failure-message.js'
 import { mention } from '#model/access/mention.js'
+import { findListenedBefore } from '../orchestrator/rules/listened-before.js'
 import { asksForOwnAddress } from '../orchestrator/rules/slot-addresses.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
 import type { Steps } from '../store/steps.js'
@@ -319,7 +320,8 @@ class Allocator implements LoopHandler {
         appliedBy: task.status.appliedBy,
       }
       const endpoint = service ? (service.endpoint ?? emptyEndpointOf(service)) : task.endpoint
-      tx.update('task', { ...task, networks, endpoint, status })
+      const listenedBefore = findListenedBefore(tx, task)
+      tx.update('task', { ...task, networks, endpoint, status, ...(listenedBefore && { listenedBefore }) })
     } catch (thrown) {
       wait(failureOfThrown(thrown))
     }

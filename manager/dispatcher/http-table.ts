@@ -3,6 +3,7 @@ import { httpLabel, httpRoutesOf } from '#model/http/http-route.js'
 import type { NetworkId, TaskId } from '#model/ids.js'
 import type { NetworkEndpoint, NetworkPeer, NetworkService } from '#model/networks/network-table.js'
 import { EndpointMode } from '#model/service.js'
+import { holdsClients } from '#model/services/readiness.js'
 import { sleepStateOf } from '#model/services/sleep.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import type { NetworkChange } from '#wire/services/dispatcher-service.js'
@@ -157,6 +158,7 @@ function setService(table: NetworkTable, tx: ReadTx, id: string): TableChange[] 
     proxyProtocolPorts: [],
     http: { label: service.spec.labels[httpLabel] ?? '', createdAtMs: service.meta.createdAtMs },
     ...(sleep && { sleep }),
+    ...(holdsClients(service.spec) && { holdsClients: true }),
     ...(stack !== undefined && { stack }),
   })
 }

@@ -16,6 +16,7 @@ import { valueOf } from '#model/settings/setting.js'
 import { NodeState, type Node } from '#model/node.js'
 import { isOneOff } from '#model/jobs/one-off.js'
 import { EndpointMode, type Service } from '#model/service.js'
+import { holdsClients } from '#model/services/readiness.js'
 import { clusterLabel } from '#model/services/service-cluster.js'
 import { sleepStateOf } from '#model/services/sleep.js'
 import { ownPortsOf } from '#model/http/task-routes.js'
@@ -407,6 +408,7 @@ export function endpointsOf(task: Task, nodeAddress: string): NetworkEndpoint[] 
   if (task.desiredState === TaskState.ready && task.networks.some(({ macAddress }) => macAddress !== undefined))
     return []
   const serving = isServing(task)
+  const listening = task.status.container?.listening
   return task.networks
     .filter(({ network, addresses }) => addresses.length > 0 && isOverlay(network))
     .map(({ network, addresses, aliases, macAddress }) => ({
@@ -420,6 +422,7 @@ export function endpointsOf(task: Task, nodeAddress: string): NetworkEndpoint[] 
       aliases,
       serving,
       ...(macAddress !== undefined && { macAddress }),
+      ...(network.spec.ingress && listening && listening.ipv4Only.length > 0 && { listening }),
     }))
 }
 
@@ -452,6 +455,7 @@ export function servicesOf(service: Service): NetworkService[] {
     preferLocal: valueOf(serviceSettings.prefer, spec.labels) === 'local',
     proxyProtocolPorts: proxyPortsOf(spec.labels),
     ...(sleep && { sleep }),
+    ...(holdsClients(spec) && { holdsClients: true }),
     ...serviceNamesOf(service, networkId),
     ...stackNamesOf(spec, aliases.get(networkId)),
   }))

@@ -53,6 +53,8 @@ export interface Task {
 /** The TCP ports on which others can reach a task's program, in ascending order. */
 export interface ListeningPorts {
   ports: number[]
+  /** Those among them that have no listener for IPv6. */
+  ipv4Only: number[]
 }
 
 /**

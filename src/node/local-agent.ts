@@ -477,7 +477,7 @@ export class LocalAgent implements AgentSide, Disposable {
     if (!isUsed) await this.cluster.release(network)
   }
 
-  private async drain(taskId: string, signal: AbortSignal): Promise<void> {
+  private async drain(taskId: string, signal: AbortSignal, watchesSockets?: boolean): Promise<void> {
     const { swarm } = this
     if (!swarm) return
     const { clock, log } = this.deps
@@ -485,7 +485,7 @@ export class LocalAgent implements AgentSide, Disposable {
       waitUntilConnected: swarm.attachments.waitUntilConnected.bind(swarm.attachments),
       awaitDrain: swarm.awaitDrain.bind(swarm),
     }
-    await drainTask({ managers, clock, log: log.child({ part: 'network' }) }, taskId, signal)
+    await drainTask({ managers, clock, log: log.child({ part: 'network' }) }, taskId, signal, watchesSockets)
   }
 
   /** These nodes cannot be reached, so new connections avoid them. */
@@ -534,8 +534,12 @@ export class LocalAgent implements AgentSide, Disposable {
           ensure: (network) => this.ensureNetwork(network),
           release: (network) => this.releaseNetwork(network),
         },
-        drain: (taskId, signal) => this.drain(taskId, signal),
-        routedPorts: new RoutedPorts({ tables: parts.networkTables, clock }),
+        drain: (...request) => this.drain(...request),
+        routedPorts: new RoutedPorts({
+          tables: parts.networkTables,
+          clock,
+          readCpuSeconds: (id) => readUsageCounters(parts.engine.context, id)?.cpuSeconds,
+        }),
         traffic: {
           probe: (...request) => parts.engine.probeTraffic(...request),
           setFailing: (taskId, isFailing) => this.withheld.setFailing(taskId, isFailing),

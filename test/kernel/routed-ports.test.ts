@@ -16,6 +16,7 @@ import { openSocket } from '#engine/kernel/socket.js'
 import type { ContainerSpec } from '#model/containers/container-spec.js'
 import { httpNetworkName, internalLabel } from '#model/http/http-network.js'
 import type { NetworkEndpoint } from '#model/networks/network-table.js'
+import type { Task } from '#model/task.js'
 import { taskOf } from '#test/support/cluster/agent-task.js'
 import { eventually } from '#test/support/eventually.js'
 import { FakeEngine } from '#test/support/cluster/fake-engine.js'
@@ -36,6 +37,7 @@ describe('a task with routes', () => {
   let nowMs: number
   let inspections: number
   let timers: number
+  let isBusy: boolean
   /** Time passes only as the test says, and each pause is short. */
   const clock: Clock = {
     nowMs: () => nowMs,
@@ -64,6 +66,7 @@ describe('a task with routes', () => {
     tables = new ClusterTables()
     closers = []
     nowMs = inspections = timers = 0
+    isBusy = false
   })
 
   afterEach(() => {
@@ -96,9 +99,9 @@ describe('a task with routes', () => {
     return socket
   }
 
-  const controllerOf = (container: Partial<ContainerSpec> = {}): ContainerController => {
+  const controllerOf = (container: Partial<ContainerSpec> = {}, over: Partial<Task> = {}): ContainerController => {
     const networks = [{ network, addresses: [`${taskAddress}/24`], aliases: [], driverOptions: {} }]
-    return new ContainerController(taskOf('t', { networks }, container), {
+    return new ContainerController(taskOf('t', { networks, ...over }, container), {
       engine,
       execs: engine.execs,
       log: nullLogger,
@@ -108,7 +111,7 @@ describe('a task with routes', () => {
       files: { write: () => Promise.resolve([]), remove: () => Promise.resolve(), keepOnly: () => Promise.resolve() },
       fileSource: { secret: () => undefined, config: () => undefined },
       drain: () => Promise.resolve(),
-      routedPorts: new RoutedPorts({ tables, clock }),
+      routedPorts: new RoutedPorts({ tables, clock, readCpuSeconds: () => (isBusy ? nowMs / 1e3 : 0) }),
       limit: new Semaphore(1),
       node: () => ({ id: 'node-id', hostname: 'h', platform: { os: 'linux', architecture: 'x86_64' } }),
     })
@@ -254,5 +257,70 @@ describe('a task with routes', () => {
     nowMs += 1
     await stopped
     assert.equal(engine.calls.at(-1), `stop ${name} 10`)
+  })
+
+  describe('that is ready by its port', () => {
+    const byPort = (before?: number[]): ContainerController =>
+      controllerOf(
+        {},
+        {
+          serviceAnnotations: { name: 'web', labels: { 'skep.ready': 'port' } },
+          ...(before && { listenedBefore: { ports: before, ipv4Only: [] } }),
+        },
+      )
+
+    it('fails soon if its program listens only on loopback, but not while it is busy', async () => {
+      route('a.test=80')
+      await listen('127.0.0.1', 80)
+      isBusy = true
+      const { started, reasonAfter } = await start(byPort())
+      assert.match((await reasonAfter(60_000)) ?? '', /^waiting for port 80: the program listens only on 127\.0\.0\.1/)
+      isBusy = false
+      nowMs += 20_000
+      await assert.rejects(started, /port 80 has not opened in 80 s: .* make it listen on 0\.0\.0\.0$/)
+    })
+
+    it('starts only when its program takes connections from the queue, and reports its ports', async () => {
+      route('a.test=80')
+      const bind = { address: '0.0.0.0', port: 80 }
+      const fd = inNetns(netns, () => openSocket({ protocol: 'tcp', family: 4, bind, backlog: 8 }))
+      const { controller, started, reasonAfter } = await start(byPort())
+      const reason = await reasonAfter(5_000)
+      const server = createServer((socket) => socket.destroy()).listen({ fd })
+      closers.push(() => server.close())
+      assert.equal(reason, 'waiting for port 80: the program listens on it, but accepts no connection')
+      await started
+      assert.deepEqual((await controller.observe()).container?.listening, { ports: [80], ipv4Only: [80] })
+    })
+
+    it('waits for the port of its predecessor without a connection to a database', async () => {
+      route('')
+      const { started, reasonAfter } = await start(byPort([3306]))
+      assert.match((await reasonAfter(5_000)) ?? '', /^waiting for port 3306: /)
+      let connections = 0
+      const server = createServer((socket) => {
+        connections++
+        socket.end()
+      })
+      closers.push(() => server.close())
+      await once(
+        inNetns(netns, () => server.listen(3306)),
+        'listening',
+      )
+      await started
+      // The server accepts in order, so this connection comes after any other.
+      const own = new Socket({ fd: inNetns(netns, () => openSocket({ protocol: 'tcp', family: 4 })) })
+      await once(own.connect(3306, taskAddress).resume(), 'close')
+      assert.equal(connections, 1)
+    })
+
+    it('starts without a port if it is only called by name, and none was open before', async () => {
+      route('')
+      const { controller, started } = await start(byPort())
+      await passRounds(() => inspections)
+      nowMs += 2_000
+      await started
+      assert.deepEqual((await controller.observe()).container?.listening?.ports, [])
+    })
   })
 })

@@ -49,7 +49,9 @@ describe('a container whose start is under way', function () {
       routedPorts: {
         waitUntilOpen: async (_task, _inspect, _onProblem, signal) => {
           if (!signal.aborted) await once(signal, 'abort')
+          return undefined
         },
+        watchLaterPorts: () => Promise.resolve(),
         drain: () => Promise.resolve(),
       },
       limit: turns,

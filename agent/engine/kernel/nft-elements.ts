@@ -14,8 +14,8 @@ import type { NetlinkRequest } from './netlink-socket.js'
  */
 export interface NftElement {
   key: Uint8Array
-  /** For a map: bytes, or the chain for a verdict map. */
-  value?: Uint8Array | { goto: string }
+  /** For a map: bytes, or the verdict for a verdict map. */
+  value?: Uint8Array | { goto: string } | 'drop'
 }
 
 export interface ElementChange {
@@ -35,6 +35,8 @@ const inet = 1
 const nestedFlag = 0x8000
 /** NFT_GOTO, in network order. */
 const gotoVerdict = Uint8Array.of(0xff, 0xff, 0xff, 0xfc)
+/** NF_DROP. */
+const dropVerdict = new Uint8Array(4)
 /** The list in one message is an attribute, whose length has 16 bits. */
 const perMessageMax = 500
 
@@ -114,6 +116,7 @@ function writeElement(writer: NetlinkWriter, { key, value }: NftElement, withVal
   if (!withValue || value === undefined) return
   writer.nested(2 | nestedFlag, () => {
     if (value instanceof Uint8Array) writer.attribute(1, value)
+    else if (value === 'drop') writer.nested(2 | nestedFlag, () => writer.attribute(1, dropVerdict))
     else writer.nested(2 | nestedFlag, () => writer.attribute(1, gotoVerdict).attributeString(2, value.goto))
   })
 }

@@ -26,6 +26,8 @@ export interface TcpSocket {
   address: string
   port: number
   remoteAddress: string
+  /** For a listener, the connections that its program has not accepted yet. */
+  queued: number
 }
 
 /** A local connection is accepted or refused at once, unless the listener's queue is full or a firewall drops it. */
@@ -40,9 +42,15 @@ export async function readTcpSockets(pid: number, states: readonly number[]): Pr
       if (['ENOENT', 'ESRCH', 'EINVAL'].includes(errnoOf(thrown) ?? '')) return ''
       throw thrown
     })
-    for (const [, local = '', port = '', remote = '', state = ''] of text.matchAll(/: (\w+):(\w+) (\w+):\w+ (\w+) /g))
+    const rows = text.matchAll(/: (\w+):(\w+) (\w+):\w+ (\w+) \w+:(\w+) /g)
+    for (const [, local = '', port = '', remote = '', state = '', queued = ''] of rows)
       if (states.includes(parseInt(state, 16)))
-        sockets.push({ address: decodeAddress(local), port: parseInt(port, 16), remoteAddress: decodeAddress(remote) })
+        sockets.push({
+          address: decodeAddress(local),
+          port: parseInt(port, 16),
+          remoteAddress: decodeAddress(remote),
+          queued: parseInt(queued, 16),
+        })
   }
   return sockets
 }
@@ -51,29 +59,48 @@ export async function readTcpSockets(pid: number, states: readonly number[]): Pr
 const getTcpSockets = 18
 
 /**
- * The TCP ports on which programs in a network namespace listen (sock_diag(7)). Unlike /proc, this does not walk the
- * connections of the whole host. Empty if the kernel cannot list them. Throws if there is no namespace.
+ * The messages about the TCP sockets with these states in a network namespace (sock_diag(7)), with these attributes.
+ * Empty if the kernel cannot list them. Throws if there is no namespace.
  */
-export function listListeningPorts(netns: string, family?: 4 | 6): Set<number> {
+export function dumpTcpSockets(
+  netns: string,
+  states: readonly number[],
+  attributes: readonly number[] = [],
+): Uint8Array[] {
+  const maskOf = (bits: readonly number[]): number => bits.reduce((mask, bit) => mask | (1 << bit), 0)
   using socket = inNetns(netns, () => NetlinkSocket.open(NetlinkProtocol.socketDiagnostics))
   try {
     const messages = socket.dump({
-      what: 'list listening sockets',
+      what: 'list TCP sockets',
       type: getTcpSockets,
       flags: 0,
-      // struct inet_diag_req: 13 words that could select sockets, the states, and an unused word.
+      // struct inet_diag_req: a word that ends with the attributes, 12 that could select sockets, the states, and an unused word.
       body: (writer) => {
-        for (let word = 0; word < 13; word++) writer.u32(0)
-        writer.u32(1 << TcpState.listen).u32(0)
+        writer
+          .u8(0)
+          .u8(0)
+          .u8(0)
+          .u8(maskOf(attributes) >> 1)
+        for (let word = 0; word < 12; word++) writer.u32(0)
+        writer.u32(maskOf(states)).u32(0)
       },
     })
-    // struct inet_diag_msg starts with the family, and has the local port at byte 4, in network order.
-    const wanted = messages.filter(({ payload }) => !family || payload[0] === AddressFamily[`ipv${family}`])
-    return new Set(wanted.map(({ payload }) => Buffer.from(payload).readUInt16BE(4)))
+    return messages.map(({ payload }) => payload)
   } catch (thrown) {
-    if (['ENOENT', 'EOPNOTSUPP', 'ENOTSUP'].includes(errnoOf(thrown) ?? '')) return new Set()
+    if (['ENOENT', 'EOPNOTSUPP', 'ENOTSUP'].includes(errnoOf(thrown) ?? '')) return []
     throw thrown
   }
+}
+
+/**
+ * The TCP ports on which programs in a network namespace listen. Unlike /proc, this does not walk the connections of the
+ * whole host. Empty if the kernel cannot list them. Throws if there is no namespace.
+ */
+export function listListeningPorts(netns: string, family?: 4 | 6): Set<number> {
+  // struct inet_diag_msg starts with the family, and has the local port at byte 4, in network order.
+  const all = dumpTcpSockets(netns, [TcpState.listen])
+  const wanted = all.filter((payload) => !family || payload[0] === AddressFamily[`ipv${family}`])
+  return new Set(wanted.map((payload) => Buffer.from(payload).readUInt16BE(4)))
 }
 
 /** Connects to a port from inside a network namespace, and closes the connection. Throws if there is no namespace. */

@@ -28,6 +28,8 @@ export interface MeshPort extends IngressPort {
   serviceName: string
   /** Whether connections go through the daemon, which adds a PROXY protocol header. */
   proxied: boolean
+  /** Set if the tasks listen only on IPv4. The daemon accepts the IPv6 clients, and connects over IPv4. */
+  relaysIpv6?: boolean
   /** Set for a TCP port of a service that may sleep. The daemon accepts the connections that no rule redirects. */
   sleeper?: { serviceId: string; state: SleepState }
 }
@@ -67,7 +69,7 @@ export class IngressPorts {
   /** Ports that were released while connections went through the daemon. */
   private retired: Taken[] = []
   private readonly waiting: HeldRequests
-  /** The services that may sleep and have no serving task. */
+  /** The services without a serving task that may sleep, or whose clients wait. */
   private readonly sleepers = new Map<string, SleepState>()
 
   constructor(private readonly deps: IngressPortsDeps) {
@@ -129,7 +131,7 @@ export class IngressPorts {
   hold(wanted: ReadonlyMap<string, MeshPort>): Map<string, IngressPort> {
     for (const [key, one] of this.taken) {
       const port = wanted.get(key)
-      if (port?.proxied === one.proxied && !port.sleeper === !one.port.sleeper && this.canApply(port)) one.port = port
+      if (port?.proxied === one.proxied && hasRightSockets(one, port) && this.canApply(port)) one.port = port
       else this.release(key, one)
     }
     const refused = new Map<string, RefusedPort>()
@@ -188,8 +190,8 @@ export class IngressPorts {
 
   private setSleepers(ports: Iterable<MeshPort>): void {
     this.sleepers.clear()
-    for (const { sleeper, backends } of ports)
-      if (sleeper && backends.length === 0) this.sleepers.set(sleeper.serviceId, sleeper.state)
+    for (const { serviceId, sleeper, backends, heldFamilies } of ports)
+      if ((sleeper ?? heldFamilies) && backends.length === 0) this.sleepers.set(serviceId, sleeper?.state ?? 'awake')
     this.waiting.review()
   }
 
@@ -204,7 +206,7 @@ export class IngressPorts {
   private take(key: string, port: MeshPort, present: Taken | undefined, refused: Map<string, RefusedPort>): Taken {
     const taken: Taken = present ?? { proxied: port.proxied, families: new Set(), sockets: [], port }
     const { families } = taken
-    if (port.proxied || port.sleeper) taken.proxy ??= this.proxyOf(taken)
+    if (needsListener(port)) taken.proxy ??= this.proxyOf(taken)
     for (const family of familiesOf(port.access)) {
       if (families.has(family)) continue
       const claim = { protocol: port.protocol, address: addressIn(family, port.access), port: port.port }
@@ -262,10 +264,7 @@ export class IngressPorts {
       // Every task has an IPv4 address there. The header contains the client's family.
       targets: () => taken.port.backends.filter(({ address }) => !address.includes(':')),
       accepts: (client) => admitsClient(taken.port.access, client),
-      admit: async (left) => {
-        const { sleeper } = taken.port
-        return !sleeper || (await this.waiting.hold(sleeper.serviceId, left)) === 'passed'
-      },
+      admit: async (left) => (await this.waiting.hold(taken.port.serviceId, left)) === 'passed',
       header: taken.proxied,
       clock,
       rng,
@@ -274,11 +273,27 @@ export class IngressPorts {
   }
 }
 
+const needsListener = ({ proxied, sleeper, relaysIpv6 = false }: MeshPort): boolean =>
+  proxied || sleeper !== undefined || relaysIpv6
+
+/** A listener stays while clients wait for the next task, which probably needs it too. */
+const hasRightSockets = ({ proxy }: Taken, port: MeshPort): boolean =>
+  proxy ? needsListener(port) || port.heldFamilies !== undefined : !needsListener(port)
+
 const addressIn = (family: 4 | 6, access: IngressPort['access']): string => boundAddressOf(access) ?? anyAddress[family]
 
 const nameOf = ({ access, port, protocol }: IngressPort): string =>
   `${addressPrefix(access?.address)}${port}/${protocol}`
 
-function ofFamilies({ protocol, port, access, backends }: IngressPort, families: ReadonlySet<4 | 6>): IngressPort {
-  return { protocol, port, access, backends: backends.filter(({ address }) => families.has(familyOf(address))) }
+function ofFamilies(
+  { protocol, port, access, backends, heldFamilies }: IngressPort,
+  families: ReadonlySet<4 | 6>,
+): IngressPort {
+  return {
+    protocol,
+    port,
+    access,
+    backends: backends.filter(({ address }) => families.has(familyOf(address))),
+    ...(heldFamilies && { heldFamilies: heldFamilies.filter((family) => families.has(family)) }),
+  }
 }

@@ -52,7 +52,8 @@ import { StaleFlows } from '../vip/stale-flows.js'
  * - If the client is a container on node A, its bridge address means nothing on other hosts, so it is replaced
  *   (ingress-callers.ts).
  * - With the PROXY protocol, the daemon accepts the connection and opens another to the task (ingress-ports.ts). It
- *   also does so for a connection that it has held while the service woke.
+ *   also does so for a connection that it has held while the service woke, and for IPv6 clients of tasks that are
+ *   known to listen only on IPv4.
  */
 
 /**
@@ -306,10 +307,14 @@ export class IngressRouter implements SandboxWatcher, Disposable {
       const { dataPath } = this.controller
       const serving = sleep === 'asleep' ? [] : tables.backends(table.network.id, serviceId)
       const choice = { preferredNode: preferLocal ? dataPath?.nodeId : undefined, lost: tables.lost }
-      const addresses = ([4, 6] as const).flatMap((family) => backendsOf(serving, choice, family))
+      const [ipv4, allIpv6] = [backendsOf(serving, choice, 4), backendsOf(serving, choice, 6)]
       for (const { protocol, publishedPort, targetPort, publishMode, access } of publishedPortsOf(service)) {
         if (publishMode !== 'ingress' || publishedPort === 0) continue
-        const backends = addresses.map((address) => ({ address, port: targetPort }))
+        const withIpv6 = serving.filter(
+          ({ listening }) => protocol !== 'tcp' || !listening?.ipv4Only.includes(targetPort),
+        )
+        const ipv6 = withIpv6.length === serving.length ? allIpv6 : backendsOf(withIpv6, choice, 6)
+        const backends = [...ipv4, ...ipv6].map((address) => ({ address, port: targetPort }))
         ports.set(`${access?.address ?? ''} ${protocol}/${publishedPort}`, {
           protocol,
           port: publishedPort,
@@ -318,6 +323,8 @@ export class IngressRouter implements SandboxWatcher, Disposable {
           serviceName: name,
           backends,
           proxied: protocol === 'tcp' && proxyProtocolPorts.includes(publishedPort),
+          ...(serving.length > 0 && withIpv6.length === 0 && { relaysIpv6: true }),
+          ...(protocol === 'tcp' && tables.isHeld(table.network.id, serviceId) && { heldFamilies: [4, 6] }),
           ...(protocol === 'tcp' && sleep && { sleeper: { serviceId, state: sleep } }),
         })
       }
@@ -365,6 +372,6 @@ function hasSameBackends(one: IngressPort, other: IngressPort | undefined): bool
   return other !== undefined && textOf(one) === textOf(other)
 }
 
-function textOf({ backends }: IngressPort): string {
-  return backends.map(({ address, port }) => `${address}:${port}`).join()
+function textOf({ backends, heldFamilies = [] }: IngressPort): string {
+  return [...backends.map(({ address, port }) => `${address}:${port}`), ...heldFamilies].join()
 }

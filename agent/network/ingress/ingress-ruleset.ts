@@ -28,6 +28,8 @@ export interface IngressPort {
   access?: PortAccess | undefined
   /** Addresses of both families. Each is used for flows of its family. */
   backends: readonly { address: string; port: number }[]
+  /** The families whose clients get no answer instead of a refusal, so that they try again. Only without backends. */
+  heldFamilies?: readonly (4 | 6)[] | undefined
 }
 
 /**
@@ -119,6 +121,12 @@ function elementsOf(ports: readonly IngressPort[]): Map<string, SetElement> {
       0,
     ]
     const name = `${bound ?? ''} ${port.protocol}/${port.port}`
+    for (const family of port.heldFamilies ?? [])
+      byKey.set(`ports${family} ${name}`, {
+        set: `${kind}ports${family}`,
+        element: { key: Uint8Array.from(key), value: 'drop' },
+        value: 'drop',
+      })
     for (const { family, backends } of backendsByFamily(port)) {
       const goto = chainOf(family, backends.length)
       byKey.set(`ports${family} ${name}`, {

@@ -16,7 +16,7 @@ export function findIpv4Listeners(controller: NetworkController, tables: Cluster
   if (host.hasDefaultRoute(4) || !host.hasDefaultRoute(6)) return []
   const members = Object.entries(controller.inspect(table.network.id).containers)
   const containerIds = new Map(members.map(([id, { name }]) => [name, id]))
-  return [...table.endpoints.values()].flatMap(({ taskName, serviceId, serving }) => {
+  return [...table.endpoints.values()].flatMap(({ taskName, serviceId, serving, listening }) => {
     const netns = controller.sandbox(containerIds.get(taskName) ?? '')?.path
     const service = table.services.get(serviceId)
     if (netns === undefined || !serving || !service || !isNetns(netns)) return []
@@ -30,6 +30,8 @@ export function findIpv4Listeners(controller: NetworkController, tables: Cluster
             familiesOf(access).includes(6) && !service.proxyProtocolPorts.includes(publishedPort),
         )
         .filter(({ targetPort }) => ipv4.has(targetPort) && !ipv6.has(targetPort))
+        // The daemon relays the clients of the ports that a task has reported.
+        .filter(({ targetPort }) => !listening?.ipv4Only.includes(targetPort))
         .map(({ targetPort }) => ({ serviceId, serviceName: service.name, port: targetPort }))
     )
   })

@@ -110,6 +110,8 @@ export class ClusterTables {
   probeSizes: () => Promise<readonly NarrowPath[]> = () => Promise.resolve([])
   /** Set like `troubles`. It starts no probe. */
   reachOnPath: (kind: Path['kind'], nodeId: string) => Reach = () => 'unknown'
+  /** Set like `troubles`. Whether new TCP connections to a service without a serving task wait, instead of being refused. */
+  isHeld: (networkId: string, serviceId: string) => boolean = () => false
   /** False after a start of the daemon, until the managers have sent all tables. */
   isComplete = false
   /** Called after each change. */
@@ -321,11 +323,11 @@ export function preferReachable<E extends { nodeId: string }>(
   return left.length > 0 ? left : endpoints
 }
 
-function emptyTouched(): Touched {
+export function emptyTouched(): Touched {
   return { networks: new Set(), whole: new Set(), moves: [], services: new Map(), gone: new Set(), peers: false }
 }
 
-function touch({ services }: Touched, networkId: string, serviceId: string): void {
+export function touch({ services }: Touched, networkId: string, serviceId: string): void {
   if (serviceId === '') return
   const set = services.get(networkId) ?? new Set()
   services.set(networkId, set.add(serviceId))

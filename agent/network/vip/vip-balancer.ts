@@ -216,7 +216,7 @@ export class VipBalancer implements SandboxWatcher, Disposable {
         const vipKey = `${key}/${family}`
         const before = loaded.get(vipKey)
         const vip = keepPositions(this.wantedVip(client, service, family), before)
-        if (before?.address === vip?.address && before?.backends.join() === vip?.backends.join()) continue
+        if (isSameVip(before, vip)) continue
         if (before) gone.push(before)
         if (vip) come.push(vip)
         if (vip && before?.address === vip.address && before.backends.some((one) => !vip.backends.includes(one)))
@@ -276,6 +276,7 @@ export class VipBalancer implements SandboxWatcher, Disposable {
         { preferredNode: preferLocal ? this.ownNode() : undefined, lost: this.tables.lost },
         family,
       ),
+      isHeld: this.tables.isHeld(networkId, serviceId),
     }
   }
 }
@@ -295,6 +296,9 @@ function keepPositions(vip: VirtualIp | undefined, before: VirtualIp | undefined
   }
   return { ...vip, backends: [...backends.filter((one) => one !== undefined), ...rest] }
 }
+
+const isSameVip = (a: VirtualIp | undefined, b: VirtualIp | undefined): boolean =>
+  a?.address === b?.address && a?.isHeld === b?.isHeld && a?.backends.join() === b?.backends.join()
 
 const backendsByAddress = (vips: readonly VirtualIp[]): Map<string, ReadonlySet<string>> =>
   new Map(vips.map(({ address, backends }) => [address, new Set(backends)]))

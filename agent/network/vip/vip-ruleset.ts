@@ -13,6 +13,8 @@ export interface VirtualIp {
   address: string
   /** In any order. Empty if no task serves now. */
   backends: readonly string[]
+  /** While it has no backend, TCP clients get no answer instead of a refusal, so that they try again. */
+  isHeld?: boolean
 }
 
 /** The table's two names. A new table is complete before the old one is removed. */
@@ -44,7 +46,7 @@ export function changeVips(table: string, before: readonly VirtualIp[], after: r
 }
 
 interface SetElement {
-  set: `${'vips' | 'backends' | 'unserved'}${'' | '6'}`
+  set: `${'vips' | 'backends' | 'unserved' | 'held'}${'' | '6'}`
   element: NftElement
   /** The element's target, to compare. */
   value: string
@@ -53,11 +55,12 @@ interface SetElement {
 /** The elements of virtual IPs, by set and key. */
 function elements(vips: readonly VirtualIp[]): Map<string, SetElement> {
   const byKey = new Map<string, SetElement>()
-  for (const { address, backends } of vips) {
+  for (const { address, backends, isHeld } of vips) {
     const key = parseAddress(address)
     const family = key.length === 16 ? '6' : ''
     if (backends.length === 0) {
       byKey.set(`unserved ${address}`, { set: `unserved${family}`, element: { key }, value: '' })
+      if (isHeld) byKey.set(`held ${address}`, { set: `held${family}`, element: { key }, value: '' })
       continue
     }
     const goto = `n${backends.length}`
@@ -83,6 +86,8 @@ function changes(
     backends6: [],
     unserved: [],
     unserved6: [],
+    held: [],
+    held6: [],
   }
   for (const [key, { set, element, value }] of these) if (others.get(key)?.value !== value) lists[set].push(element)
   return Object.entries(lists)
@@ -99,6 +104,8 @@ export function emptyVipTable(table: string): string {
   map vips6 { type ipv6_addr : verdict; }
   map backends6 { type ipv6_addr . mark : ipv6_addr; }
   set unserved6 { type ipv6_addr; }
+  set held { type ipv4_addr; }
+  set held6 { type ipv6_addr; }
   chain balance {
     type nat hook output priority -100; policy accept;
     ip daddr vmap @vips
@@ -107,6 +114,8 @@ export function emptyVipTable(table: string): string {
   chain refuse {
     type filter hook output priority filter; policy accept;
     ct state established,related accept comment "most packets are of flows that have begun"
+    ip daddr @held meta l4proto tcp drop
+    ip6 daddr @held6 meta l4proto tcp drop
     ip daddr @unserved meta l4proto tcp reject with tcp reset
     ip daddr @unserved reject
     ip6 daddr @unserved6 meta l4proto tcp reject with tcp reset

@@ -1,5 +1,6 @@
 import type { NetworkId, NodeId, ServiceId, TaskId } from '../ids.js'
 import type { EndpointMode, PortConfig } from '../service.js'
+import type { ListeningPorts } from '../task.js'
 
 /**
  * The data of a cluster network on its nodes: rows of tables that the managers create from the store and send as
@@ -37,6 +38,8 @@ export interface NetworkEndpoint {
   macAddress?: string
   /** Only on the network of the HTTP proxies, and only if a route has got another port since the task's version. */
   ownPorts?: OwnPorts
+  /** Only on the ingress network, and only if some port lacks IPv6. */
+  listening?: ListeningPorts
 }
 
 /** The ports on which a task of an earlier version listens. */

@@ -14541,6 +14541,9 @@ export namespace skep {
             /** ListeningPorts ports. */
             ports: number[];
 
+            /** ListeningPorts ipv4Only. */
+            ipv4Only: number[];
+
             /**
              * Creates a new ListeningPorts instance using the specified properties.
              * @param [properties] Properties to set
@@ -14575,6 +14578,9 @@ export namespace skep {
 
                 /** ListeningPorts ports */
                 ports?: (number[]|null);
+
+                /** ListeningPorts ipv4Only */
+                ipv4Only?: (number[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -28601,6 +28607,9 @@ export namespace skep {
             /** NetworkEndpoint stopping. */
             stopping?: (boolean|null);
 
+            /** NetworkEndpoint listening. */
+            listening?: (skep.v1.ListeningPorts.$Properties|null);
+
             /**
              * Creates a new NetworkEndpoint instance using the specified properties.
              * @param [properties] Properties to set
@@ -28677,6 +28686,9 @@ export namespace skep {
 
                 /** NetworkEndpoint stopping */
                 stopping?: (boolean|null);
+
+                /** NetworkEndpoint listening */
+                listening?: (skep.v1.ListeningPorts.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

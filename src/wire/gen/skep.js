@@ -22473,6 +22473,7 @@ export const skep = $root.skep = (() => {
 
             const ListeningPorts = function (properties) {
                 this.ports = [];
+                this.ipv4Only = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -22480,6 +22481,7 @@ export const skep = $root.skep = (() => {
             };
 
             ListeningPorts.prototype.ports = $util.emptyArray;
+            ListeningPorts.prototype.ipv4Only = $util.emptyArray;
 
             ListeningPorts.create = function(properties) {
                 return new ListeningPorts(properties);
@@ -22494,6 +22496,8 @@ export const skep = $root.skep = (() => {
                     throw $Error("max depth exceeded");
                 if (message.ports != null && message.ports.length)
                     writer.uint32(10).uint32s(message.ports);
+                if (message.ipv4Only != null && message.ipv4Only.length)
+                    writer.uint32(18).uint32s(message.ipv4Only);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22539,6 +22543,20 @@ export const skep = $root.skep = (() => {
                             if (!(message.ports && message.ports.length))
                                 message.ports = [];
                             message.ports.push(reader.uint32());
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType === 2) {
+                                if (!(message.ipv4Only && message.ipv4Only.length))
+                                    message.ipv4Only = [];
+                                reader.uint32s(message.ipv4Only);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.ipv4Only && message.ipv4Only.length))
+                                message.ipv4Only = [];
+                            message.ipv4Only.push(reader.uint32());
                             continue;
                         }
                     }
@@ -44129,6 +44147,7 @@ export const skep = $root.skep = (() => {
             NetworkEndpoint.prototype.role = null;
             NetworkEndpoint.prototype.hostname = null;
             NetworkEndpoint.prototype.stopping = null;
+            NetworkEndpoint.prototype.listening = null;
 
             let $oneOfFields;
 
@@ -44205,6 +44224,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(162).string(message.hostname);
                 if (message.stopping != null)
                     writer.uint32(168).bool(message.stopping);
+                if (message.listening != null)
+                    $root.skep.v1.ListeningPorts.encode(message.listening, writer.uint32(178).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -44356,6 +44377,12 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.stopping = reader.bool();
                             message._stopping = "stopping";
+                            continue;
+                        }
+                    case 22: {
+                            if (wireType !== 2)
+                                break;
+                            message.listening = $root.skep.v1.ListeningPorts.decode(reader, reader.size(), $undefined, _depth + 1, message.listening);
                             continue;
                         }
                     }

@@ -309,6 +309,18 @@ withPrograms(describe, 'haproxy')('traffic through the proxy', () => {
       assert.deepEqual([(await held).task, (await held).bytes], ['two', 1_000_000])
     })
 
+    it('holds requests also while there is no task at all, if the service holds its clients', async () => {
+      const [one, two] = [await proxy.startTask('one'), await proxy.startTask('two')]
+      const holding = { holdingServices: new Set(['web']) }
+      proxy.clock.setWall(Date.now() - proxy.clock.nowMs())
+      await proxy.serve(route, [one], holding)
+      await proxy.serve(route, [], holding)
+      const held = proxy.echo('a.test', post)
+      await awaitHeld()
+      await proxy.serve(route, [two], holding)
+      assert.equal((await held).task, 'two')
+    })
+
     it('holds a request through a reload', async () => {
       const [one, two] = [await proxy.startTask('one'), await proxy.startTask('two')]
       proxy.clock.setWall(Date.now() - proxy.clock.nowMs())

@@ -1,0 +1,81 @@
+/** What is known about the TCP ports of a task that is ready when its port answers. */
+export interface PortFacts {
+  routed: readonly number[]
+  /** The targets of the published ports. */
+  published: readonly number[]
+  /** The image's `EXPOSE`. A worker inherits it from the image that it shares with a server, so it proves nothing. */
+  exposed: readonly number[]
+  /** The ports of an earlier task of the slot. Undefined for the first. */
+  before: readonly number[] | undefined
+  /** The ports on which others get an answer now. */
+  open: readonly number[]
+  /** The ports on which the program listens only on loopback. */
+  hidden: readonly number[]
+}
+
+/** How long a port is waited for. A program that still works on its start gets more time than one that does nothing. */
+export interface Patience {
+  idleMs: number
+  maxMs: number
+}
+
+export interface AwaitedPort extends Patience {
+  /** Undefined if any port will do. */
+  port: number | undefined
+  /** Who needs the port. The task fails if it stays closed. Without this, the task is ready after the wait. */
+  neededBy?: 'route' | 'publication' | 'callers'
+}
+
+/** Debuggers listen before the program does, or not at all: those of Node.js, Java, Delve, Xdebug and Ruby. */
+const debuggerPorts = new Set([9229, 5858, 5005, 2345, 9003, 12345])
+
+/** Kubernetes' progress deadline is as long. */
+export const openWithinMs = 600_000
+
+const patience = {
+  /** The program has opened a port, but not where it is needed. */
+  misplaced: { idleMs: 20_000, maxMs: openWithinMs },
+  /** Requests may be waiting, so the failure and the rollback have to fit into `clientsHeldForMs`. */
+  update: { idleMs: 40_000, maxMs: openWithinMs },
+  /** The program may wait for a database that is being initialised. */
+  firstStart: { idleMs: 150_000, maxMs: openWithinMs },
+  likely: { idleMs: 10_000, maxMs: 120_000 },
+  possible: { idleMs: 2_000, maxMs: 20_000 },
+} satisfies Record<string, Patience>
+
+export const withoutDebuggers = (ports: readonly number[]): number[] => ports.filter((port) => !debuggerPorts.has(port))
+
+/**
+ * The port that the task still waits for. Undefined if it is ready. Files publish ports on which nothing ever listens,
+ * such as 443 beside 80. So a first task needs only one of them, and later tasks need those that were open before.
+ */
+export function findAwaitedPort(facts: PortFacts): AwaitedPort | undefined {
+  const { routed, hidden } = facts
+  const published = withoutDebuggers(facts.published)
+  const exposed = withoutDebuggers(facts.exposed)
+  const open = withoutDebuggers(facts.open)
+  const before = facts.before && withoutDebuggers(facts.before)
+  const isClosed = (port: number): boolean => !facts.open.includes(port)
+  const wasOpen = (port: number): boolean => before?.includes(port) === true
+  const need = (port: number, neededBy: NonNullable<AwaitedPort['neededBy']>): AwaitedPort => {
+    const isMisplaced = hidden.includes(port) || open.length > 0
+    return { port, neededBy, ...patience[isMisplaced ? 'misplaced' : before?.length ? 'update' : 'firstStart'] }
+  }
+
+  const closedRoute = routed.find(isClosed)
+  if (closedRoute !== undefined) return need(closedRoute, 'route')
+  const lost = published.filter(wasOpen).find(isClosed)
+  if (lost !== undefined) return need(lost, 'publication')
+  if (routed.length === 0 && published[0] !== undefined && published.every(isClosed))
+    return need(published.find((port) => hidden.includes(port)) ?? published[0], 'publication')
+  if (routed.length === 0 && open.length === 0) {
+    const expected = [...exposed, ...(before ?? [])].find((port) => hidden.includes(port)) ?? exposed.find(wasOpen)
+    const port = expected ?? before?.[0]
+    if (port !== undefined) return need(port, 'callers')
+    return before ? undefined : { port: exposed[0], ...patience[exposed.length > 0 ? 'likely' : 'possible'] }
+  }
+  // A program with several ports opens one after the other, and the main one often last.
+  const named = routed.length + published.length > 0 ? published : exposed
+  const late = (before ? exposed.filter(wasOpen) : named).find(isClosed)
+  return late === undefined ? undefined : { port: late, ...patience.possible }
+}

@@ -1,0 +1,64 @@
+import type { Clock } from '#base/clock.js'
+import { errnoOf } from '#base/errors.js'
+import { acceptsConnection, readTcpSockets, TcpState, type TcpSocket } from '#engine/kernel/tcp-sockets.js'
+import type { ContainerInspectResponse } from '#model/engine-api/container.js'
+import { isOnLoopback, portsOfSockets } from './closed-port-cause.js'
+
+/** The servers of SSH, SMTP, SQL Server, Oracle, MySQL, PostgreSQL and MongoDB log a client that says nothing, or ban it. */
+const unprobedPorts = new Set([22, 25, 587, 1433, 1521, 3306, 5432, 27017])
+
+export interface Survey {
+  listeners: TcpSocket[]
+  /** The ports on which others get an answer. */
+  open: number[]
+  /** The ports on which the program listens only on loopback. */
+  hidden: number[]
+}
+
+/**
+ * Finds the open ports of a starting container in its socket table. A server such as Gunicorn listens before it has
+ * loaded the application, and may still crash. So a port that matters gets one empty connection, and is open once the
+ * program has taken that from the queue.
+ */
+export class PortSurvey {
+  private readonly probed = new Set<number>()
+
+  constructor(private readonly clock: Clock) {}
+
+  /** `wanted` has the ports that matter, each with the address at which it has to answer, if only one will do. */
+  async take(container: ContainerInspectResponse, wanted: ReadonlyMap<number, string | undefined>): Promise<Survey> {
+    const read = (): Promise<TcpSocket[]> => readTcpSockets(container.State?.Pid ?? 0, [TcpState.listen])
+    const needsProbe = (port: number): boolean => wanted.has(port) && !unprobedPorts.has(port) && !this.probed.has(port)
+    let listeners = await read()
+    const unprobed = listeners.filter((one) => !isOnLoopback(one) && needsProbe(one.port))
+    for (const { port, address } of unprobed) {
+      const own = address === '0.0.0.0' || address === '::' ? '127.0.0.1' : address
+      if (needsProbe(port) && (await connects(this.clock, container, wanted.get(port) ?? own, port)))
+        this.probed.add(port)
+    }
+    if (unprobed.length > 0) listeners = await read()
+    const reachable = portsOfSockets(listeners.filter((one) => !isOnLoopback(one)))
+    const isQueued = (port: number): boolean => listeners.some((one) => one.port === port && one.queued > 0)
+    return {
+      listeners,
+      open: reachable.filter((port) => !needsProbe(port) && !isQueued(port)),
+      hidden: portsOfSockets(listeners).filter((port) => !reachable.includes(port)),
+    }
+  }
+}
+
+/** Whether a connection to the port succeeds from inside the container. */
+export async function connects(
+  clock: Clock,
+  container: ContainerInspectResponse,
+  address: string,
+  port: number,
+): Promise<boolean> {
+  try {
+    return await acceptsConnection(clock, container.NetworkSettings?.SandboxKey ?? '', address, port)
+  } catch (thrown) {
+    // The container has just ended, and its namespace with it.
+    if (['ENOENT', 'EINVAL'].includes(errnoOf(thrown) ?? '')) return false
+    throw thrown
+  }
+}

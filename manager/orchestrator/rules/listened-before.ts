@@ -1,0 +1,18 @@
+import { taskSpecsEqual } from '#model/schema/equality.js'
+import { isReadyByPort } from '#model/services/readiness.js'
+import type { ListeningPorts, Task } from '#model/task.js'
+import type { ReadTx } from '../../store/store.js'
+import { othersInSlot } from './slot-tasks.js'
+
+/**
+ * The ports that a new task is expected to open: those of the newest task of its slot that knows any. One of its own
+ * version counts first, so that a rollback does not wait for a port that came with the later version.
+ */
+export function findListenedBefore(tx: ReadTx, task: Task): ListeningPorts | undefined {
+  if (!isReadyByPort(task)) return undefined
+  const others = othersInSlot(tx, task).sort((a, b) => b.meta.createdAtMs - a.meta.createdAtMs)
+  const same = others.find(({ spec, status }) => status.container?.listening && taskSpecsEqual(spec, task.spec))
+  return (same ? [same] : others)
+    .map(({ status, listenedBefore }) => status.container?.listening ?? listenedBefore)
+    .find(Boolean)
+}
