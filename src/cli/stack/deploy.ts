@@ -131,10 +131,12 @@ function withProject(options: ReviewOptions, { project }: PreparedStack): Review
 }
 
 function findSettled({ targets }: PreparedStack, { Changes: changes }: AppliedChangesJson): Set<string> {
-  const last = new Map(targets.map(({ spec, present }) => [spec.Name, present?.Skep?.Rollouts?.at(-1)]))
+  const before = new Map(targets.map(({ spec, present }) => [spec.Name, present]))
   const settled = changes.filter(({ Kind: kind, Name: name, Action: action, Rollout: rollout }) => {
-    const { ID: id, Outcome: outcome } = last.get(name) ?? {}
-    return kind === 'service' && action === 'unchanged' && id === rollout && outcome === 'completed'
+    const { Version: version, Skep: extension } = before.get(name) ?? {}
+    // A rollout's id is the service's version before it, so this shows that nobody has changed the service meanwhile.
+    const isSame = kind === 'service' && action === 'unchanged' && rollout === version?.Index
+    return isSame && extension?.Rollouts?.at(-1)?.Outcome === 'completed'
   })
   return new Set(settled.map(({ Name }) => Name))
 }

@@ -24,7 +24,7 @@ describe('skep deploy', function () {
     writeFileSync(join(place, name), text)
   }
   const writeVersion = (version: string, more = ''): void =>
-    write('Dockerfile', `FROM busybox\nRUN mkdir /www && echo ${version} > /www/index.html\n${more}`)
+    write('Dockerfile', `FROM busybox\nRUN mkdir -p /www && echo ${version} > /www/index.html\n${more}`)
   const writeFile = (web: object = {}, others: object = {}): void => {
     const services = {
       web: { ...quick, build: '.', command: 'httpd -f -h /www', ports: ['${PORT}:80'], ...web },
@@ -43,7 +43,9 @@ describe('skep deploy', function () {
     const seen = { stdout: '', stderr: '' }
     for (const name of ['stdout', 'stderr'] as const)
       child[name]?.setEncoding('utf8').on('data', (chunk: string) => (seen[name] += chunk))
-    const ended = once(child, 'close').then((): Outcome => ({ ...seen, code: child.exitCode, signal: child.signalCode }))
+    const ended = once(child, 'close').then(
+      (): Outcome => ({ ...seen, code: child.exitCode, signal: child.signalCode }),
+    )
     const prints = (pattern: RegExp): Promise<unknown> =>
       eventually(`it prints ${pattern}`, () => pattern.test(seen.stdout))
     return { child, ended, prints }
@@ -69,7 +71,7 @@ describe('skep deploy', function () {
     writeFile()
   })
   afterEach(async function () {
-    if (this.currentTest?.state === 'failed') await printLogs(lab, 15)
+    if (!process.env['SHOW'] && this.currentTest?.state === 'failed') await printLogs(lab, 15)
   })
   after(() => lab?.close())
 
@@ -117,7 +119,7 @@ describe('skep deploy', function () {
     await deploy(0, ['--profile', 'tools'])
     writeFile({}, { db: { ...db, environment: { A: '1' } } })
     assert.match(await deploy(0, []), /^db: .*restarts 1 task/m)
-    assert.deepEqual(await listServices(), ['myapp_db', 'myapp_web', 'myapp_worker'])
+    assert.deepEqual(await listServices(), ['myapp_db', 'myapp_tool', 'myapp_web', 'myapp_worker'])
     writeFile()
     assert.match(await deploy(1, []), /removes the service myapp_db[^]*add --yes/)
     assert.ok((await listServices()).includes('myapp_db'))
@@ -162,7 +164,7 @@ describe('skep deploy', function () {
     assert.match(await deploy(0, []), /Service myapp_web answers at https:\/\/app\.localhost\n/)
     await host.skep('stack', 'maintenance', 'on', 'myapp')
     await followAdvice(host, await deploy(2, []), 'stack-maintenance.ts: stack maintenance')
-    const canary = { 'x-canary': { replicas: 1 }, deploy: { ...quick.deploy, replicas: 2 } }
+    const canary = { 'x-canary': 1, deploy: { ...quick.deploy, replicas: 2 } }
     writeFile(canary)
     await deploy(0, [])
     writeFile({ ...canary, environment: { A: '1' } })
@@ -182,7 +184,8 @@ describe('skep deploy', function () {
 
     writeFile()
     await deploy(0, [])
-    const page = 'mkdir /www/cgi-bin; cd /www; rm index.html; printf "#!/bin/sh\\necho Status: 500 No; echo" > cgi-bin/index.cgi; chmod +x cgi-bin/*'
+    const page =
+      'mkdir /www/cgi-bin; cd /www; rm index.html; printf "#!/bin/sh\\necho Status: 500 No; echo" > cgi-bin/index.cgi; chmod +x cgi-bin/*'
     await host.skep('service', 'exec', 'myapp_web', 'sh', '-c', page)
     assert.match(await deploy(1, []), /Nothing has changed[^]*does not answer: status 500[^]*does not work/)
   })
