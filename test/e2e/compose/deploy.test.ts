@@ -115,9 +115,10 @@ describe('skep deploy', function () {
 
   it('asks only before data is left behind', async () => {
     const db = { ...sleeper, volumes: ['data:/data'] }
-    writeFile({}, { db, cache: sleeper, tool: { ...sleeper, profiles: ['tools'] } })
+    const tool = { ...sleeper, profiles: ['tools'] }
+    writeFile({}, { db, tool, cache: sleeper })
     await deploy(0, ['--profile', 'tools'])
-    writeFile({}, { db: { ...db, environment: { A: '1' } } })
+    writeFile({}, { tool, db: { ...db, environment: { A: '1' } } })
     assert.match(await deploy(0, []), /^db: .*restarts 1 task/m)
     assert.deepEqual(await listServices(), ['myapp_db', 'myapp_tool', 'myapp_web', 'myapp_worker'])
     writeFile()

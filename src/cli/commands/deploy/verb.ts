@@ -8,6 +8,7 @@ import type { Context } from '../../context.js'
 import { planFlags } from '../../plan-flags.js'
 import { waitFlags } from '../../progress/wait-flags.js'
 import { followApplied, type Deployed } from '../../stack/apply.js'
+import { checkHasServices } from '../../stack/defaults.js'
 import { deployStack } from '../../stack/deploy.js'
 import { scopedName } from '../../stack/names.js'
 import { readSettingsOf, readStackFile } from '../../stack/read-file.js'
@@ -53,8 +54,7 @@ export const deploy = verb({
     const environment = { ...context.environment, COMPOSE_PROJECT_NAME: stack }
     const file = await readStackFile(context, flags.file, { ...settings, stack, environment })
     const services = Object.keys(file.services).map((key) => scopedName(stack, key))
-    if (services.length === 0)
-      throw invalid(`the Compose file has no service to deploy${file.inactive.length > 0 ? ': add --profile' : ''}`)
+    checkHasServices(stack, file)
     const [{ isInSwarm, present }, origin] = await looking
     if (!isInSwarm && !(await offerSwarm(context, flags))) return 1
     const deployed = await deployStack(context, stack, file, {
