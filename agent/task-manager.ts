@@ -15,6 +15,7 @@ import {
   type Step,
 } from './executor/advance.js'
 import { type Controller, type Observed, TemporaryError } from './executor/controller.js'
+import { withReadOnlyHint } from './executor/shipped-failures.js'
 
 export interface TaskManagerDeps {
   clock: Clock
@@ -163,7 +164,7 @@ export class TaskManager {
     }
     const observed = await this.observe()
     if (this.closing.signal.aborted) return
-    this.set(statusAfterFailure(this.withoutUnstartedContainer(), thrown, nowMs, observed))
+    this.set(withReadOnlyHint(this.task, statusAfterFailure(this.withoutUnstartedContainer(), thrown, nowMs, observed)))
   }
 
   /**

@@ -7,13 +7,14 @@ import { httpRoutesOf, secretsOf as routeSecretsOf } from '#model/http/http-rout
 import { splitReference } from '#model/images/image-reference.js'
 import { scheduleLabel } from '#model/jobs/job-runs.js'
 import type { NetworkSpec } from '#model/network.js'
-import { pinnedIdsOf } from '#model/images/pinned-image.js'
+import { mountedIdsOf, pinnedIdsOf } from '#model/images/pinned-image.js'
 import { awaitedNamesOf, isJobMode, type Service, type ServiceSpec } from '#model/service.js'
 import { mayEnd } from '#model/services/restart-policy.js'
 import { isAsleep } from '#model/services/sleep.js'
 import type { StackEntry, StoredRevision } from '#model/stacks/stack-record.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
+import { listShippedMounts, shippedIdOf, shownSourceOf } from '#model/images/shipped-image.js'
 import type { ControlDeps } from '../control/deps.js'
 import { olderValueRemedy } from '../specs/older-secrets.js'
 import { scheduleOf } from '../specs/schedule.js'
@@ -197,6 +198,7 @@ class RollbackPlanner {
     if (isSameRevision(spec, service?.spec) && !hasSetback) return void this.untouched.push(name)
     this.checkRouteSecrets(spec)
     this.checkImage(spec, service?.spec)
+    this.checkShippedFiles(spec, service?.spec)
     if (service && service.spec.mode.kind !== spec.mode.kind) this.request.removedServices.push(name)
     this.request.services.push(spec)
     const autoscale = autoscaleOf(spec)
@@ -249,6 +251,19 @@ class RollbackPlanner {
     for (const name of httpRoutesOf(spec.labels).flatMap(routeSecretsOf))
       if (!tx.byName('secret', name) && !request.secrets.some((secret) => secret.name === name))
         this.refuse(spec, `secret ${name}`, 'skep secret create')
+  }
+
+  private checkShippedFiles({ name, task }: ServiceSpec, present: ServiceSpec | undefined): void {
+    const running = present ? mountedIdsOf(present.task) : []
+    for (const mount of listShippedMounts(task)) {
+      const id = shippedIdOf(mount) ?? ''
+      if (running.includes(id) || this.images.holdersOf(id).length > 0) continue
+      this.errors.add(
+        this.images.isComplete
+          ? `service ${name}: no node has ${shownSourceOf(mount)} as it was in revision ${this.number}. Deploy that version of the project, or choose another revision`
+          : `service ${name}: no node has reported ${shownSourceOf(mount)} to the new leader yet: try again in a moment`,
+      )
+    }
   }
 
   /** The daemon that takes the request asks registries about their images. */

@@ -54,8 +54,7 @@ export function serviceNeeds(tx: ReadTx, node: Node, volumes: readonly string[])
   for (const image of preStartImages(tx)) images.add(image)
   // After several updates that did not finish, a task may be older than both specs.
   for (const task of tx.tasksByNode(node.id))
-    if (isPlaced(task) && task.spec.container)
-      for (const image of [task.spec.container.image, ...pinnedIdsOf(task.spec)]) images.add(image)
+    if (isPlaced(task) && task.spec.container) for (const image of imagesOf(task.spec)) images.add(image)
   return {
     volumes: volumes.filter((name) => mounted.has(name)),
     images: [...images],

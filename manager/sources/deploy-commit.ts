@@ -8,6 +8,7 @@ import { addBuild, endBuild } from './builds.js'
 import { BuildFailure, type Checkout, type CheckoutRequest, type GitHost } from './git-host.js'
 import type { Answer } from './poller.js'
 import { mayDownload } from './requests.js'
+import { hasDefaults } from '../stacks/rules/defaults.js'
 import { holdOf } from '../stacks/rules/hold.js'
 import { awaitsImageVerdict, sourceOf } from '../stacks/rules/source.js'
 import type { LoopDeps } from '../store/store-loop.js'
@@ -42,7 +43,13 @@ export interface Deployment extends Pick<Answer, 'source' | 'commit'> {
 
 export function checkoutRequestOf({ store }: DeployDeps, source: StackSource, polledCommit: string): CheckoutRequest {
   const { id: stack, settings } = source
-  return { stack, settings, polledCommit, mayDownload: (host) => mayDownload(store.view(), stack, host) }
+  return {
+    stack,
+    settings,
+    polledCommit,
+    hasDefaults: hasDefaults(store.view(), stack),
+    mayDownload: (host) => mayDownload(store.view(), stack, host),
+  }
 }
 
 export function checkOutNewest(

@@ -22,6 +22,8 @@ export interface GitHost {
 export interface CheckoutRequest {
   stack: string
   settings: SourceSettings
+  /** The stack has the defaults of `skep deploy`, so its project's paths are shipped. */
+  hasDefaults?: boolean
   /** The branch's commit at the last poll. Its length tells which kind of ids the repository has. */
   polledCommit: string
   /** Whether a submodule may come from another host than the repository. */

@@ -46,6 +46,7 @@ import {
 import { checkName, serviceChecks } from './service-validate.js'
 import { settleContainerNames, sharedAliasWarnings } from './shared-names.js'
 import { sharedVolumeWarnings } from './shared-volumes.js'
+import { checkShippedFiles } from './shipped-files.js'
 
 /** Whether the spec makes sense by itself. */
 const formChecks: readonly FormCheck[] = [
@@ -79,6 +80,7 @@ const fitChecks: readonly Check[] = [
   checkPorts,
   ...routeConflictChecks,
   checkFilesExist,
+  checkShippedFiles,
   ...mendableChecks,
   checkScheduleRemoval,
   checkFeatures,

@@ -5,7 +5,7 @@ import { nodeName, NodeState } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
 import type { ServiceSpec } from '#model/service.js'
 import type { Feature } from '#model/settings/setting.js'
-import { agentFeatureOf, featuresIn, labelSetsOf } from '#model/settings/settings.js'
+import { agentFeatureOf, featuresOfSpec } from '#model/settings/settings.js'
 import { isWanted, writtenSources } from '#model/task.js'
 import { forEach, once, type CheckContext, type Check } from './check.js'
 import { checkManagersHave, managersBefore, useRelease } from '../store/releases.js'
@@ -13,7 +13,7 @@ import type { WriteTx } from '../store/store.js'
 
 /** What the spec asks for, and older managers would lose or misread. It is declared in `src/model/settings`. */
 export function featuresOf(spec: ServiceSpec): Feature[] {
-  return featuresIn(labelSetsOf(spec))
+  return featuresOfSpec(spec)
 }
 
 /** All managers know the spec's features. A rollback brings nothing that they have not stored before. */

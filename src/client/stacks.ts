@@ -1,3 +1,4 @@
+import type { Readable } from 'node:stream'
 import { errorCodeOf, invalid, kindOf, StatusError } from '#base/errors.js'
 import type { GrantChangeJson, RefusalsJson, StackGrantJson } from '#model/access/grant.js'
 import type { RemovedVolumesJson, RevisionDetailsJson, StackJson } from '#model/stacks/stack-history.js'
@@ -12,6 +13,7 @@ import {
   type MaintenanceRequestJson,
   type MaintenanceResultJson,
 } from '#model/stacks/stack-maintenance.js'
+import { shippingFeature } from '#model/images/shipped-image.js'
 import type { Client } from './client.js'
 import type { CallOptions } from './http.js'
 import type { Changes } from './plans.js'
@@ -39,6 +41,22 @@ export class StacksClient {
     // An older daemon would ignore the field, and answer that there is nothing to do.
     await this.inspect(name)
     return { Stack: name, RollbackTo: number }
+  }
+
+  /** Of the ids of shipped paths, those whose files no manager has. */
+  async listMissingFiles(name: string, ids: readonly string[]): Promise<string[]> {
+    const answer = await this.client
+      .json<{ IDs: string[] }>('POST', `/skep/v1/stacks/${encodeURIComponent(name)}/files/missing`, {
+        body: { IDs: ids },
+      })
+      .catch(explainMissing("cannot take a project's files", shippingFeature.since))
+    return answer.IDs
+  }
+
+  /** Sends the tar archive of a shipped path. */
+  addFiles(name: string, digest: string, archive: Readable): Promise<void> {
+    const options = { query: { digest }, stream: archive, headers: { 'Content-Type': 'application/x-tar' } }
+    return this.client.json('POST', `/skep/v1/stacks/${encodeURIComponent(name)}/files`, options)
   }
 
   /** Deletes the volumes of a stack without services, on all nodes. */

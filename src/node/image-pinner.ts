@@ -21,8 +21,10 @@ import {
 } from '#model/images/pinned-image.js'
 import type { PreStartHook, Service, ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
+import { isShippedMount } from '#model/images/shipped-image.js'
 import { ImageFinder, type FoundImage, type ImageFinderDeps, type ImageSearch } from './image-finder.js'
 import { eligibleNodes, listNodes, shortIdOf, warnOfUnservedNodes } from './image-warnings.js'
+import { pinShippedMount } from './shipped-pins.js'
 import { findRunningBuild, findShadowedBuild, isBuiltByStackOf, withBuildInputs } from './stack-builds.js'
 
 /** One write of a service. `current` is its pinned image, unless the name of the image changes. */
@@ -65,6 +67,8 @@ export class ImagePinner implements ServiceImagesBackend {
   }
 
   async hasOwn(name: string): Promise<boolean> {
+    // An id means the same on every manager, so one that is busy need not be awaited.
+    if (name.includes('@') && this.deps.findHere(name)?.isInRegistry === false) return true
     return (await this.finder.askManagers(name)).found[0]?.isInRegistry === false
   }
 
@@ -83,6 +87,11 @@ export class ImagePinner implements ServiceImagesBackend {
       preStart.push(withHookImage(hook, hasImageName(spec, hook.image) ? undefined : await pinPart(hook, listHooks)))
     const mounts: MountSpec[] = []
     for (const mount of container?.mounts ?? []) {
+      if (isShippedMount(mount)) {
+        const deps = { view: this.deps.manager().view, hasOwn: (name: string) => this.hasOwn(name) }
+        mounts.push(await pinShippedMount(deps, mount, { spec, stored }, intent))
+        continue
+      }
       const part = { image: mount.source, fixedImage: mount.image?.fixedImage }
       mounts.push(withMountedImage(mount, mount.type === 'image' ? await pinPart(part, listMounts) : undefined))
     }

@@ -55,7 +55,7 @@ export function withBuildInputs(spec: ServiceSpec, old: ServiceSpec | undefined,
   return hasBuilt || given !== inputs ? spec : { ...spec, labels }
 }
 
-function listStackSpecs(tx: ReadTx, { labels }: ServiceSpec): ServiceSpec[] {
+export function listStackSpecs(tx: ReadTx, { labels }: ServiceSpec): ServiceSpec[] {
   const stack = labels[stackLabel]
   return stack === undefined ? [] : membersOf(tx, stack, 'service').map(({ spec }) => spec)
 }

@@ -1,6 +1,6 @@
 import { kindOf } from '#base/errors.js'
 import type { MoveImage } from '#model/data/volume-move-steps.js'
-import { pinnedIdsOf } from '#model/images/pinned-image.js'
+import { listMountedImages, mountedIdsOf, pinnedIdsOf } from '#model/images/pinned-image.js'
 import { isAsleep } from '#model/services/sleep.js'
 import { slotHasTask, type BoundSlot } from './groups.js'
 import type { ReadTx } from '../../store/store.js'
@@ -18,15 +18,20 @@ export async function sendImages(tx: ReadTx, slots: readonly BoundSlot[], target
   for (const spec of new Set(wanted.map(({ service }) => service.spec.task))) {
     if (!spec.container) continue
     const { image, fixedImage, registryAuth, pullPolicy } = spec.container
-    const permits = pinnedIdsOf(spec).map((id) => target.allow(id))
+    const permits = [...pinnedIdsOf(spec), ...mountedIdsOf(spec)].map((id) => target.allow(id))
     using _permits = { [Symbol.dispose]: () => permits.forEach((permit) => permit[Symbol.dispose]()) }
-    for (let isThere = false; !isThere; )
-      try {
-        await target.ask({ image, fixedImage, registryAuth, pullPolicy } as MoveImage)
-        isThere = true
-      } catch (thrown) {
-        // A large image takes longer than a question stays open.
-        if (kindOf(thrown) !== 'deadline') throw thrown
-      }
+    const mounted = listMountedImages(spec).filter((one) => one.fixedImage)
+    for (const one of [{ image, fixedImage, registryAuth, pullPolicy }, ...mounted])
+      await askUntilThere(target, one as MoveImage)
   }
+}
+
+async function askUntilThere(target: ImageTarget, image: MoveImage): Promise<void> {
+  for (;;)
+    try {
+      return await target.ask(image)
+    } catch (thrown) {
+      // A large image takes longer than a question stays open.
+      if (kindOf(thrown) !== 'deadline') throw thrown
+    }
 }

@@ -5,6 +5,8 @@ import { volumePolicyOf } from '#model/data/volume-policy.js'
 import { goodCopyOf } from '#model/data/volume-standby.js'
 import { pinnedIdsOf } from '#model/images/pinned-image.js'
 import type { Service } from '#model/service.js'
+import { listShippedMounts, shownSourceOf } from '#model/images/shipped-image.js'
+import { listSome } from '#base/list-some.js'
 import { findBackupRecords, listLostGroups, waitsFor, type LostGroup } from './lost-volumes.js'
 import { scheduleHoldRemedy, scheduleHoldText, setScheduleHold } from '../../activities/rules/schedule-hold.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
@@ -32,6 +34,7 @@ export function prepareRestoredSwarm(
     ...describeStandbyCopies(tx),
     ...services.flatMap((service) => describeUnboundVolumes(tx, service)),
     ...describeOwnImages(services),
+    ...describeShippedPaths(services),
     `Schedules are held: ${scheduleHoldText}; ${scheduleHoldRemedy}.`,
   ]
 }
@@ -83,6 +86,15 @@ function describeUnboundVolumes(tx: ReadTx, service: Service): string[] {
     if (ownLocation(tx, service, name)?.kind === 'mounted')
       return `Empty on new hosts unless you create the share there before they join: ${subject}.`
     return bound.some((volume) => volume.name === name) ? [] : `Empty on new hosts: ${subject}.`
+  })
+}
+
+function describeShippedPaths(services: readonly Service[]): string[] {
+  return services.flatMap(({ spec: { name, task } }) => {
+    const paths = [...new Set(listShippedMounts(task).map(shownSourceOf))]
+    return paths.length === 0
+      ? []
+      : `Not in the backup: the shipped ${listSome(paths)} of ${name}. Deploy its project again.`
   })
 }
 

@@ -65,7 +65,7 @@ const mount = fields<MountSpec>(
         safeTmpfsOption.test(option) ? [] : [`only admins may use the tmpfs option ${quoted(option)}`],
       ),
     }),
-    image: fields({ subpath: open, fixedImage: pinnedImageRule }),
+    image: fields({ subpath: open, fixedImage: pinnedImageRule, projectPath: open, wasWritable: open }),
   },
   mountSource,
 )

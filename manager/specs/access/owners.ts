@@ -5,6 +5,7 @@ import { ownVolumesOf, stackLabel } from '#model/stacks/stack.js'
 import type { ServiceSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { coversStack, matchesStack as matches, type Rights } from '#model/access/user.js'
+import { isShippedImage } from '#model/images/shipped-image.js'
 import { ownerOf } from '../../stacks/rules/owner.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -55,7 +56,8 @@ export function mayBeImageId(name: string): boolean {
 
 export function imageAccess(tx: ReadTx, stacks: readonly string[], image: string): ImageAccess {
   const name = imageRepositoryOf(image)
-  if (name === undefined) return 'foreign'
+  // Shipped files may hold secrets, so no grant covers them.
+  if (name === undefined || isShippedImage(name)) return 'foreign'
   const isCovered = (grant: Grant, kind: Grant['kind']): boolean =>
     covers(grant, { kind, value: name }) && (grant.value === name || !mayBeImageId(name))
   const claims = tx

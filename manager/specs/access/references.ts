@@ -5,6 +5,7 @@ import { imageRepositoryOf, patternOfTemplate, readOnlySuffix } from '#model/acc
 import { isPredefinedNetwork } from '#model/network.js'
 import type { TaskSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import { isShippedBy, isShippedImage } from '#model/images/shipped-image.js'
 import { backupSecretName } from '../../data/rules/backup-plans.js'
 import { imageAccess, isGranted, mayBeImageId, stacksWithVolume } from './owners.js'
 import { ownerOf } from '../../stacks/rules/owner.js'
@@ -58,6 +59,7 @@ function isOwnName(table: 'secret' | 'service', name: string, context: RuleConte
 export function imageNeeds(image: string, { tx, stack }: RuleContext, isPinned = false): Need[] {
   const name = imageRepositoryOf(image)
   if (name === undefined) return [`${quoted(image)} is not the name of an image: only admins may use ids and templates`]
+  if (isShippedImage(name)) return [`${quoted(image)} holds shipped files, which only their own stack may mount`]
   const access = imageAccess(tx, [stack], image)
   return access === 'foreign' || (access === 'open' && isPinned)
     ? [{ kind: 'image', value: name, isExact: mayBeImageId(name) }]
@@ -66,6 +68,7 @@ export function imageNeeds(image: string, { tx, stack }: RuleContext, isPinned =
 
 export const mountSource: Rule<MountSpec> = ({ type, source, readOnly, volume, image }, context) => {
   if (type === 'tmpfs' || (type === 'volume' && source === '')) return []
+  if (type === 'image' && isShippedBy(context.stack, source)) return []
   if (type === 'image') return imageNeeds(source, context, image?.fixedImage !== undefined)
   const value = patternOfTemplate(source, context.name)
   if (value === undefined) return [describeTemplate(source)]

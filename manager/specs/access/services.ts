@@ -7,6 +7,7 @@ import type { PortConfig, Service, ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import type { Task } from '#model/task.js'
 import { coversStack } from '#model/access/user.js'
+import { isShippedBy } from '#model/images/shipped-image.js'
 import { changesBackups, withoutSchedules } from './backups.js'
 import { imageAccess, isGranted, ownerOfTask, seesNetwork } from './owners.js'
 import { hasStackPrefix } from './references.js'
@@ -105,7 +106,11 @@ export function confinementOf(
       isGranted(tx, [stack], 'volume', patternOfTemplate(source, spec.name) ?? source),
     ),
     exemptImages: withEarlierDigests(
-      exempt(imagesOf, old?.exemptImages, (image) => ['own', 'granted'].includes(imageAccess(tx, [stack], image))),
+      exempt(
+        imagesOf,
+        old?.exemptImages,
+        (image) => isShippedBy(stack, image) || ['own', 'granted'].includes(imageAccess(tx, [stack], image)),
+      ),
       old?.stack === stack ? old.exemptImages : [],
     ),
     ...((old?.checksBackups || (!isAdmin && changesBackups(spec, present?.spec))) && { checksBackups: true }),

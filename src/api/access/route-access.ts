@@ -73,6 +73,8 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'GET /containers/:id/logs': { role: 'viewer', check: 'containerLogs' },
   'GET /containers/:id/stats': { role: 'viewer', check: 'container' },
   'GET /skep/v1/services/:id/refusals': { role: 'deployer', check: 'service' },
+  'POST /skep/v1/stacks/:name/files': { role: 'deployer', check: 'stack' },
+  'POST /skep/v1/stacks/:name/files/missing': { role: 'deployer', check: 'stack' },
   'PUT /skep/v1/stacks/:name/hold': { role: 'deployer', check: 'stack' },
   'DELETE /skep/v1/stacks/:name/hold': { role: 'deployer', check: 'stack' },
   'POST /skep/v1/stacks/:name/maintenance/on': { role: 'deployer', check: 'stack' },

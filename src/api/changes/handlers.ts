@@ -14,7 +14,7 @@ export function changeRoutes(deps: RequestDeps): Route[] {
     const sent = await exchange.readJson(sentChanges)
     // Older clients name no stack, and deploy any number of services one by one.
     if (sent.stack !== undefined) checkServiceCount(sent.services.length)
-    const { request, errors, withWarnings } = await completeRequest(deps, sent, exchange)
+    const { request, errors, withWarnings } = await completeRequest(deps, sent, exchange, { isPlan: true })
     const made = await control.plan(request, exchange.actor)
     const changes = made.changes.map(withWarnings)
     exchange.json(200, encodeChangePlan({ ...made, changes, errors: [...errors, ...made.errors] }))

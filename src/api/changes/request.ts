@@ -160,6 +160,7 @@ export async function completeRequest(
   deps: RequestDeps,
   { restartedServices, plannedImages, ...sent }: SentChanges,
   { signal, rights, headers }: Pick<Exchange, 'signal' | 'rights' | 'headers'>,
+  { isPlan = false } = {},
 ): Promise<CompletedRequest> {
   const { stack, rollbackTo } = sent
   checkServiceCount(plannedImages.length)
@@ -192,6 +193,7 @@ export async function completeRequest(
       const planned = plannedImages.find((name) => isSameImageName(name, spec.task.container?.image ?? ''))
       const intent = {
         wasLookedUp: false,
+        isPlan,
         isRollback: sent.rolledBackServices?.includes(spec.name) ?? false,
         keepsImage: restartedServices.includes(spec.name),
         plannedName: planned && plannedNameOf(planned),

@@ -86,6 +86,8 @@ export interface ImagesBackend {
     progress: (message: ProgressMessage) => void,
     signal: AbortSignal,
   ): Promise<string>
+  /** Makes the image of a path that a stack ships, from the archive with this digest. */
+  addShipped(source: { stack: string; digest: string }, archive: Readable, signal: AbortSignal): Promise<void>
   /** A `docker save` archive of these images. */
   save(refs: string[], signal: AbortSignal, platforms?: string[]): Promise<AsyncIterable<Uint8Array>>
   /**

@@ -7,11 +7,13 @@ import { grantRoutes } from './grant-handlers.js'
 import { holdRoutes } from './hold-handlers.js'
 import { maintenanceRoutes } from './maintenance-handlers.js'
 import { protectionRoutes } from './protection-handlers.js'
+import { shippingRoutes } from './shipping-handlers.js'
 import { sourceRoutes } from './source-handlers.js'
 import { volumeRemovalRoute } from './volume-removal.js'
 
 /** Not in Docker's API, where a stack is only a label. A rollback is a request for `plan` and `apply`. */
-export function stackRoutes({ swarm, access, clock }: Pick<ApiDeps, 'swarm' | 'access' | 'clock'>): Route[] {
+export function stackRoutes(deps: Pick<ApiDeps, 'swarm' | 'access' | 'clock' | 'images' | 'serviceImages'>): Route[] {
+  const { swarm, access, clock } = deps
   const list: Handler = async (exchange) => {
     const stacks = await swarm.control().listStacks()
     exchange.json(200, exchange.filter(stacks.map(encodeStack), filterStacks))
@@ -37,6 +39,7 @@ export function stackRoutes({ swarm, access, clock }: Pick<ApiDeps, 'swarm' | 'a
     volumeRemovalRoute({ swarm, access, clock }),
     ...grantRoutes({ swarm, access }),
     ...holdRoutes({ swarm }),
+    ...shippingRoutes(deps),
     ...maintenanceRoutes({ swarm, clock }),
     ...protectionRoutes({ swarm, access }),
   ]

@@ -14,7 +14,7 @@ import { withImageNames } from '../stack/built-images.js'
 import { deployStack } from '../stack/deploy.js'
 import type { StackFile } from '../stack/load.js'
 import { listStackServices } from '../stack/names.js'
-import { digestBuilds, digestStack, type BuildInputs } from './digests.js'
+import { digestBuilds, digestPaths, digestStack, type BuildInputs } from './digests.js'
 import { listReadFiles, loadCheckout, loginVariable } from './load-checkout.js'
 import { CheckoutOutput } from './output.js'
 import { findReusedBuilds, withBuildLabels } from './reused-builds.js'
@@ -25,7 +25,7 @@ export async function deployCheckout(context: Context, order: CheckoutOrder): Pr
   try {
     const file = withImageNames(await loadCheckout(order), order.stack)
     const builds = await digestBuilds(file, order.stack)
-    const digest = await digestStack(file, builds, order.variables[loginVariable])
+    const digest = await digestStack(file, builds, order.variables[loginVariable], await digestPaths(file, order.root))
     const files = listReadFiles(order, file)
     if (!order.deploy) return { digest, files }
     const result = await deploy(context, order, order.deploy, file, builds)

@@ -1,6 +1,6 @@
 /** Digests that change exactly when a deployment from a checkout would be another one. File times do not count. */
 import { createHash } from 'node:crypto'
-import { createReadStream } from 'node:fs'
+import { createReadStream, existsSync, realpathSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { must } from '#base/assert.js'
 import { invalid } from '#base/errors.js'
@@ -15,6 +15,7 @@ import { buildOrder } from '../compose/build-order.js'
 import { imageName } from '../compose/names.js'
 import { orderBuilds } from '../stack/build-bases.js'
 import type { StackFile } from '../stack/load.js'
+import { isWithin } from '../stack/paths/project-path.js'
 
 /** The part of a build that the digest of a stack covers. A change of its form would deploy every followed stack again. */
 interface OwnInputs {
@@ -101,18 +102,50 @@ export async function digestStack(
   file: StackFile,
   builds: ReadonlyMap<string, BuildInputs>,
   login: string | undefined,
+  paths: readonly unknown[] = [],
 ): Promise<string> {
   const { services, networks, volumes, secrets = {}, configs = {} } = file
   const contents: unknown[] = []
   for (const objects of [secrets, configs])
     for (const key of Object.keys(objects).sort()) contents.push(await digestData(file, objects[key]))
   const inputs = [...builds].map(([key, { digest, bases }]): [string, OwnInputs] => [key, { digest, bases }])
-  return digestOf([services, networks, volumes, secrets, configs, contents, Object.fromEntries(inputs), login])
+  return digestOf([
+    services,
+    networks,
+    volumes,
+    secrets,
+    configs,
+    contents,
+    Object.fromEntries(inputs),
+    login,
+    ...paths,
+  ])
 }
 
-async function digestContext(folder: string, dockerfile: string | undefined): Promise<string> {
+/** For the paths of the repository that services mount. It is empty without any, so the digests of other stacks stay. */
+export async function digestPaths(file: StackFile, root: string): Promise<unknown[]> {
+  const sources = Object.values(file.services).flatMap(({ volumes = [] }) =>
+    volumes.flatMap(({ type, source = '' }) => (type === 'bind' && isWithin(source, root) ? source : [])),
+  )
+  const digests: unknown[] = []
+  for (const source of [...new Set(sources)].sort()) {
+    const path = existsSync(source) ? realpathSync(source) : undefined
+    // The deployment refuses a link that leads out of the repository.
+    const stat = path !== undefined && isWithin(path, realpathSync(root)) ? statSync(path) : undefined
+    const content = path && stat && (await (stat.isDirectory() ? digestFolder(path, '') : digestFile(path)))
+    digests.push([source, stat?.mode, content])
+  }
+  return digests.length === 0 ? [] : [...digests, file['x-paths']]
+}
+
+function digestContext(folder: string, dockerfile: string | undefined): Promise<string> {
+  return digestFolder(folder, ignoreRulesOf(folder, dockerfile))
+}
+
+/** `ignore` is the text of a `.dockerignore`. */
+async function digestFolder(folder: string, ignore: string): Promise<string> {
   const hash = createHash('sha256')
-  for (const files of contextFiles([{ folder, prefix: '', ignore: ignoreRulesOf(folder, dockerfile), always: [] }]))
+  for (const files of contextFiles([{ folder, prefix: '', ignore, always: [] }]))
     for (const { type, name, linkName, path, stat } of files)
       hash.update([type, name, linkName, stat.mode, type === TarType.file ? await digestFile(path) : '', ''].join('\0'))
   return hash.digest('hex')

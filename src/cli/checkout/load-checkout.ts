@@ -37,7 +37,7 @@ export async function loadCheckout(order: CheckoutOrder): Promise<StackFile> {
     throw invalid(
       `these variables are not set: ${listSome([...missing], 10)}. Set them with "skep stack follow ${stack} --env NAME=VALUE", or write \${NAME:-} for an empty one`,
     )
-  return { ...file, warnings: [...file.warnings, ...warnings, ...checkBinds(file, root)] }
+  return { ...file, warnings: [...file.warnings, ...warnings, ...checkBinds(file, order)] }
 }
 
 /** They are stored, and a repository can name any number of them in `COMPOSE_FILE`. */
@@ -71,15 +71,17 @@ function standInForEnvFile({ stack, variables }: CheckoutOrder, dotEnv: string, 
 
 /**
  * With a wide grant, the task would get a path of its node that has nothing to do with the repository. Throws `invalid` for
- * a path in the repository, and returns warnings for those that lead out of it, because services may have their data there.
+ * a path in the repository unless the stack ships it, and returns warnings for those that lead out of it, because services may have their data there.
  */
-function checkBinds({ services, relativePaths }: StackFile, root: string): string[] {
+function checkBinds({ services, relativePaths }: StackFile, { root, hasDefaults }: CheckoutOrder): string[] {
   const warnings: string[] = []
   for (const [key, { volumes = [] }] of Object.entries(services))
     for (const { source = '' } of volumes.filter(({ type }) => type === 'bind')) {
-      if (`${source}/`.startsWith(`${root}/`))
+      const isInRepository = `${source}/`.startsWith(`${root}/`)
+      if (isInRepository && hasDefaults) continue
+      if (isInRepository)
         throw invalid(
-          `service ${key} mounts .${source.slice(root.length)} of the repository, which is not on the nodes. Use "configs" for a file, and a named volume for data`,
+          `service ${key} mounts .${source.slice(root.length)} of the repository, which is not on the nodes. Use "configs" for a file, and a named volume for data. A stack that "skep deploy" has deployed ships such paths`,
         )
       const written = relativePaths.get(source)
       if (written !== undefined)

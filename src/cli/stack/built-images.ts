@@ -5,6 +5,7 @@ import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { splitReference, withLatestTag } from '#model/images/image-reference.js'
 import { isSameImageName } from '#model/images/pinned-image.js'
+import { isShippedImage } from '#model/images/shipped-image.js'
 import type { StackFile } from './load.js'
 import { imageName } from '../compose/names.js'
 import type { Context } from '../context.js'
@@ -80,7 +81,9 @@ export function useBuildsInMounts(
   isResolved: boolean,
 ): void {
   const mountsOf = (one: ServiceSpec | undefined) =>
-    (one?.TaskTemplate?.ContainerSpec?.Mounts ?? []).filter(({ Type }) => Type === 'image')
+    (one?.TaskTemplate?.ContainerSpec?.Mounts ?? []).filter(
+      ({ Type, Source = '' }) => Type === 'image' && !isShippedImage(Source),
+    )
   for (const mount of mountsOf(spec)) {
     const { Source: name = '' } = mount
     const built = findBuild(name)

@@ -17,6 +17,7 @@ import { deployOneByOne } from './one-by-one/deploy.js'
 import { prepareStack, type ImageOptions, type PreparedStack } from './prepare.js'
 import { withConfigHints } from './refusals.js'
 import { reviewChanges, showsPlan, type ReviewOptions } from './review.js'
+import { withShippingNotes } from './shipping/shipping-notes.js'
 import { findProject } from './takeover/project.js'
 import { Takeover } from './takeover/take-over.js'
 
@@ -97,12 +98,14 @@ async function deployWith(
   if (sharedNames.length > 0 && !options.build && (await context.api.plans.make(planned)).Id !== options.ifPlan)
     return deployWith(context, stack, file, options, new StackBuilds(context, stack))
   let made: ChangePlanJson | undefined
-  const amend = (plan: ChangePlanJson): ChangePlanJson => (made = takeover?.amend(plan) ?? plan)
+  const amend = (plan: ChangePlanJson): ChangePlanJson =>
+    (made = withShippingNotes(takeover?.amend(plan) ?? plan, prepared.shipment?.notes))
   const review = () => reviewChanges(context, planned, withProject(options, prepared), scopedName(stack, ''), amend)
   const isReviewed = showsPlan(context, options) || (needsApproval && builds.awaitApproval) || takeover
   const shown = isReviewed ? await review() : undefined
   if (options.plan && made?.Changes.length && made.Errors.length === 0) await builds.keepForPlan(made.Id)
   if (typeof shown === 'number') return shown
+  await prepared.shipment?.upload()
   await builds.approve()
   const { commit, subject } = file
   const request = { ...changes, ...(commit !== undefined && { Commit: commit }), ...(subject && { Subject: subject }) }

@@ -22,6 +22,7 @@ import { findFormerRouteOwners } from './routes.js'
 import { inStartOrder } from './service-order.js'
 import { serviceSpec } from './service.js'
 import { settleImages, type ResolveOptions, type Target } from './settle-images.js'
+import { shipPaths, type Shipment } from './shipping/ship-paths.js'
 import { keepInherited } from './takeover/inherited.js'
 import type { ReplacedProject } from './takeover/project.js'
 
@@ -49,6 +50,8 @@ export interface PreparedStack {
   leftOut: string[]
   /** Empty unless the stack has the defaults. */
   paths: ProjectPath[]
+  /** Absent unless a path is shipped. */
+  shipment?: Shipment | undefined
 }
 
 /**
@@ -67,6 +70,7 @@ export async function prepareStack(
   const converted = convertFile(file, stack)
   const project = await options.findProject?.()
   const paths = options.hasDefaults ? await decidePaths(context, file) : []
+  const shipment = await shipPaths(context, stack, file, paths)
   // Its bridges become networks of the swarm.
   await refuseMissingNetworks(context, converted.networks, project?.bridges.map(({ Name = '' }) => Name) ?? [])
   const names = services.map(([key]) => scopedName(stack, key))
@@ -81,6 +85,7 @@ export async function prepareStack(
         dropIgnoredByDocker(file, stack, before).file,
         stack,
       )
+      shipment?.mountIn(unordered)
       return { Stack: stack, Secrets: secrets.own, Configs: configs.own, Networks: networks.own, Services: unordered }
     })
     await builds.build(file, options.build, options.needsApproval ?? false)
@@ -92,6 +97,7 @@ export async function prepareStack(
   const kept = dropIgnoredByDocker(file, stack, present)
   for (const warning of kept.warnings) context.stderr.write(warning)
   const { unordered, ...objects } = kept.warnings.length > 0 ? convertFile(kept.file, stack) : converted
+  shipment?.mountIn(unordered)
   const there = new Map(present.map((service) => [service.Spec?.Name ?? '', service]))
   const specs = inStartOrder(
     unordered,
@@ -108,7 +114,7 @@ export async function prepareStack(
   )
   await settleImages(context, targets, { builds, unnamed, replaces: project !== undefined }, options)
   const leftOut = [...there.keys()].filter((name) => !names.includes(name))
-  return { stack, ...objects, targets, leftOut, paths, ...(project && { project }) }
+  return { stack, ...objects, targets, leftOut, paths, shipment, ...(project && { project }) }
 }
 
 function convertFile(

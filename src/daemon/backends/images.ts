@@ -4,6 +4,7 @@ import type { ImageSearchResponseItem } from '#model/engine-api/image.js'
 import { attestationsOf } from '#engine/image/attestations.js'
 import { isDigest } from '#engine/image/descriptor.js'
 import type { Images } from '#engine/image/images.js'
+import { addShippedImage } from '#engine/image/shipped-images.js'
 import { parseReference, referenceOf, type Reference } from '#model/images/image-reference.js'
 import { credentialsOf } from '#registry/credentials.js'
 import type { Registries } from '#engine/image/registry/registries.js'
@@ -51,6 +52,7 @@ export function imagesBackend(
     prune: (filters, needed) => images.prune(filters, needed),
     load: (archive, options, progress, signal) => images.load(archive, options, progress, signal),
     import: (source, options, progress, signal) => images.import(source, options, progress, signal),
+    addShipped: (source, archive, signal) => addShippedImage(images.store, source, archive, signal),
     save: (refs, signal, platforms) => images.save(refs, signal, platforms),
     pull: async (name, { tag, platform, auth }, progress, signal) => {
       const options = { credentials: credentialsOf(auth), ...(platform !== undefined && { platform }) }

@@ -4,7 +4,7 @@ import { managerNeeded } from '#api/swarm/manager-needed.js'
 import type { KeyValueStore } from '#base/key-value.js'
 import type { Logger } from '#base/log.js'
 import type { ContainerRecord } from '#engine/containers/container-record.js'
-import { pinnedIdsOf } from '#model/images/pinned-image.js'
+import { mountedIdsOf, pinnedIdsOf } from '#model/images/pinned-image.js'
 import type { PruneLimits } from '#model/services/service-needs.js'
 import type { ImageFinderDeps } from '#node/image-finder.js'
 import type { SwarmNode } from '#node/swarm-node.js'
@@ -30,7 +30,7 @@ export async function askServiceNeeds(
   }
   const images = new TaskDb(db)
     .list()
-    .flatMap(({ spec }) => (spec.container ? [spec.container.image, ...pinnedIdsOf(spec)] : []))
+    .flatMap(({ spec }) => (spec.container ? [spec.container.image, ...pinnedIdsOf(spec), ...mountedIdsOf(spec)] : []))
   return { volumes: request.volumes, images, unanswered: true }
 }
 

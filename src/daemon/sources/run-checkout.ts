@@ -43,7 +43,7 @@ const passingKinds: readonly ErrorKind[] = [
  * as `GitHost` does.
  */
 export async function runOnCheckout(
-  { stack, settings }: CheckoutRequest,
+  { stack, settings, hasDefaults = false }: CheckoutRequest,
   { mountPoint, builds, tree, commit }: CheckoutPlace,
   deployment: { order: DeployOrder; socket: string; onOutput: (lines: string) => void } | undefined,
   signal: AbortSignal,
@@ -59,7 +59,7 @@ export async function runOnCheckout(
   const program = join(dirname(realpathSync(must(process.argv[1], 'a program runs'))), 'skep')
   const [node, skep] = [`${programsFolder}/node`, `${programsFolder}/skep`]
   const order: CheckoutOrder = {
-    ...{ stack, commit, root, programs: programsFolder, directory, files, variables },
+    ...{ stack, commit, root, programs: programsFolder, directory, files, variables, hasDefaults },
     ...(deployment && { deploy: deployment.order }),
   }
   const { code, stdout, stderr } = await runInSandbox(

@@ -86,7 +86,10 @@ function* flatten(value: unknown, keys: readonly string[]): Generator<[string, s
   if (value === null || value === undefined || value === '' || key === 'Platforms') return
   if (key === 'FixedImage') {
     const { Builds: builds = [] } = value as { Builds?: { ID: string }[] }
-    if (builds.length > 0) yield ['Build of the image', builds.map(({ ID }) => formatValue(key, ID)).join(', ')]
+    const field = keys.includes('Mounts')
+      ? nameField([...keys.slice(0, keys.indexOf('Mounts') + 2), 'Content'])
+      : 'Build of the image'
+    if (builds.length > 0) yield [field, builds.map(({ ID }) => formatValue(key, ID)).join(', ')]
   } else if (!Array.isArray(value)) {
     if (typeof value !== 'object') yield [nameField(keys), formatValue(key, value as string | number | boolean)]
     else for (const [name, inner] of Object.entries(value)) yield* flatten(inner, [...keys, name])

@@ -173,8 +173,12 @@ export const mountSpec = message('MountSpec', {
     'ImageOptions',
     message('ImageOptions', {
       subpath: field(1, 'Subpath', text),
-      /** Set if the service's stack has built the image. */
+      /** Set if the service's stack has built or shipped the image. */
       fixedImage: optional(2, 'Skep.FixedImage', pinnedImage),
+      /** For a shipped path, its name in the project, such as `./nginx.conf`. */
+      projectPath: optional(3, 'Skep.ProjectPath', text),
+      /** The Compose file mounts the shipped path without `:ro`, so the program may expect to write there. */
+      wasWritable: optional(4, 'Skep.WasWritable', flag),
     }),
   ),
 })

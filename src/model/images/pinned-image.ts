@@ -35,11 +35,15 @@ export interface NamedImage extends PinnedImage {
   builder?: string | undefined
 }
 
+/** The platform of an image that holds only files. */
+export const anyPlatform = 'any'
+
 /** The build that a node runs. Without one, the node uses its own image of that name. */
 export function buildFor(pinned: PinnedImage | undefined, node: Platform | undefined): ImageBuild | undefined {
   const architectureOf = (name = ''): string => namedArchitecture(name).architecture
   return pinned?.builds.find(
-    ({ platform }) => architectureOf(platform.split('/')[1]) === architectureOf(node?.architecture),
+    ({ platform }) =>
+      platform === anyPlatform || architectureOf(platform.split('/')[1]) === architectureOf(node?.architecture),
   )
 }
 
@@ -81,7 +85,8 @@ export function withHookImage({ fixedImage: _, ...hook }: PreStartHook, pinned: 
 export function withMountedImage(mount: MountSpec, pinned: PinnedImage | undefined): MountSpec {
   if (!pinned && !mount.image?.fixedImage) return mount
   const fixed = pinned && { fixedImage: { builds: pinned.builds, taggedAtMs: 0 } }
-  return { ...mount, image: { subpath: mount.image?.subpath ?? '', ...fixed } }
+  const { fixedImage: _, ...options } = mount.image ?? { subpath: '' }
+  return { ...mount, image: { ...options, ...fixed } }
 }
 
 /** Whether two names mean the same, as `web` and `docker.io/library/web:latest` do. */

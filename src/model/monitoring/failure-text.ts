@@ -18,7 +18,7 @@ export function describeFailure(failure: Failure, who: string, task?: string): s
     case 'out-of-memory':
       return `${subject} ran out of memory and exited with code ${exitCode}.`
     case 'unhealthy':
-      return `${subject} failed its health check.`
+      return join(`${subject} failed its health check.`, asSentence(detail))
     case 'no-image':
       return join(`${subject} failed. No such image: ${name}.`, asSentence(detail))
     case 'no-program':

@@ -1,12 +1,14 @@
 import { own } from '#base/own.js'
+import type { MountSpec } from '../containers/container-spec.js'
 import { deepEqual } from '../schema/equality.js'
 import { httpLabel, httpRoutesOf, routeAddress, type HttpRoute } from '../http/http-route.js'
 import { addressPrefix, allowSuffix } from '../networks/port-access.js'
 import { privatePortsLabel } from '../networks/private-port-label.js'
 import { buildInputsLabel } from '../stacks/stack-source.js'
-import { pinnedIdsOf, withPinnedImage } from '../images/pinned-image.js'
-import { serviceSpec, type PortConfig, type ServiceSpec } from '../service.js'
 import { withoutDefaults } from './service-defaults.js'
+import { pinnedIdsOf, withMountedImage, withPinnedImage } from '../images/pinned-image.js'
+import { isShippedMount, listShippedMounts, shippedIdOf, shownSourceOf } from '../images/shipped-image.js'
+import { serviceSpec, type PortConfig, type ServiceSpec, type TaskSpec } from '../service.js'
 
 type Fields = Record<string, unknown>
 
@@ -35,13 +37,11 @@ export function specDifferences(
       if (before.has(name) && before.get(name) !== id) found.push(`content of ${kind.slice(0, -1)} ${name}`)
   }
   if (old.task.container?.registryAuth !== next.task.container?.registryAuth) found.push('registry credentials')
-  found.push(...routeDifferences(old, next))
+  found.push(...shippedDifferences(old, next), ...routeDifferences(old, next))
   const [a, b] = [comparable(old), comparable(next)]
   const namesOf = ({ task, endpoint }: ServiceSpec): Record<string, string[]> => ({
     EndpointSpec: (endpoint?.ports ?? []).map(describePort),
-    Mounts: (task.container?.mounts ?? []).map(
-      ({ type, source, target }) => `${type} ${source && `${source} at `}${target}`,
-    ),
+    Mounts: (task.container?.mounts ?? []).map(describeMount),
     Networks: task.networks.map(({ target }) => `network ${networkName(target)}`),
     Secrets: (task.container?.secrets ?? []).map(({ name }) => `secret ${name}`),
     Configs: (task.container?.configs ?? []).map(({ name }) => `config ${name}`),
@@ -54,6 +54,27 @@ export function specDifferences(
   }
   // Labels and paths may have any characters, and other users read this on their terminals.
   return [...new Set(found)].map((text) => text.replaceAll(/\p{Cc}/gu, '?'))
+}
+
+/** `volume shop_db at /data`, `shipped ./conf at /etc/app` */
+function describeMount(mount: MountSpec): string {
+  const source = shownSourceOf(mount)
+  return `${isShippedMount(mount) ? 'shipped' : mount.type} ${source && `${source} at `}${mount.target}`
+}
+
+/** `./nginx.conf has changed` */
+function shippedDifferences(old: ServiceSpec, next: ServiceSpec): string[] {
+  const before = new Map(listShippedMounts(old.task).map((mount) => [mount.source, shippedIdOf(mount)]))
+  return listShippedMounts(next.task)
+    .filter((mount) => before.has(mount.source) && before.get(mount.source) !== shippedIdOf(mount))
+    .map((mount) => `${shownSourceOf(mount)} has changed`)
+}
+
+function withoutShippedIds(task: TaskSpec): TaskSpec {
+  const { container } = task
+  if (!container) return task
+  const mounts = container.mounts.map((mount) => (isShippedMount(mount) ? withMountedImage(mount, undefined) : mount))
+  return { ...task, container: { ...container, mounts } }
 }
 
 /** `port 8080:80`, `port 53:53/udp`, `port 80`, `port 127.0.0.1:5432:5432` */
@@ -136,7 +157,7 @@ export function routeDifferences(old: ServiceSpec | undefined, next: ServiceSpec
 
 /** The fields whose names say enough, in one object. */
 function comparable(spec: ServiceSpec): Fields {
-  const unpinned = { ...spec, task: withPinnedImage(spec.task, undefined) }
+  const unpinned = { ...spec, task: withoutShippedIds(withPinnedImage(spec.task, undefined)) }
   const { TaskTemplate: task, Mode: _mode, Name: _name, Labels: all, ...rest } = serviceSpec.toJson(unpinned) as Fields
   // Docker's name for the image in the Compose file.
   const {

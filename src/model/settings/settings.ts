@@ -5,6 +5,7 @@ import type { Carrier, Setting, SpecFeature } from './setting.js'
 import { volumeSettings } from './volume-settings.js'
 import type { Labels } from '../data/backup-labels.js'
 import type { ServiceSpec as ServiceSpecJson } from '../engine-api/swarm.js'
+import { listShippedMounts, shippingFeature } from '../images/shipped-image.js'
 import { isAtLeast, oldestRelease } from '../release.js'
 import type { ServiceSpec } from '../service.js'
 
@@ -66,8 +67,8 @@ export function usesIn(sets: readonly LabelSet[]): SettingUse[] {
   )
 }
 
-/** The features that these labels use, the newest first. */
-export function featuresIn(sets: readonly LabelSet[]): SpecFeature[] {
+/** The features that these labels use, and `others`, the newest first. */
+export function featuresIn(sets: readonly LabelSet[], others: readonly SpecFeature[] = []): SpecFeature[] {
   const used = usesIn(sets).flatMap(({ setting, label, text, labels }): SpecFeature[] => {
     const { feature = {}, flag, since, isForAgents } = setting
     const later = setting.laterFeatures?.(labels) ?? []
@@ -75,13 +76,18 @@ export function featuresIn(sets: readonly LabelSet[]): SpecFeature[] {
     const name = feature.name ?? (flag ? `--${flag.name}` : `the label ${label}`)
     return [{ name, since, isForAgents }, ...later]
   })
-  const distinct = [...new Map(used.map((feature) => [feature.name, feature])).values()]
+  const distinct = [...new Map([...used, ...others].map((feature) => [feature.name, feature])).values()]
   return distinct.sort((a, b) => Number(isAtLeast(b.since, a.since)) - Number(isAtLeast(a.since, b.since)))
+}
+
+/** The features that a spec uses, the newest first. */
+export function featuresOfSpec(spec: Pick<ServiceSpec, 'labels' | 'task'>): SpecFeature[] {
+  return featuresIn(labelSetsOf(spec), listShippedMounts(spec.task).length > 0 ? [shippingFeature] : [])
 }
 
 /** The newest feature of a spec that some nodes of a swarm may lack, and that the nodes of its tasks need. */
 export function agentFeatureOf(spec: Pick<ServiceSpec, 'labels' | 'task'>): SpecFeature | undefined {
-  return featuresIn(labelSetsOf(spec)).find(({ isForAgents, since }) => isForAgents && !isAtLeast(oldestRelease, since))
+  return featuresOfSpec(spec).find(({ isForAgents, since }) => isForAgents && !isAtLeast(oldestRelease, since))
 }
 
 /** Whether a job that skep derives from a service gets this label of the service. */

@@ -15,6 +15,8 @@ export interface CheckoutOrder {
   directory: string
   files: string[]
   variables: Record<string, string>
+  /** See `CheckoutRequest`. */
+  hasDefaults?: boolean
   /** Without it, the stack is only rendered. */
   deploy?: DeployOrder
 }

@@ -17,6 +17,7 @@ import type { Progress } from '#engine/image/progress.js'
 import { pullImage, type PullRequest } from '#engine/image/registry/pull.js'
 import { repositorySource } from '#engine/image/registry/pull-source.js'
 import type { PullOptions, Registries } from '#engine/image/registry/registries.js'
+import { isShippedImage } from '#model/images/shipped-image.js'
 import { BusyHolderError, explainTrackerFailure, isDiskFull } from './blob-fetcher.js'
 import { blobService } from './blob-request.js'
 import { serveBlob } from './blob-server.js'
@@ -120,7 +121,7 @@ export class SwarmImages {
   private async fetchOnce(id: Digest, reference: Reference, progress: Progress, signal: AbortSignal): Promise<void> {
     const failures = new Set<string>()
     let isUnreachable = false
-    for (const { digest: manifest, nodeName } of await this.findManifests(id, signal)) {
+    for (const { digest: manifest, nodeName } of await this.findManifests(id, reference, signal)) {
       try {
         return await this.pullFromSwarm({ reference, byId: { id, manifest } }, undefined, progress, signal)
       } catch (thrown) {
@@ -137,7 +138,11 @@ export class SwarmImages {
   }
 
   /** Throws if there is none. */
-  private async findManifests(id: Digest, signal: AbortSignal): Promise<FindManifestsResponse['manifests']> {
+  private async findManifests(
+    id: Digest,
+    reference: Reference,
+    signal: AbortSignal,
+  ): Promise<FindManifestsResponse['manifests']> {
     const { clock } = this.deps
     for (let waitedMs = 0, pauseMs = reportPollMs; ; waitedMs += pauseMs, pauseMs = Math.min(2 * pauseMs, retryMs)) {
       let answer: FindManifestsResponse
@@ -151,6 +156,11 @@ export class SwarmImages {
       if (manifests.length > 0) return manifests
       if (!isComplete) throw new TemporaryError('waiting for nodes to report their images')
       if (waitedMs >= reportWaitMs) {
+        // Viewers read this, and could test guesses about a secret file against its id.
+        if (isShippedImage(familiarName(reference)))
+          throw notFound(
+            'no node that is up has these shipped files. Start a node that has them, or deploy the project again',
+          )
         throw notFound(
           `no node that is up has ${id}. Start a node that has it, or build or load it again and update the service`,
         )

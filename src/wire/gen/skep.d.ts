@@ -15866,6 +15866,12 @@ export namespace skep {
             /** ImageOptions fixedImage. */
             fixedImage?: (skep.v1.FixedImage.$Properties|null);
 
+            /** ImageOptions projectPath. */
+            projectPath?: (string|null);
+
+            /** ImageOptions wasWritable. */
+            wasWritable?: (boolean|null);
+
             /**
              * Creates a new ImageOptions instance using the specified properties.
              * @param [properties] Properties to set
@@ -15903,6 +15909,12 @@ export namespace skep {
 
                 /** ImageOptions fixedImage */
                 fixedImage?: (skep.v1.FixedImage.$Properties|null);
+
+                /** ImageOptions projectPath */
+                projectPath?: (string|null);
+
+                /** ImageOptions wasWritable */
+                wasWritable?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -24551,6 +24551,22 @@ export const skep = $root.skep = (() => {
 
             ImageOptions.prototype.subpath = "";
             ImageOptions.prototype.fixedImage = null;
+            ImageOptions.prototype.projectPath = null;
+            ImageOptions.prototype.wasWritable = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(ImageOptions.prototype, "_projectPath", {
+                get: $util.oneOfGetter($oneOfFields = ["projectPath"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(ImageOptions.prototype, "_wasWritable", {
+                get: $util.oneOfGetter($oneOfFields = ["wasWritable"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             ImageOptions.create = function(properties) {
                 return new ImageOptions(properties);
@@ -24567,6 +24583,10 @@ export const skep = $root.skep = (() => {
                     writer.uint32(10).string(message.subpath);
                 if (message.fixedImage != null)
                     $root.skep.v1.FixedImage.encode(message.fixedImage, writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.projectPath != null)
+                    writer.uint32(26).string(message.projectPath);
+                if (message.wasWritable != null)
+                    writer.uint32(32).bool(message.wasWritable);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -24613,6 +24633,20 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.fixedImage = $root.skep.v1.FixedImage.decode(reader, reader.size(), $undefined, _depth + 1, message.fixedImage);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.projectPath = reader.stringVerify();
+                            message._projectPath = "projectPath";
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            message.wasWritable = reader.bool();
+                            message._wasWritable = "wasWritable";
                             continue;
                         }
                     }

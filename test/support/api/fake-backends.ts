@@ -84,6 +84,7 @@ export class FakeImages implements ImagesBackend {
   readonly images = new Map<string, ImageInspect>()
   readonly imported: { bytes: number; options: object }[] = []
   loadedBytes = 0
+  async addShipped(): Promise<void> {}
   add(name: string): void {
     this.images.set(name, {
       Id: `sha256:${'1'.repeat(64)}`,

@@ -1,8 +1,8 @@
 import { strict as assert } from 'node:assert'
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { digestBuilds, digestStack } from '#cli/checkout/digests.js'
+import { digestBuilds, digestPaths, digestStack } from '#cli/checkout/digests.js'
 import { loadCheckout } from '#cli/checkout/load-checkout.js'
 import { withImageNames } from '#cli/stack/built-images.js'
 import { loadStackFile, type StackFile } from '#cli/stack/load.js'
@@ -46,6 +46,21 @@ describe('the Compose file of a checkout', () => {
     assert.deepEqual((await load({ SKEP_COMMIT: 'mine' })).services['web']?.environment, { SKEP_COMMIT: 'mine' })
     write({ '.env': 'SKEP_COMMIT=file' })
     assert.deepEqual((await loadWorkTree()).services['web']?.environment, { SKEP_COMMIT: 'file' })
+  })
+
+  it('takes mounts of its own paths only in a stack with the defaults, and notices a change of exactly those', async () => {
+    writeWeb({ volumes: ['./conf:/conf', './site.ini:/site.ini', './data:/data', './zero:/zero'] })
+    write({ 'conf/a': 'one', 'conf/.dockerignore': '*', 'site.ini': 'one' })
+    symlinkSync('/dev/zero', join(root, 'zero'))
+    await assert.rejects(load(), /mounts \.\/conf of the repository/)
+    const order = { stack: 'shop', commit: first, root, programs: '', directory: '', files: [], variables: {} }
+    const digests = new Set<string>()
+    for (const name of ['README.md', 'conf/a', 'site.ini', 'other/b']) {
+      write({ [name]: 'two' })
+      const file = await loadCheckout({ ...order, hasDefaults: true })
+      digests.add(await digestStack(file, new Map(), undefined, await digestPaths(file, root)))
+    }
+    assert.equal(digests.size, 3)
   })
 
   it('gives the commit to exactly the Dockerfiles that declare it', async () => {

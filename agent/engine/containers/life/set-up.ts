@@ -31,6 +31,7 @@ import { signalNumber } from '../signals.js'
 import { containerSpec } from './container-spec.js'
 import { whileSourcesAnswer } from './silent-sources.js'
 import { fillVolume, fillVolumes } from './fill-volumes.js'
+import { prepareImageMount } from './image-mounts.js'
 import { removeStaged, StagedMounts } from './staged-mounts.js'
 import { refreshPrograms, runtimeOf } from './installed-programs.js'
 import { openStartNamespace } from './start-namespace.js'
@@ -118,7 +119,10 @@ const mounts: SetUpStep = {
         continue
       }
       let folder: VolumeFolder = { root: mount.source, path: '' }
-      if (mount.image) folder.root = await context.rootfs.mount(mount.image.layer, draft.user)
+      if (mount.image) {
+        await prepareImageMount(context, container.record, mount, draft.rootfs)
+        folder.root = await context.rootfs.mount(mount.image.layer, draft.user)
+      }
       if (mount.type === 'volume' && mount.name !== undefined) {
         folder = await context.volumes.acquire(mount.name, container.id, mount)
         if (mount.copyUp) {

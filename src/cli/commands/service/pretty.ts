@@ -171,7 +171,9 @@ function container(page: Page, { ContainerSpec: spec = {} }: TaskSpec): void {
   if (spec.Mounts && spec.Mounts.length > 0) page.line('Mounts:')
   for (const mount of spec.Mounts ?? []) {
     page.line(` Target:\t${mount.Target ?? ''}`)
-    if (mount.Source) page.line(`  Source:\t${mount.Source}`)
+    const shipped = mount.ImageOptions?.Skep?.ProjectPath
+    if (shipped !== undefined) page.line(`  Shipped:\t${shipped.replaceAll(/\p{Cc}/gu, '?')}`)
+    else if (mount.Source) page.line(`  Source:\t${mount.Source}`)
     page.line(`  ReadOnly:\t${String(mount.ReadOnly ?? false)}`)
     page.line(`  Type:\t\t${mount.Type ?? 'bind'}`)
   }

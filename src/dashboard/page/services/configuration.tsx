@@ -15,7 +15,10 @@ export function Configuration({ service }: { service: SwarmService }): VNode {
   const { Labels: labels = {}, TaskTemplate: task = {} } = service.Spec ?? {}
   const { Command = [], Args = [], Mounts } = task.ContainerSpec ?? {}
   const routes = labels['skep.http']
-  const mounts = Mounts?.map(({ Source, Type, Target = '' }) => `${Source || Type || ''} → ${Target}`).join(', ')
+  const mounts = Mounts?.map(
+    ({ Source, Type, Target = '', ImageOptions }) =>
+      `${ImageOptions?.Skep?.ProjectPath || Source || Type || ''} → ${Target}`,
+  ).join(', ')
   const networkIds = listNetworkIds(service)
   const networks = useCall('networks.list', undefined, { version: networkIds.join(), skip: networkIds.length === 0 })
   const networkNames = networkIds.map((id) => networks.value?.find((one) => one.id === id)?.name ?? id)
