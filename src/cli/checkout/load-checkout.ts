@@ -81,7 +81,7 @@ function checkBinds({ services, relativePaths }: StackFile, { root, hasDefaults 
       if (isInRepository && hasDefaults) continue
       if (isInRepository)
         throw invalid(
-          `service ${key} mounts .${source.slice(root.length)} of the repository, which is not on the nodes. Use "configs" for a file, and a named volume for data. A stack that "skep deploy" has deployed ships such paths`,
+          `service ${key} mounts .${source.slice(root.length)} of the repository, which is not on the nodes. Use "configs" for a file, and a named volume for data`,
         )
       const written = relativePaths.get(source)
       if (written !== undefined)

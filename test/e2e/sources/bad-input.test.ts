@@ -121,7 +121,7 @@ describe('a followed repository with bad input', function () {
       [/no ssh agent/, withWeb({ image: undefined, build: { ...build, ssh: ['default'] } })],
       [/logo is in Git LFS/, { ...withWeb({}, { configs: { logo: { file: 'logo' } } }), logo: pointer }],
       [/key is encrypted/, { ...withWeb({}, { secrets: { key: { file: 'key' } } }), key: '\0GITCRYPT\0data' }],
-      [/mounts \.\/data of the repository/, withWeb({ volumes: ['./data:/data'] })],
+      [/icon is in Git LFS/, { ...withWeb({ volumes: ['./html:/html'] }), 'html/icon': pointer }],
       [/^(?![^]*--path)[^]*mounts \.\.\/data, which is beside/, withWeb({ volumes: ['../data:/data'] })],
       [/Compose file is empty/, { 'compose.yaml': '' }],
     ]
