@@ -33,6 +33,8 @@ export type SshDialer = (host: SshHost) => Promise<Duplex>
 
 /** The options of a request. At most one of `body` and `stream`. */
 export interface CallOptions {
+  /** It does no harm if the daemon gets the request twice, so it may take a connection that is open already. */
+  isRepeatable?: boolean
   query?: Record<string, string | number | boolean | readonly string[] | undefined>
   /** Sent as JSON. */
   body?: unknown
@@ -96,7 +98,7 @@ export class HttpClient {
   /** The JSON of the answer. Undefined without a body. */
   async json<T>(method: string, path: string, options: CallOptions = {}): Promise<T> {
     // A write gets a new connection: on one that has just broken, nobody would know whether it has arrived.
-    const agent = method === 'GET' ? this.sessions : undefined
+    const agent = method === 'GET' || options.isRepeatable ? this.sessions : undefined
     const text = await bodyText(await this.send(method, path, options, agent))
     if (text === '') return undefined as T
     try {

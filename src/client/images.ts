@@ -70,7 +70,7 @@ export class ImagesClient {
   }
 
   tag(ref: string, repo: string, tag: string): Promise<void> {
-    return this.client.json('POST', `${at(ref)}/tag`, { query: { repo, tag } })
+    return this.client.json('POST', `${at(ref)}/tag`, { query: { repo, tag }, isRepeatable: true })
   }
 
   /** With `platforms`, removes only those variants. */
@@ -154,7 +154,12 @@ export class ImagesClient {
   /** Not in Docker's API: `distribution` for many images. The answer is null for each that the registry did not give. */
   async distributions(images: readonly AskedImage[]): Promise<(FoundImage | null)[]> {
     const body = { Images: images }
-    return (await this.client.json<{ Images: (FoundImage | null)[] }>('POST', '/skep/v1/distribution', { body })).Images
+    return (
+      await this.client.json<{ Images: (FoundImage | null)[] }>('POST', '/skep/v1/distribution', {
+        body,
+        isRepeatable: true,
+      })
+    ).Images
   }
 
   /** The manifests that a registry has under a name, to be signed. */

@@ -57,7 +57,10 @@ export class PlansClient {
   /** Throws `unsupported` if the daemon or the swarm's leader makes no plans. */
   async make(changes: Changes): Promise<ChangePlanJson> {
     try {
-      const plan = await this.client.json<Partial<ChangePlanJson>>('POST', '/skep/v1/plan', { body: changes })
+      const plan = await this.client.json<Partial<ChangePlanJson>>('POST', '/skep/v1/plan', {
+        body: changes,
+        isRepeatable: true,
+      })
       if (plan.Changes && plan.Errors && plan.Id !== undefined) return plan as ChangePlanJson
     } catch (thrown) {
       // Everything that the plan misses is in its errors, so only the route itself can be missing.

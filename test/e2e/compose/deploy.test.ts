@@ -52,7 +52,6 @@ describe('skep deploy', function () {
   }
   async function deploy(code: number, ...how: Parameters<typeof start>): Promise<string> {
     const { stdout, stderr, ...outcome } = await start(...how).ended
-    if (process.env['SHOW']) console.log(how[0], stdout, stderr)
     assert.equal(outcome.code, code, stdout + stderr)
     return stdout + stderr
   }
@@ -71,7 +70,7 @@ describe('skep deploy', function () {
     writeFile()
   })
   afterEach(async function () {
-    if (!process.env['SHOW'] && this.currentTest?.state === 'failed') await printLogs(lab, 15)
+    if (this.currentTest?.state === 'failed') await printLogs(lab, 15)
   })
   after(() => lab?.close())
 
@@ -185,9 +184,9 @@ describe('skep deploy', function () {
 
     writeFile()
     await deploy(0, [])
-    const page =
-      'mkdir /www/cgi-bin; cd /www; rm index.html; printf "#!/bin/sh\\necho Status: 500 No; echo" > cgi-bin/index.cgi; chmod +x cgi-bin/*'
-    await host.skep('service', 'exec', 'myapp_web', 'sh', '-c', page)
+    const script = String.raw`printf '%s\n' '#!/bin/sh' 'printf "Status: 500 No\r\n\r\n"' > cgi-bin/index.cgi`
+    const breakPage = `cd /www; rm index.html; mkdir cgi-bin; ${script}; chmod +x cgi-bin/*`
+    await host.skep('service', 'exec', 'myapp_web', 'sh', '-c', breakPage)
     assert.match(await deploy(1, []), /Nothing has changed[^]*does not answer: status 500[^]*does not work/)
   })
 })
