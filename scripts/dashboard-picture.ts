@@ -57,7 +57,7 @@ try {
     monitoring: 'running',
     wiki: 'healthy',
   }))
-    await page.locator('.stack .card-title', { hasText: stack }).getByText(status, { exact: true }).waitFor()
+    await page.locator('.stack-name', { hasText: stack }).getByText(status, { exact: true }).waitFor()
   await page.locator('.node-meters', { hasText: '–' }).first().waitFor({ state: 'detached' })
   // The hosts share this machine, which the deployment and the browser's start have kept busy.
   await page

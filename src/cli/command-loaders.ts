@@ -35,6 +35,7 @@ const verbs: Readonly<Record<string, () => Promise<Verb | undefined>>> = {
   'port-forward': async () => (await import('./commands/service/port-forward.js')).portForward,
   ps: async () => topLevelVerb('container', (await import('./commands/container/ls.js')).ls),
   run: async () => topLevelVerb('container', (await import('./commands/container/run.js')).run),
+  status: async () => (await import('./commands/status/status.js')).status,
   version: async () => (await import('./commands/system/version.js')).version,
   whoami: async () => (await import('./commands/user/whoami.js')).whoami,
 }

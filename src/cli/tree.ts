@@ -18,6 +18,7 @@ import { search } from './commands/registry/search.js'
 import { service } from './commands/service/noun.js'
 import { portForward } from './commands/service/port-forward.js'
 import { stack } from './commands/stack/noun.js'
+import { status } from './commands/status/status.js'
 import { swarm } from './commands/swarm/noun.js'
 import { audit } from './commands/system/audit.js'
 import { dashboard } from './commands/system/dashboard.js'
@@ -42,6 +43,7 @@ const shorthands: Verb[] = [
   logout,
   portForward,
   search,
+  status,
   version,
   whoami,
 ]
@@ -49,7 +51,7 @@ const shorthands: Verb[] = [
 const commonNames = ['run', 'exec', 'ps', 'logs', 'build', 'pull', 'push', 'images', 'version', 'info']
 const common = commonNames.flatMap((name) => shorthands.filter((verb) => verb.name === name))
 const forSwarm = shorthands.filter(({ name }) =>
-  ['audit', 'dashboard', 'deploy', 'doctor', 'port-forward', 'whoami'].includes(name),
+  ['audit', 'dashboard', 'deploy', 'doctor', 'port-forward', 'status', 'whoami'].includes(name),
 )
 const others = shorthands.filter((verb) => !common.includes(verb) && !forSwarm.includes(verb))
 const all = (): readonly (Verb | Noun)[] => sections.flatMap(({ commands }) => commands)

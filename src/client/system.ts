@@ -7,6 +7,7 @@ import type { EventMessage, SystemInfo, SystemVersion } from '#model/engine-api/
 import { openPortsSince, type OpenPortsReport } from '#model/monitoring/open-ports.js'
 import type { ProblemsJson } from '#model/monitoring/problem-json.js'
 import { sitesSince, type Site } from '#model/monitoring/site.js'
+import type { StatusReport } from '#model/monitoring/status-report.js'
 import type { Volume } from '#model/engine-api/volume.js'
 import type { Duplex } from 'node:stream'
 import { jsonLines } from './streams.js'
@@ -72,6 +73,17 @@ export class SystemClient {
     return explainMissingRoute(answer, 'check sites', sitesSince)
   }
 
+  /** Not in Docker's API: the sites, versions, data and problems of one stack or of all. `doctor: false` examines no host. */
+  status(query: { stack?: string | undefined; doctor?: boolean } = {}, signal?: AbortSignal): Promise<StatusReport> {
+    const answer = this.client.json<StatusReport>('GET', '/skep/v1/status', { query, ...(signal && { signal }) })
+    return explainMissingRoute(
+      answer,
+      'report its status',
+      sitesSince,
+      '. Until then, use "skep doctor" and "skep stack ls"',
+    )
+  }
+
   /** Not in Docker's API: the problems that the leader keeps, and the restarts of services. Needs a manager. */
   problems(signal?: AbortSignal): Promise<ProblemsJson> {
     return this.client.json('GET', '/skep/v1/problems', signal && { signal })
@@ -110,11 +122,11 @@ export class SystemClient {
 }
 
 /** Throws `unsupported` if the daemon is older than the route. */
-async function explainMissingRoute<T>(answer: Promise<T>, ability: string, since: string): Promise<T> {
+async function explainMissingRoute<T>(answer: Promise<T>, ability: string, since: string, hint = ''): Promise<T> {
   try {
     return await answer
   } catch (thrown) {
     if (errorCodeOf(thrown) !== 'no-route') throw thrown
-    throw new StatusError('unsupported', `this daemon cannot ${ability}: upgrade it to ${since} or later`)
+    throw new StatusError('unsupported', `this daemon cannot ${ability}: upgrade it to ${since} or later${hint}`)
   }
 }

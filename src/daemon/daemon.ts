@@ -54,6 +54,7 @@ import { proxySettings, type DaemonConfig } from './config.js'
 import { Doctor } from './doctor/doctor.js'
 import { SelfCheck } from './doctor/self-check.js'
 import { Sites } from './sites/sites.js'
+import { readStatus } from './status/status.js'
 import { lockFolder, lockNetworks, claimPidfile } from './folder-lock.js'
 import { checkHost, hostCheckOptions } from './host-check.js'
 import { openHostParts } from './host-parts.js'
@@ -458,6 +459,7 @@ export async function startDaemon(
         clock,
         doctor,
         sites,
+        readStatus: (...request) => readStatus({ parts, swarm, doctor, sites, copies, schedules, clock }, ...request),
         listOpenPorts: async (signal) => reportOpenPorts(await listHostPorts(portDeps), { swarm, clock }, signal),
         areSchedulesHeld: () => schedules.areHeld(),
         authorization,

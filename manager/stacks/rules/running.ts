@@ -99,7 +99,7 @@ function listDifferences(
   })
 }
 
-function isAsRecorded(tx: ReadTx, entry: StackEntry | undefined, spec: ServiceSpec | undefined): boolean {
+export function isAsRecorded(tx: ReadTx, entry: StackEntry | undefined, spec: ServiceSpec | undefined): boolean {
   if (isSameRevision(entry?.service, spec)) return true
   return entry?.service !== undefined && spec !== undefined && isSameRevision(...align(tx, entry, entry.service, spec))
 }

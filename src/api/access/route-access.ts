@@ -44,6 +44,7 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'GET /skep/v1/protected-stacks': { role: 'viewer' },
   'GET /skep/v1/doctor': { role: 'viewer' },
   'GET /skep/v1/sites': { role: 'viewer' },
+  'GET /skep/v1/status': { role: 'viewer' },
   'GET /skep/v1/open-ports': { role: 'viewer' },
   'GET /skep/v1/problems': { role: 'viewer' },
   'GET /skep/v1/http/routes': { role: 'viewer' },

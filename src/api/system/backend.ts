@@ -3,6 +3,7 @@ import type { SystemInfo, SystemVersion } from '#model/engine-api/system.js'
 import type { OpenPortsReport } from '#model/monitoring/open-ports.js'
 import type { ProblemsJson } from '#model/monitoring/problem-json.js'
 import type { Site } from '#model/monitoring/site.js'
+import type { StatusReport } from '#model/monitoring/status-report.js'
 import type { RegistryAccess } from '../registry-auth.js'
 
 /** What a report is about. Nothing else gets a request or a look-up. */
@@ -10,6 +11,7 @@ export interface Selection {
   /** The name of one stack or Compose project. */
   stack?: string | undefined
   seesService(id: string): boolean
+  seesStack(name: string): boolean
   /** Only admins see the Compose projects of the host. */
   seesProjects: boolean
 }
@@ -26,6 +28,8 @@ export interface SystemBackend {
   examine(signal: AbortSignal, selection: Selection): Promise<DoctorReport>
   /** Asks the routes and published ports of services, which only a manager knows, and of this host's Compose projects. */
   checkSites(signal: AbortSignal, selection: Selection): Promise<Site[]>
+  /** Without `asksDoctor`, the findings are only those of the sites. Throws `notFound` for a missing or hidden stack. */
+  readStatus(selection: Selection, options: { asksDoctor: boolean; signal: AbortSignal }): Promise<StatusReport>
   /** The ports that are open on this host and, on a manager, on all others. */
   listOpenPorts(signal: AbortSignal): Promise<OpenPortsReport>
   /** The swarm's problems, from this manager's copy of the store. Throws Docker's error on other hosts. */

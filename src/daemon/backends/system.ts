@@ -36,6 +36,7 @@ export interface SystemDeps {
   clock: Clock
   doctor: Doctor
   sites: Sites
+  readStatus: SystemBackend['readStatus']
   listOpenPorts: SystemBackend['listOpenPorts']
   areSchedulesHeld: () => boolean
   authorization: AuthorizationPlugins
@@ -63,6 +64,7 @@ export function systemBackend(deps: SystemDeps): SystemBackend {
     metrics: deps.metrics,
     examine: (signal, selection) => deps.doctor.examineAll(signal, selection),
     checkSites: (signal, selection) => deps.sites.check(signal, selection),
+    readStatus: deps.readStatus,
     listOpenPorts: deps.listOpenPorts,
     listProblems: () => deps.doctor.listProblems(),
     layersBytes: async () => layersBytes(deps.parts),

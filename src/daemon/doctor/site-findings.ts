@@ -1,4 +1,5 @@
-import { capitalize } from '#base/sentence.js'
+import { groupBy } from '#base/group.js'
+import { listSome } from '#base/list-some.js'
 import { findingsOf, type DoctorReport, type Finding } from '#model/monitoring/doctor-report.js'
 import { siteName, type Site } from '#model/monitoring/site.js'
 
@@ -16,24 +17,34 @@ export function withSiteFindings(report: DoctorReport, sites: readonly Site[]): 
     findingsOf(report).flatMap(({ Level, Subject }) => (Level === 'problem' && Subject?.ID) || []),
   )
   const others = (report.Services ?? []).filter(({ Level, Check }) => Level !== 'ok' || !passedChecks.includes(Check))
-  const added = failing.filter(({ ServiceID = '' }) => !troubled.has(ServiceID)).map(siteFinding)
+  const unexplained = failing.filter(({ ServiceID = '' }) => !troubled.has(ServiceID))
+  const added = [...groupBy(unexplained, ({ Service, Detail }) => `${Service} ${Detail}`).values()].flatMap(
+    describeSites,
+  )
   return { ...report, Services: [...others, ...added] }
 }
 
-export function siteFinding(site: Site): Finding {
-  const { Kind, Service, ServiceID, Stack = '', Detail, Status } = site
-  const name = Kind === 'port' ? capitalize(siteName(site)) : siteName(site)
-  const logs = `See "skep ${ServiceID === undefined ? '' : 'service '}logs ${Service}".`
-  const ofPort = Status === undefined ? `${logs} If nothing is meant to listen there, do not publish the port.` : logs
-  return {
-    Check: 'site',
-    Level: 'problem',
-    Message: `${name} of ${Service} does not answer: ${Detail}.`,
-    Remedy:
-      Kind === 'port' ? ofPort : Status === undefined ? `See "skep http ls" and "skep service ps ${Service}".` : logs,
-    Subject:
-      ServiceID === undefined
-        ? { Kind: 'stack', ID: Stack, Name: Stack }
-        : { Kind: 'service', ID: ServiceID, Name: Service },
-  }
+/** One finding for the sites of a service that fail alike. */
+function describeSites(sites: readonly Site[]): Finding[] {
+  return sites.slice(0, 1).map((site) => {
+    const { Service, ServiceID, Stack = '', Detail } = site
+    return {
+      Check: 'site',
+      Level: 'problem',
+      Message: `${Service} does not answer at ${listSome(sites.map(siteName))}: ${Detail}.`,
+      Remedy: remedyFor(site),
+      Subject:
+        ServiceID === undefined
+          ? { Kind: 'stack', ID: Stack, Name: Stack }
+          : { Kind: 'service', ID: ServiceID, Name: Service },
+    }
+  })
+}
+
+function remedyFor({ Kind, Service, ServiceID, Status }: Site): string {
+  const logs = ServiceID === undefined ? `"skep logs ${Service}"` : `"skep service logs ${Service}"`
+  if (Status !== undefined) return `See ${logs}.`
+  return Kind === 'route'
+    ? `See "skep http ls" and ${logs}.`
+    : `See ${logs}. If nothing is meant to listen there, do not publish the port.`
 }

@@ -200,6 +200,8 @@ describe('the roles of users', function () {
       'watch',
       'stacks',
       'doctor',
+      'sites',
+      'status',
       'problems',
       'stats/services',
       'stats/services/week',

@@ -23,6 +23,7 @@ import { Queue } from '#base/queue.js'
 import { listenOnUnixSocket } from '#engine/kernel/unix-listener.js'
 import { BuildCommandError } from '#model/builds/dockerfile-error.js'
 import type { DoctorReport } from '#model/monitoring/doctor-report.js'
+import type { StatusReport } from '#model/monitoring/status-report.js'
 import type { OpenPortsReport } from '#model/monitoring/open-ports.js'
 import type { ProblemsJson } from '#model/monitoring/problem-json.js'
 import type { BuildMessage } from '#model/engine-api/build.js'
@@ -440,6 +441,7 @@ export class FakeSwarm implements SwarmBackend {
 export class FakeSystem implements SystemBackend {
   report: DoctorReport = { Hosts: [], Between: [] }
   problems: ProblemsJson = { Problems: [], Restarts: [] }
+  status: StatusReport = { Hostname: 'host1', Role: 'manager', Stacks: [], Findings: [] }
   openPorts: OpenPortsReport = { Hosts: [], Notes: [] }
 
   async listOpenPorts() {
@@ -452,6 +454,10 @@ export class FakeSystem implements SystemBackend {
 
   async examine() {
     return this.report
+  }
+
+  async readStatus() {
+    return this.status
   }
 
   async checkSites() {

@@ -21,7 +21,7 @@ export interface ParsedCommand {
 
 const readingVerbs = new Set(
   `audit backups build-log copies dashboard df doctor grants history inspect keys logs ls moves plan ps rules runs scan
-   source stats trace verify address join-token unlock-key export save`.split(/\s+/),
+   source stats status trace verify address join-token unlock-key export save`.split(/\s+/),
 )
 const readingFlags = new Set(['plan', 'check'])
 

@@ -17,7 +17,7 @@ import { listTiles, restartingTaskIds, type TaskTile } from './task-tiles.js'
 
 const usageEveryMs = 3_000
 /** With more nodes, or more tasks on one node, tasks that run are small squares. */
-export const namedNodesMax = 12
+const namedNodesMax = 12
 const namedTilesMax = 16
 const nodesPerStep = 120
 /** Later columns are below the screen, and get their tasks after the first frame. */

@@ -6,27 +6,24 @@ import { containers, healthByService, host, nodes, services } from '../live/stat
 import type { Page } from '../page.js'
 import { paths } from '../paths.js'
 import { Containers } from './containers.js'
-import { namedNodesMax, NodeColumns } from './node-columns.js'
+import { NodeColumns } from './node-columns.js'
 import { Problems } from './problems.js'
 import { Stacks } from './stacks.js'
+import { useStatus } from './use-status.js'
 
 export const overviewPage: Page = { path: paths.overview, navigation: 'Overview', component: Overview }
 
 function Overview(): VNode {
   const isManager = host.value?.isManager
+  const status = useStatus()
   return (
     <>
       <PageHeader title="Overview" summary={isManager ? <SwarmSummary /> : <HostSummary />} />
-      <Problems />
-      {isManager ? <Swarm /> : <Containers />}
+      <Problems {...status} />
+      <Stacks {...status} />
+      {isManager ? <NodeColumns /> : <Containers />}
     </>
   )
-}
-
-function Swarm(): VNode {
-  const sections = [<NodeColumns key="nodes" />, <Stacks key="stacks" />]
-  // Below many rows of nodes, nobody would find the stacks.
-  return <>{nodes.value.size > namedNodesMax ? sections.reverse() : sections}</>
 }
 
 function SwarmSummary(): VNode {

@@ -20,16 +20,19 @@ export interface ProblemSources {
   containers: readonly ContainerSummary[]
   /** Only where no leader keeps the set of problems. Up to a minute old. */
   report: DoctorReport | undefined
+  /** The findings of the sites that do not answer. They replace those of `report`, which are older. */
+  ofSites?: readonly Finding[]
   isManager: boolean
 }
 
 /** The doctor's checks that the live findings have sooner. */
-const liveChecks = new Set(['nodes', 'ports', 'managers', 'tasks', 'job', 'update', 'settings'])
+const liveChecks = new Set(['nodes', 'ports', 'managers', 'tasks', 'job', 'update', 'settings', 'site'])
 const routeChecks = new Set(['proxy', 'route', 'certificate', 'name'])
 const volumeChecks = new Set(['backup', 'standby copy', 'protection', 'volume move', 'volume kept aside'])
 
 /** Problems before warnings, and within each, nodes before services, because they are often the cause. */
-export function listProblems({ findings, services, containers, report, isManager }: ProblemSources): Problem[] {
+export function listProblems(sources: ProblemSources): Problem[] {
+  const { findings, services, containers, report, ofSites = [], isManager } = sources
   const ofServices = findings.flatMap((finding) => {
     const service = services.get(finding.ServiceID ?? '')
     return service ? { ...finding, href: paths.service(serviceName(service)) } : []
@@ -42,6 +45,7 @@ export function listProblems({ findings, services, containers, report, isManager
     ...others.filter(isBetweenHosts).sort((a, b) => isDown(b) - isDown(a)),
     ...mergeHosts(others.filter((finding) => sectionOf(finding) === 'host')),
     ...ofServices.sort((a, b) => compareNames(a.Message, b.Message)),
+    ...describeSites(ofSites, findings),
     ...others.filter((finding) => sectionOf(finding) === 'services'),
     ...containers.flatMap(describeContainer),
     ...(report ? describeReport(report, isManager) : []),
@@ -119,6 +123,14 @@ export function listFindingsAbout(
   const all = [...live, ...(report?.Services ?? []), ...(report?.Hosts.flatMap(({ Findings }) => Findings) ?? [])]
   const [checks, subject] = kind === 'routes' ? [routeChecks, 'route'] : [volumeChecks, 'volume']
   return all.filter(({ Check, Subject }) => checks.has(Check) || Subject?.Kind === subject)
+}
+
+/** As in doctor's report, a problem of a service stands for those of its sites. */
+function describeSites(ofSites: readonly Finding[], live: readonly ObjectFinding[]): Problem[] {
+  const troubled = new Set(live.flatMap(({ Level, ServiceID }) => (Level === 'problem' && ServiceID) || []))
+  return ofSites
+    .filter(({ Subject }) => !troubled.has(Subject?.ID ?? ''))
+    .map((one) => ({ ...one, href: one.Subject?.Kind === 'service' ? paths.service(one.Subject.Name) : undefined }))
 }
 
 function describeContainer(container: ContainerSummary): Problem[] {

@@ -2,11 +2,12 @@ import { asSentence } from '#base/sentence.js'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import type { DoctorReport } from '#model/monitoring/doctor-report.js'
+import type { StatusReport } from '#model/monitoring/status-report.js'
 import { Dot } from '../components/status.js'
 import { Since } from '../components/time.js'
 import { formatCount } from '../format.js'
 import { reachesDaemon } from '../live/connection.js'
-import { useCall } from '../live/hooks.js'
+import { useCall, type CallState } from '../live/hooks.js'
 import { containers, findings, hasLeader, hasProblemSet, healthByService, host, services } from '../live/state.js'
 import { paths } from '../paths.js'
 import { listProblems, type Problem } from './problem-list.js'
@@ -19,7 +20,7 @@ const shownAtFirst = 6
 /** Kept while other pages are open, so that the list is whole at once on the way back. */
 let lastReport: DoctorReport | undefined
 
-export function Problems(): VNode {
+export function Problems(status: CallState<StatusReport>): VNode {
   const [showsAll, setShowsAll] = useState(false)
   const isManager = host.value?.isManager ?? false
   const version = `${isManager} ${hasLeader.value}`
@@ -30,6 +31,7 @@ export function Problems(): VNode {
     services: services.value,
     containers: containers.value,
     report: lastReport,
+    ofSites: status.value?.Findings ?? [],
     isManager,
   })
   const shown = showsAll ? problems : problems.slice(0, shownAtFirst)
@@ -39,7 +41,7 @@ export function Problems(): VNode {
         {shown.map((problem) => (
           <ProblemRow key={problem.Message} {...problem} />
         ))}
-        {problems.length === 0 && <NoProblemRow doubt={findDoubt(doctor.error)} />}
+        {problems.length === 0 && <NoProblemRow doubt={findDoubt(doctor.error) ?? findSiteDoubt(status)} />}
       </ul>
       {problems.length > shown.length && (
         <button type="button" class="quiet show-more" onClick={() => setShowsAll(true)}>
@@ -97,6 +99,14 @@ function findDoubt(doctorError: string | undefined): string | undefined {
   return unsettled.length > 0
     ? `Some tasks of ${formatCount(unsettled.length, 'service')} are not running yet.`
     : undefined
+}
+
+function findSiteDoubt({ value, error }: CallState<StatusReport>): string | undefined {
+  if (!value || error !== undefined)
+    return error === undefined ? 'The sites are being checked.' : 'The sites were not checked.'
+  const sites = value.Stacks.flatMap(({ Sites }) => Sites)
+  const { length } = sites.filter(({ State }) => ['fails', 'maintenance', 'pending', 'stopped'].includes(State))
+  return length > 0 ? `Visitors cannot use ${formatCount(length, 'site')} now.` : undefined
 }
 
 function NoProblemRow({ doubt }: { doubt: string | undefined }): VNode {

@@ -68,11 +68,9 @@ export function DeploymentFacts({ stack }: { stack: StackJson }): VNode | null {
   )
 }
 
-/** For the stack's card on the overview. */
+/** For the stack's row on the overview. */
 export function DeploymentLines({ stack }: { stack: StackJson }): VNode {
   const { Source: source, Hold: hold, Expiry: expiry } = stack
-  const { Commit: commit } = source?.Running ?? stack
-  const newest = stack.Revisions.at(-1)
   return (
     <div class="stack-deployment muted">
       {source && (
@@ -80,23 +78,10 @@ export function DeploymentLines({ stack }: { stack: StackJson }): VNode {
           {describeSource(source)}
         </div>
       )}
-      <div>
-        {commit && <code title={commit}>{shortCommit({ Commit: commit })} </code>}
-        {newest && (
-          <>
-            Updated <Time at={newest.CreatedAt} />
-          </>
-        )}
-      </div>
       {source && (source.State !== 'up to date' || hasDrifted(source)) && <SourceState source={source} />}
       {expiry?.At !== undefined && (
         <div>
           Expires <Expiry {...expiry} />
-        </div>
-      )}
-      {stack.Maintenance && (
-        <div class="stack-hold" data-tone="warning">
-          Maintenance page turned on <Time at={stack.Maintenance.Since} />
         </div>
       )}
       {hold && (

@@ -1,0 +1,185 @@
+import { hostname } from 'node:os'
+import type { Selection } from '#api/system/backend.js'
+import type { CopiesBackend } from '#api/volumes/copies-backend.js'
+import { rfc3339, withTimeout, type Clock } from '#base/clock.js'
+import { notFound, unavailable } from '#base/errors.js'
+import { groupBy } from '#base/group.js'
+import type { Container } from '#engine/containers/container.js'
+import { listRunningImages, listRunningVersions } from '#manager/stacks/running-versions.js'
+import { stackOf } from '#manager/stacks/rules/members.js'
+import type { ReadTx } from '#manager/store/store.js'
+import { httpRoutesOf, namesOf, routeAddress } from '#model/http/http-route.js'
+import { isHelperJob } from '#model/jobs/helper-job.js'
+import type { Site } from '#model/monitoring/site.js'
+import type { StackStatus, StatusReport } from '#model/monitoring/status-report.js'
+import { portName } from '#model/networks/port-access.js'
+import type { Service } from '#model/service.js'
+import { isWanted } from '#model/task.js'
+import type { SwarmNode } from '#node/swarm-node.js'
+import type { DaemonBackupSchedules } from '../backends/backup-schedules.js'
+import { isStoredOnThisHost } from '../backends/repository-place.js'
+import type { Doctor } from '../doctor/doctor.js'
+import { withSiteFindings } from '../doctor/site-findings.js'
+import type { HostParts } from '../host-parts.js'
+import { selectProjects, selectsService, type Sites } from '../sites/sites.js'
+import { listOtherData, listProjectData, withoutRepeats, type ProjectDataDeps } from './stack-data.js'
+import { selectFindings, type StackParts } from './stack-findings.js'
+
+export interface StatusDeps {
+  parts: Pick<HostParts, 'engine' | 'networkTables'>
+  swarm: Pick<SwarmNode, 'membership' | 'isInSwarm'>
+  doctor: Pick<Doctor, 'examineAll'>
+  sites: Pick<Sites, 'check'>
+  copies: Pick<CopiesBackend, 'listProtection'>
+  schedules: Pick<DaemonBackupSchedules, 'listHere'>
+  clock: Clock
+}
+
+/** A stack, a service outside of stacks, or a Compose project. */
+interface Subject extends Pick<StackStatus, 'Name' | 'Kind'> {
+  services: Service[]
+  containers: Container[]
+}
+
+const repositoryTimeoutMs = 5_000
+
+/**
+ * Answers from this host's copy of the store, so also without a leader. Without `asksDoctor`, no host is examined, and the
+ * findings are only those of the sites. Throws `notFound` for a stack that is missing or hidden.
+ */
+export async function readStatus(
+  deps: StatusDeps,
+  wanted: Selection,
+  { asksDoctor, signal }: { asksDoctor: boolean; signal: AbortSignal },
+): Promise<StatusReport> {
+  const manager = deps.swarm.membership?.manager
+  const view = manager?.store.view()
+  const Role = manager ? 'manager' : (await deps.swarm.isInSwarm()) ? 'member' : 'alone'
+  const { selection, subjects } = select(deps, view, wanted)
+  if (wanted.stack !== undefined && subjects.length === 0)
+    throw Role === 'member'
+      ? unavailable(`${hostname()} is not a running manager, so it knows no stacks: run the command on a manager`)
+      : notFound(`stack ${wanted.stack} not found: "skep status" lists all`)
+  const asked = deps.sites.check(signal, selection)
+  const [report, Stacks] = await Promise.all([
+    asksDoctor
+      ? deps.doctor.examineAll(signal, selection, asked)
+      : asked.then((sites) => withSiteFindings({ Hosts: [], Between: [] }, sites)),
+    describeSubjects(deps, view, subjects, asked),
+  ])
+  const parts = wanted.stack === undefined ? undefined : listParts(view, wanted.stack, subjects, Stacks, deps)
+  return {
+    Hostname: hostname(),
+    Role,
+    Stacks,
+    Findings: selectFindings(report, parts),
+    ...(manager && !manager.hasLeader && { WhyStale: 'the swarm has no leader' }),
+  }
+}
+
+/** A name that no stack or project has may be that of a service outside of stacks. */
+function select(
+  { parts }: StatusDeps,
+  view: ReadTx | undefined,
+  wanted: Selection,
+): { selection: Selection; subjects: Subject[] } {
+  const list = (selection: Selection): Subject[] => listSubjects(view, parts.engine.all(), selection)
+  const subjects = list(wanted)
+  const service = subjects.length === 0 ? view?.byName('service', wanted.stack ?? '') : undefined
+  if (!service || stackOf(service) !== undefined) return { selection: wanted, subjects }
+  const seesService = (id: string): boolean => id === service.id && wanted.seesService(id)
+  const selection = { seesService, seesStack: () => false, seesProjects: false }
+  return { selection, subjects: list(selection) }
+}
+
+function listSubjects(view: ReadTx | undefined, containers: readonly Container[], selection: Selection): Subject[] {
+  const services = (view?.list('service') ?? []).filter(
+    (one) => selectsService(selection, one) && !isHelperJob(one.spec),
+  )
+  const byStack = groupBy(services, stackOf)
+  // A stack that follows a repository has no services before its first deployment.
+  for (const { id } of view?.list('stackSource') ?? [])
+    if (!byStack.has(id) && selection.seesStack(id) && id === (selection.stack ?? id)) byStack.set(id, [])
+  return [
+    ...[...byStack].flatMap(([Name, own]): Subject[] =>
+      Name === undefined
+        ? own.map((one) => ({ Name: one.spec.name, Kind: 'service', services: [one], containers: [] }))
+        : [{ Name, Kind: 'stack', services: own, containers: [] }],
+    ),
+    ...selectProjects(selection, containers).map(
+      ([Name, own]): Subject => ({ Name, Kind: 'project', services: [], containers: own }),
+    ),
+  ].sort((a, b) => a.Name.localeCompare(b.Name, 'en', { numeric: true }))
+}
+
+async function describeSubjects(
+  deps: StatusDeps,
+  view: ReadTx | undefined,
+  subjects: readonly Subject[],
+  asked: Promise<Site[]>,
+): Promise<StackStatus[]> {
+  const [allSites, protection] = await Promise.all([asked, view ? deps.copies.listProtection() : []])
+  const sites = groupBy(allSites, ({ ServiceID, Service }) => ServiceID ?? `/${Service}`)
+  const data = groupBy(protection, ({ Service }) => Service)
+  const ofProjects = projectDataDeps(deps)
+  const describe = async ({ Name, Kind, services, containers }: Subject): Promise<StackStatus> => {
+    const keys = [...services.map(({ id }) => id), ...containers.map(({ name }) => `/${name}`)]
+    const own = keys.flatMap((key) => sites.get(key) ?? [])
+    const Sites = own.sort(
+      (a, b) => b.Kind.localeCompare(a.Kind) || a.Address.localeCompare(b.Address, 'en', { numeric: true }),
+    )
+    if (!view || Kind === 'project') {
+      const Since = rfc3339(Math.max(...containers.map(({ record }) => record.createdMs)))
+      const Versions = [{ Since, Services: containers.map(({ name }) => name).sort() }]
+      return { Name, Kind, Sites, Versions, Data: withoutRepeats(await listProjectData(ofProjects, containers)) }
+    }
+    const Versions =
+      Kind === 'stack'
+        ? listRunningVersions(view, Name, services)
+        : services.flatMap((one) => listRunningImages(view, one))
+    const rows = services.flatMap((one) => [...(data.get(one.spec.name) ?? []), ...listOtherData(view, one)])
+    return { Name, Kind, Sites, Versions, Data: withoutRepeats(rows) }
+  }
+  return Promise.all(subjects.map(describe))
+}
+
+function projectDataDeps({ parts, swarm, schedules, clock }: StatusDeps): ProjectDataDeps {
+  const nodeId = swarm.membership?.identity.nodeId
+  const place = { files: parts.engine.context.files, tables: parts.networkTables, nodeId }
+  const statuses = new Map(schedules.listHere().map(({ volume, status }) => [volume, status]))
+  const late = (): Error => unavailable('the repository does not answer')
+  return {
+    host: { NodeID: nodeId ?? '', NodeName: hostname() },
+    findSchedule: (volume) => statuses.get(volume),
+    isOnThisHost: (repository) =>
+      withTimeout(clock, repositoryTimeoutMs, isStoredOnThisHost(place, repository), late).catch(() => undefined),
+    nowMs: clock.nowMs(),
+  }
+}
+
+function listParts(
+  view: ReadTx | undefined,
+  name: string,
+  subjects: readonly Subject[],
+  statuses: readonly StackStatus[],
+  { swarm }: StatusDeps,
+): StackParts {
+  const services = subjects.flatMap((one) => one.services)
+  const containers = subjects.flatMap((one) => one.containers)
+  const data = statuses.flatMap(({ Data }) => Data)
+  const routes = services.flatMap(({ spec }) => httpRoutesOf(spec.labels))
+  const tasks = services.flatMap(({ id }) => view?.tasksByService(id) ?? []).filter(isWanted)
+  return {
+    name,
+    serviceIds: new Set(services.map(({ id }) => id)),
+    volumes: new Set(data.map(({ Data }) => Data)),
+    routes: new Set(routes.flatMap((route) => [routeAddress(route), ...namesOf(route)])),
+    ports: new Set(services.flatMap(({ endpoint }) => endpoint?.ports.map(portName) ?? [])),
+    containerNames: new Set(containers.map((one) => one.name)),
+    nodeIds: new Set([
+      ...tasks.flatMap(({ nodeId }) => nodeId || []),
+      ...data.map(({ NodeID }) => NodeID),
+      ...(containers.length > 0 ? [swarm.membership?.identity.nodeId ?? ''] : []),
+    ]),
+  }
+}

@@ -1,0 +1,108 @@
+import type { VNode } from 'preact'
+import { losesEverything } from '#model/data/protection.js'
+import type { Tone } from '#model/monitoring/health.js'
+import { describeSiteState, siteName, type Site, type SiteState } from '#model/monitoring/site.js'
+import {
+  describeCommit,
+  describeNewestCopy,
+  describeVersion,
+  nameData,
+  type StackStatus,
+} from '#model/monitoring/status-report.js'
+import { withoutStack } from '#model/stacks/revision-text.js'
+import { Since } from '../components/time.js'
+
+const shownMax = 5
+
+const siteTones: Record<SiteState, Tone> = {
+  fails: 'bad',
+  maintenance: 'warning',
+  pending: 'busy',
+  stopped: 'idle',
+  unchecked: 'idle',
+  asleep: 'idle',
+  answers: 'good',
+}
+
+interface Line {
+  tone: Tone
+  name: VNode | string
+  note: string
+  title?: string
+}
+
+/** If there are too many, those that need attention are shown. */
+function Lines({ lines }: { lines: readonly Line[] }): VNode {
+  if (lines.length === 0) return <span class="muted">–</span>
+  const rankOf = ({ tone }: Line): number => (tone === 'bad' ? 0 : tone === 'warning' ? 1 : 2)
+  const shown = lines.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, shownMax)
+  return (
+    <ul class="status-lines">
+      {shown.map(({ tone, name, note, title }, at) => (
+        <li key={at} data-tone={tone} title={title}>
+          <span class="dot" />
+          <span>
+            {name} <span class="status-note">{note}</span>
+          </span>
+        </li>
+      ))}
+      {lines.length > shownMax && <li class="muted">and {lines.length - shownMax} more</li>}
+    </ul>
+  )
+}
+
+export function SitesCell({ Sites }: StackStatus): VNode {
+  const nameOf = (site: Site): VNode | string =>
+    site.Kind === 'route' && !site.Address.includes('*') ? (
+      <a href={site.Address} target="_blank" rel="noreferrer">
+        {site.Address}
+      </a>
+    ) : (
+      siteName(site)
+    )
+  return (
+    <Lines
+      lines={Sites.map((site) => ({ tone: siteTones[site.State], name: nameOf(site), note: describeSiteState(site) }))}
+    />
+  )
+}
+
+export function DataCell({ Name, Data }: StackStatus): VNode {
+  const lines = Data.map(
+    (data): Line => ({
+      tone: losesEverything(data) ? 'warning' : 'good',
+      name: nameData({ ...data, Service: withoutStack(Name, data.Service) }),
+      note: describeNewestCopy(data),
+      title: `On ${data.NodeName}: ${data.Details.join('; ')}`,
+    }),
+  )
+  return <Lines lines={lines} />
+}
+
+export function VersionCell({ Name, Kind, Versions }: StackStatus): VNode {
+  const isMixed = Versions.length > 1
+  if (Versions.length === 0) return <span class="muted">–</span>
+  return (
+    <>
+      {isMixed && (
+        <div class="cell-note" data-tone="warning">
+          Mixed versions
+        </div>
+      )}
+      {Versions.map((version) => (
+        <div key={`${version.Revision} ${version.Image}`}>
+          {describeVersion(version) || (Kind === 'stack' && 'an earlier revision')}
+          {isMixed && Kind === 'stack' && ` in ${version.Services.map((one) => withoutStack(Name, one)).join(', ')}`}
+          {version.Commit && (
+            <div>
+              <code title={version.Commit}>{describeCommit(version)}</code> {version.Subject}
+            </div>
+          )}
+          <div class="cell-note">
+            <Since at={version.Since} />
+          </div>
+        </div>
+      ))}
+    </>
+  )
+}

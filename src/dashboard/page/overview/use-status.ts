@@ -1,0 +1,25 @@
+import { useState } from 'preact/hooks'
+import { sitesSince } from '#model/monitoring/site.js'
+import type { StatusReport } from '#model/monitoring/status-report.js'
+import { isAtLeast } from '#model/release.js'
+import { useCall, type CallState } from '../live/hooks.js'
+import { containers, findings, host, services } from '../live/state.js'
+
+/** Each round sends a request to every site. */
+const settledEveryMs = 30_000
+const unsettledEveryMs = 5_000
+
+/** What `skep status` shows, but for doctor's findings, which the page has live. */
+export function useStatus(): CallState<StatusReport> {
+  const [everyMs, setEveryMs] = useState(settledEveryMs)
+  const skip = !isAtLeast(host.value?.version ?? '', sitesSince)
+  const version = [host.value?.isManager, services.value.size, containers.value.length, findings.value.length].join()
+  const state = useCall('state.status', undefined, { everyMs, version, skip })
+  setEveryMs(state.value?.Stacks.some(isUnsettled) ? unsettledEveryMs : settledEveryMs)
+  return skip ? { error: `Sites, versions and copies need skep ${sitesSince} on this host.` } : state
+}
+
+const isUnsettled = ({ Sites, Versions }: StatusReport['Stacks'][number]): boolean =>
+  Versions.length > 1 ||
+  Versions[0]?.Outcome === 'running' ||
+  Sites.some(({ State }) => State === 'fails' || State === 'pending')

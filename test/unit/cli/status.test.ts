@@ -1,0 +1,114 @@
+import { strict as assert } from 'node:assert'
+import { statusText } from '#cli/commands/status/status-text.js'
+import type { Site } from '#model/monitoring/site.js'
+import type { StackStatus, StatusReport } from '#model/monitoring/status-report.js'
+import { FakeDaemon } from './support/fake-daemon.js'
+import { runLine } from './support/run-line.js'
+
+const Since = '2020-01-04T22:41:00Z'
+const view = { columns: 80, rows: 24, stack: undefined, nowMs: Date.parse('2021-01-01') }
+const site = (Address: string, State: Site['State'] = 'answers', Detail = ''): Site => ({
+  Kind: 'route',
+  Address,
+  Service: 'web',
+  State,
+  Detail,
+})
+const data = {
+  Service: 'shop_db',
+  Kind: 'volume',
+  Data: 'shop_rows',
+  NodeID: 'n',
+  NodeName: 'h1',
+  Details: ['standby copy on h2'],
+}
+const stack = (Name: string, more: Partial<StackStatus> = {}): StackStatus => ({
+  Name,
+  Kind: 'stack',
+  Sites: [site(`https://${Name}.test`)],
+  Versions: [
+    { Revision: 7, Commit: '3f2a9c1'.padEnd(40, '0'), Subject: 'Fix the cart', Since, Services: [`${Name}_web`] },
+  ],
+  Data: [{ ...data, LossSeconds: 40 }],
+  ...more,
+})
+const report = (Stacks: StackStatus[], more: Partial<StatusReport> = {}): StatusReport => ({
+  Hostname: 'h1',
+  Role: 'manager',
+  Stacks,
+  Findings: [],
+  ...more,
+})
+
+describe('skep status', () => {
+  it('has a line for each version, site and piece of data', () => {
+    const shop = stack('shop', { Sites: [site('https://shop.test'), site('https://old.test', 'maintenance')] })
+    shop.Versions.push({ Revision: 6, RollbackTo: 4, Since, Services: ['shop_db'] })
+    shop.Data.push({ ...data, Kind: 'anonymous', Data: '/cache' })
+    assert.deepEqual(statusText(report([shop]), view).split('\n'), [
+      'All stacks, checked from h1.',
+      '',
+      'shop',
+      '  runs  MIXED VERSIONS',
+      '        revision 7 since 2020-01-04, in web: 3f2a9c1 Fix the cart',
+      '        revision 6 (back to 4) since 2020-01-04, in db',
+      '  site  https://shop.test   answers',
+      '  site  https://old.test    shows its maintenance page',
+      '  data  shop_rows on h1     40 s old: standby copy on h2',
+      '  data  /cache in db on h1  no copy elsewhere',
+      '',
+      '1 site is in maintenance. 1 site answers. 1 piece of data has no copy elsewhere.',
+      'No problems.',
+      '',
+    ])
+  })
+
+  it('gives each of 30 stacks one row of a terminal, the failing one first, and hides nothing from a pipe', () => {
+    const stacks = Array.from({ length: 29 }, (_, at) => stack(`preview-of-a-branch-with-a-very-long-name-${at}`))
+    stacks.push(stack('shop', { Sites: [site('https://shop.test', 'fails', 'status 502')], Data: [data] }))
+    const lines = statusText(report(stacks), view).split('\n')
+    assert.match(lines[3] ?? '', /^shop +1 of 1 DOWN +#7 3f2a9c1 +2020-01-04 +none$/)
+    assert.equal(lines[4], '  https://shop.test: status 502')
+    assert.equal(lines.filter((line) => /answers +#7 3f2a9c1 +2020-01-04 +40 s old$/.test(line)).length, 29)
+    const piped = statusText(report(stacks), { ...view, rows: Infinity }).split('\n')
+    assert.equal(piped.filter((line) => line.includes('https://')).length, 30)
+    assert.deepEqual(
+      [...lines, ...piped].filter((line) => line.length > 80),
+      [],
+    )
+  })
+
+  it("shows control characters as text, and keeps a remedy's command on one line", () => {
+    const command = '"skep service logs a_service_with_a_long_name"'
+    const Findings = [
+      {
+        Check: 'any',
+        Level: 'problem' as const,
+        Message: 'a\u001b[2K',
+        Remedy: `${'Some words. '.repeat(4)}See ${command}.`,
+      },
+    ]
+    const shop = stack('shop', { Versions: [{ Revision: 1, Commit: 'a', Subject: '\u001b[2K', Since, Services: [] }] })
+    const text = statusText(report([shop], { Findings }), view)
+    assert.ok(!text.includes('\u001b') && text.includes(command), text)
+  })
+
+  it('exits with 1 for a problem, but not for a warning', async () => {
+    for (const [Level, wanted] of [
+      ['warning', 0],
+      ['problem', 1],
+    ] as const) {
+      const answer = report([], { Findings: [{ Check: 'any', Level, Message: 'm' }] })
+      await using daemon = await FakeDaemon.start({ 'GET /skep/v1/status': answer })
+      const { code, stdout } = await runLine('status --format json', { host: daemon.host })
+      assert.deepEqual([code, JSON.parse(stdout)], [wanted, answer])
+    }
+  })
+
+  it('says what to use with an older daemon', async () => {
+    await using daemon = await FakeDaemon.start({ 'GET /skep/v1/status': new Error('page not found') })
+    const { code, stderr } = await runLine('status', { host: daemon.host })
+    assert.equal(code, 1)
+    assert.match(stderr, /upgrade it to 0\.5\.0 or later\. Until then, use "skep doctor"/)
+  })
+})
