@@ -4,6 +4,8 @@ import { routeField } from './proxy-maps.js'
 import { page, section } from './proxy-syntax.js'
 
 export const checkSocket = 'run/check.sock'
+/** A connection begins with this. The relay learns of a first attempt only if the client has an IP address. */
+export const checkGreeting = 'PROXY TCP4 127.0.0.1 127.0.0.1 1 1\r\n'
 
 /**
  * The frontend through which the daemon asks a route's tasks whether they answer. Its requests take the visitors' backends, but
@@ -11,7 +13,7 @@ export const checkSocket = 'run/check.sock'
  */
 export const checkFrontend = (): string =>
   section('frontend check from proxy', [
-    `bind unix@${checkSocket} mode 600`,
+    `bind unix@${checkSocket} mode 600 accept-proxy`,
     attemptIdLine,
     'max-session-srv-conns 0',
     'acl routed var(txn.route) -m found',

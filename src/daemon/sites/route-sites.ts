@@ -1,6 +1,7 @@
 import type { X509Certificate } from 'node:crypto'
 import { connect, type Socket } from 'node:net'
 import { hostname } from 'node:os'
+import { checkGreeting } from '#agent/http/proxy-checks.js'
 import { httpSettingsIn } from '#manager/http/rules/http-settings.js'
 import { listRoutes, routeStatuses, type ServiceRoute } from '#manager/http/status.js'
 import { isAddressName, type HttpRoute } from '#model/http/http-route.js'
@@ -107,7 +108,11 @@ async function checkTasks(
   const request = { host: name.includes(':') ? `[${name}]` : name, path: firstPathOf(route), isHttps: usesTls }
   // A request from the proxy would keep the service awake.
   if (maySleep(service.spec)) return askTasks(deps, service, directQuery(site, request))
-  const open = (): Socket => connect(deps.proxy.checkSocket)
+  const open = (): Socket => {
+    const socket = connect(deps.proxy.checkSocket)
+    socket.write(checkGreeting)
+    return socket
+  }
   const reply = await askPort(deps, open, request, (path) => leadsTo(site, path))
   if (reply.result === 'refused' || reply.result === 'accepted') return fails(`the proxy on ${hostname()} fails`)
   const verdict = judgeReply(reply, hasExpectedErrors(service.spec.labels))

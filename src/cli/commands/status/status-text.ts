@@ -30,10 +30,10 @@ function describeScope({ Hostname: host, Role, Stacks, WhyStale }: StatusReport,
   if (Role === 'alone')
     return Stacks.length > 0
       ? `${host} is in no swarm. These are its Compose projects.`
-      : `${host} is in no swarm, and has no Compose project. To begin, run "skep deploy" in a project's directory.`
+      : `${host} is in no swarm, and has no Compose project.`
   return Stacks.length > 0
     ? `All stacks, checked from ${host}.${stale}`
-    : `There are no stacks yet. To add one, run "skep deploy" in a project's directory.${stale}`
+    : `There are no stacks yet.${stale}`
 }
 
 /** Warnings get one line each, so that they never push a problem off the screen. */

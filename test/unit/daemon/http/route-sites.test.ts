@@ -89,6 +89,12 @@ withPrograms(describe, 'haproxy')('whether a route answers', () => {
     assert.equal(await check(), 'does not answer: status 502')
   })
 
+  it('gets a second attempt, as a visitor does', async () => {
+    await serve(`${name}=PORT https=off`)
+    answer = ({ socket }, response) => (requests.length === 1 ? socket.destroy() : response.end())
+    assert.deepEqual([await check(), requests.length], ['answers', 2])
+  })
+
   it('follows no redirect to another name or route', async () => {
     await swarm.route('admin', `${name}/admin=80 https=off`)
     await serve(`${name}=PORT https=off`)
