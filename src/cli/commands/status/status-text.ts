@@ -31,9 +31,7 @@ function describeScope({ Hostname: host, Role, Stacks, WhyStale }: StatusReport,
     return Stacks.length > 0
       ? `${host} is in no swarm. These are its Compose projects.`
       : `${host} is in no swarm, and has no Compose project.`
-  return Stacks.length > 0
-    ? `All stacks, checked from ${host}.${stale}`
-    : `There are no stacks yet.${stale}`
+  return Stacks.length > 0 ? `All stacks, checked from ${host}.${stale}` : `There are no stacks yet.${stale}`
 }
 
 /** Warnings get one line each, so that they never push a problem off the screen. */

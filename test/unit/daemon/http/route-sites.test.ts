@@ -6,6 +6,7 @@ import type { ProxyTask } from '#agent/http/proxy-state.js'
 import { usualPorts } from '#daemon/http/visit.js'
 import { answerWithinMs } from '#daemon/sites/ask-port.js'
 import { listRouteChecks } from '#daemon/sites/route-sites.js'
+import type { NodeId, ServiceId } from '#model/ids.js'
 import { describeSiteState } from '#model/monitoring/site.js'
 import { TaskState } from '#model/task-state.js'
 import { task as newTask } from '#test/support/cluster/objects.js'
@@ -59,7 +60,7 @@ withPrograms(describe, 'haproxy')('whether a route answers', () => {
   after(() => proxy.close())
   beforeEach(async () => {
     swarm = await CertificateFixture.start()
-    const running = newTask('one', { serviceId: 'web', nodeId: 'n1' })
+    const running = newTask('one', { serviceId: 'web' as ServiceId, nodeId: 'n1' as NodeId })
     await swarm.write((tx) =>
       tx.create('task', { ...running, status: { ...running.status, state: TaskState.running } }),
     )
