@@ -13,7 +13,8 @@ export function describeFailure(failure: Failure, who: string, task?: string): s
   const describeCause = (owner = who): string => (cause ? describeFailure(cause, owner, task) : '')
   switch (kind) {
     case 'exited':
-      if (exitCode === 0) return `${subject} exited with code 0, but a service must keep running.`
+      if (exitCode === 0)
+        return `${subject} exited with code 0, but a service must keep running. For a program that runs once, set restart: "no".`
       return join(`${subject} exited with code ${exitCode}.`, asSentence(detail))
     case 'out-of-memory':
       return `${subject} ran out of memory and exited with code ${exitCode}.`

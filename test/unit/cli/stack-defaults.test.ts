@@ -1,5 +1,4 @@
 import { strict as assert } from 'node:assert'
-import { findHasDefaults } from '#cli/stack/defaults.js'
 import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
 import { ensurePredefinedNetworks } from '#manager/allocator/initial-networks.js'
@@ -329,9 +328,20 @@ secrets: {key: {environment: KEY}}\nconfigs: {site: {content: text}}`
 
     it('are refused by the command and by the leader', async () => {
       await addOldManager(false)
-      await assert.rejects(findHasDefaults(api, 'shop', true), refusal)
+      const { code, stderr } = await tryRun('deploy -f - shop', `services: {${web}}`)
+      assert.equal(code, 1)
+      assert.match(stderr, refusal)
+      assert.match(stderr, /"skep stack deploy" works as before/)
       await assert.rejects(api.plans.apply(changes), refusal)
       assert.deepEqual([names('network'), hasDefaults(view(), 'shop')], [[], false])
+    })
+
+    it('are not sent to an old daemon, also by a user who sees no nodes', async () => {
+      const version = { ...(await daemon.backends.system.version()), Version: '0.4.0' }
+      daemon.backends.system.version = () => Promise.resolve(version)
+      const { stderr } = await tryRun('deploy -f - shop', `services: {${web}}`)
+      assert.match(stderr, /first upgrade this daemon \(0\.4\.0\)/)
+      assert.deepEqual(names('service'), [])
     })
 
     it('never reach an old leader, which would deploy without them', async () => {

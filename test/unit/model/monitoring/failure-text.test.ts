@@ -84,7 +84,8 @@ describe('a failure', () => {
       [exit]: 'worker exited with code 3.',
       [`update paused: ${exit}`]: 'worker exited with code 3.',
       [`its update was rolled back: ${exit}`]: 'worker exited with code 3.',
-      'its tasks exit': 'worker exited with code 0, but a service must keep running.',
+      'its tasks exit':
+        'worker exited with code 0, but a service must keep running. For a program that runs once, set restart: "no".',
       'a task fails its traffic check (HTTP status 503)': 'worker fails its traffic check: HTTP status 503.',
       'it waits for shop_db, which does not exist': 'worker waits for shop_db, which does not exist.',
       [`it waits for shop_db (update paused: ${exit})`]:
