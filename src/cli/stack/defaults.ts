@@ -26,17 +26,13 @@ async function isStoredWithDefaults(api: EngineApi, stack: string): Promise<bool
   }
 }
 
-/** An older daemon would deploy without the defaults. A newer one refuses for older managers, but only after the builds. */
+/** The daemon refuses for older managers too, but only after the builds. */
 async function checkManagers(api: EngineApi): Promise<void> {
-  const [{ Version: release = '' }, managers] = await Promise.all([
-    api.system.version(),
-    // Not every user may see the nodes.
-    api.nodes.list({ role: ['manager'] }).catch(() => []),
-  ])
+  // Not every user may see the nodes.
+  const managers = await api.nodes.list({ role: ['manager'] }).catch(() => [])
   const older = managers.flatMap(({ Description: { Hostname: name, Engine: engine } = {} }) =>
     isAtLeast(engine?.EngineVersion ?? '', defaultsSince) ? [] : `${name} (${engine?.EngineVersion})`,
   )
-  if (older.length === 0 && !isAtLeast(release, defaultsSince)) older.push(`this daemon (${release})`)
   if (older.length > 0)
     throw conflict(`${explainOlderManagers(older)}. Until then, "skep stack deploy" works as before`)
 }

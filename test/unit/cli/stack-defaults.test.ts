@@ -336,11 +336,11 @@ secrets: {key: {environment: KEY}}\nconfigs: {site: {content: text}}`
       assert.deepEqual([names('network'), hasDefaults(view(), 'shop')], [[], false])
     })
 
-    it('are not sent to an old daemon, also by a user who sees no nodes', async () => {
+    it('are not sent to an old daemon', async () => {
       const version = { ...(await daemon.backends.system.version()), Version: '0.4.0' }
       daemon.backends.system.version = () => Promise.resolve(version)
       const { stderr } = await tryRun('deploy -f - shop', `services: {${web}}`)
-      assert.match(stderr, /first upgrade this daemon \(0\.4\.0\)/)
+      assert.match(stderr, /needs skep 0\.5\.0 on all managers/)
       assert.deepEqual(names('service'), [])
     })
 
