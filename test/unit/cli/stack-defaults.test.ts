@@ -326,7 +326,7 @@ secrets: {key: {environment: KEY}}\nconfigs: {site: {content: text}}`
     }
     const refusal = /"skep deploy" needs skep 0\.5\.0 on all managers: first upgrade old \(0\.4\.0\)/
 
-    it('are refused by the command and by the leader', async () => {
+    it('are refused by the command and by the leader, until it is gone', async () => {
       await addOldManager(false)
       const { code, stderr } = await tryRun('deploy -f - shop', `services: {${web}}`)
       assert.equal(code, 1)
@@ -334,6 +334,10 @@ secrets: {key: {environment: KEY}}\nconfigs: {site: {content: text}}`
       assert.match(stderr, /"skep stack deploy" works as before/)
       await assert.rejects(api.plans.apply(changes), refusal)
       assert.deepEqual([names('network'), hasDefaults(view(), 'shop')], [[], false])
+      await daemon.manager.store.update((tx) => tx.remove('node', 'old'))
+      const terminal = (words: string[]) => tryRun(words, 'services: {worker: {image: app}}')
+      await followAdvice(terminal, stderr, 'stack-defaults.ts: deploy', { add: ['-f', '-', 'shop'] })
+      assert.equal(settingsOf('worker'), works)
     })
 
     it('are not sent to an old daemon', async () => {
