@@ -24,7 +24,7 @@ import {
   type PortReadinessDeps,
   type PortWait,
 } from './readiness/port-readiness.js'
-import { connects } from './readiness/port-survey.js'
+import { connects, sessionPorts } from './readiness/port-survey.js'
 import type { ClusterTables } from './tables/cluster-tables.js'
 
 interface RoutedPortsDeps extends PortReadinessDeps {
@@ -109,7 +109,8 @@ export class RoutedPorts {
   async drain(task: Task, container: ContainerInspectResponse, limitMs: number, signal: AbortSignal): Promise<void> {
     const waits = [this.drainProxies(task, container, limitMs, signal)]
     if (isReadyByPort(task) && hasOwnNetwork(container)) {
-      const webPorts = [...listPublishedTargets(task), ...(this.portsOf(task) ?? [])]
+      const published = listPublishedTargets(task).filter((port) => !sessionPorts.has(port))
+      const webPorts = [...published, ...(this.portsOf(task) ?? [])]
       const netns = container.NetworkSettings?.SandboxKey ?? ''
       waits.push(waitForAnswers(this.deps.clock, netns, webPorts, limitMs, signal))
     }

@@ -4,8 +4,11 @@ import { acceptsConnection, readTcpSockets, TcpState, type TcpSocket } from '#en
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import { isOnLoopback, portsOfSockets } from './closed-port-cause.js'
 
-/** The servers of SSH, SMTP, SQL Server, Oracle, MySQL, PostgreSQL and MongoDB log a client that says nothing, or ban it. */
-const unprobedPorts = new Set([22, 25, 587, 1433, 1521, 3306, 5432, 27017])
+/**
+ * The ports of SSH, SMTP, SQL Server, Oracle, MySQL, PostgreSQL and MongoDB. Their clients have sessions of many
+ * requests, and their servers log a client that says nothing, or ban it.
+ */
+export const sessionPorts: ReadonlySet<number> = new Set([22, 25, 587, 1433, 1521, 3306, 5432, 27017])
 
 export interface Survey {
   listeners: TcpSocket[]
@@ -28,7 +31,7 @@ export class PortSurvey {
   /** `wanted` has the ports that matter, each with the address at which it has to answer, if only one will do. */
   async take(container: ContainerInspectResponse, wanted: ReadonlyMap<number, string | undefined>): Promise<Survey> {
     const read = (): Promise<TcpSocket[]> => readTcpSockets(container.State?.Pid ?? 0, [TcpState.listen])
-    const needsProbe = (port: number): boolean => wanted.has(port) && !unprobedPorts.has(port) && !this.probed.has(port)
+    const needsProbe = (port: number): boolean => wanted.has(port) && !sessionPorts.has(port) && !this.probed.has(port)
     let listeners = await read()
     const unprobed = listeners.filter((one) => !isOnLoopback(one) && needsProbe(one.port))
     for (const { port, address } of unprobed) {
