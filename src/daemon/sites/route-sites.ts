@@ -116,8 +116,8 @@ async function checkTasks(
   const reply = await askPort(deps, open, request, (path) => leadsTo(site, path))
   if (reply.result === 'refused' || reply.result === 'accepted') return fails(`the proxy on ${hostname()} fails`)
   const verdict = judgeReply(reply, hasExpectedErrors(service.spec.labels))
-  if (verdict.State !== 'fails' || ![502, 503].includes(reply.status ?? 0)) return verdict
-  // These may be the proxy's own answers, and then a closed port explains more.
+  if (verdict.State !== 'fails' || ![undefined, 502, 503].includes(reply.status)) return verdict
+  // The proxy waits for a closed port to open, and then answers by itself. Only the task shows that cause.
   const ofPort = await askTasks(deps, service, { port: route.port })
   // Some gRPC servers reset the stream of any other request, which the proxy reports as 502.
   return ofPort.State === 'fails' || (route.usesHttp2 && reply.status === 502) ? ofPort : verdict
