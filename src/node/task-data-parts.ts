@@ -1,5 +1,6 @@
 import { VolumeGuard } from '#agent/data/volume-guard.js'
 import { ContainerDataKeeper } from '#agent/executor/container-data.js'
+import { findTaskWrites, readLastOutput } from '#agent/executor/ended-tasks.js'
 import { mayHaveOnlyCopy, type LocalDataDeps } from '#agent/executor/local-data.js'
 import type { Worker } from '#agent/worker.js'
 import type { Answers } from '#model/questions/question.js'
@@ -43,6 +44,11 @@ export class TaskDataParts implements Disposable {
     answers.set(questions.volumeStandby, (step) => this.transfers.standbys.runStep(step))
     answers.set(questions.volumeContents, (queries) => this.guard.report(queries))
     answers.set(questions.volumeRebuilt, (volume) => volumes.contents.endLosses(volume))
+    const writesDeps = { volumes, files: engine.context.files, clock, environment: process.env }
+    answers.set(questions.taskWrites, (writers) =>
+      findTaskWrites({ ...writesDeps, findContainer: (id) => engine.find(id) }, writers),
+    )
+    answers.set(questions.lastOutput, (containerId) => readLastOutput(engine, containerId))
     const isInUse = (volume: string): boolean =>
       engine
         .all()

@@ -59,6 +59,8 @@ export interface StateRecord {
   /** 0 for never. */
   startedMs: number
   finishedMs: number
+  /** Its program has not run before this time. Absent until its first start, and if 0.4.0 has made that. */
+  firstStartedMs?: number
   /** Whether `stop` or `kill` was requested: then `unless-stopped` and `always` do not restart it. */
   stoppedByHand: boolean
   /** Whether the shutdown of the host ended its last run. */

@@ -1,4 +1,5 @@
 import { complete, count, flag, fraction, listOf, maybe, oneOf, orNull, text } from '../schema/json-check.js'
+import { taskWritesSince, writesSearchMaxMs, type EndedWriter } from '../data/task-writes.js'
 import type { PortClaim } from '../hosts/port-holder.js'
 import type { DigestComparison, ImageQuery, TagReading } from '../images/followed-image.js'
 import type { KeepImageRequest } from '../images/pinned-image.js'
@@ -77,6 +78,22 @@ export const questions = {
     timeoutMs: 12_000,
     body: json(portQuery),
     answer: json(portReply, 256),
+  }),
+  /** Whether the data of these containers has changed since the first of them started. */
+  taskWrites: question({
+    kind: 'task-writes',
+    since: taskWritesSince,
+    timeoutMs: writesSearchMaxMs + 2_000,
+    body: json(listOf(complete<EndedWriter>({ containerId: text, targets: listOf(text) }))),
+    answer: json(oneOf('unchanged', 'changed', 'unknown')),
+  }),
+  /** The last lines of the log of the container with this id. A rollback waits for the answer. */
+  lastOutput: question({
+    kind: 'last-output',
+    since: '0.5.0',
+    timeoutMs: 2_000,
+    body: plainText,
+    answer: json(text, 32 * 1024),
   }),
   /** Runs a traffic check in a task now: its own, or the one with this label. Null if the result says nothing. */
   trafficCheck: question({

@@ -24,6 +24,9 @@ export async function launch(context: EngineContext, container: AdmittedContaine
   context.migrationWarmer.expectMove()
   container.isTakenDown = false
   state.starting = true
+  const isFirst = state.firstStartedMs === undefined && state.startedMs === 0
+  // The exact time below is stored only after the start, which a crash may prevent.
+  if (isFirst) state.firstStartedMs = context.clock.nowMs()
   delete state.process
   delete state.conmon
   delete state.stoppedWithHost
@@ -40,6 +43,7 @@ export async function launch(context: EngineContext, container: AdmittedContaine
     }
     await container.hub?.connect(context.paths.bundle(container.id))
     const startedMs = context.clock.nowMs()
+    if (isFirst) state.firstStartedMs = startedMs
     await runtimeOf(context, container).start(container.id, draft.spec?.hooks)
     container.move(ContainerStatus.running)
     container.upSinceMs = context.clock.monotonicMs()

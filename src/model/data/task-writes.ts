@@ -1,0 +1,15 @@
+/** The managers' question whether tasks that have ended have changed their data. */
+
+export const taskWritesSince = '0.5.0'
+
+/** The container of a task that has ended, and the paths in it at which the data is mounted. */
+export interface EndedWriter {
+  containerId: string
+  targets: string[]
+}
+
+/** `changed` does not say by whom: another container may have written since the first of them started. */
+export type WritesVerdict = 'unchanged' | 'changed' | 'unknown'
+
+/** Requests wait meanwhile. A node that needs longer answers `unknown`. */
+export const writesSearchMaxMs = 4_000
