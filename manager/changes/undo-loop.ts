@@ -1,51 +1,48 @@
-import { conflict, kindOf, messageOf } from '#base/errors.js'
-import type { Actor } from '#model/access/actor.js'
-import { UpdateState } from '#model/service.js'
-import { emptyChangeRequest, type ChangePlan, type ChangeRequest } from '#model/stacks/change-plan.js'
+import { delay } from '#base/clock.js'
 import type { Stack } from '#model/stacks/stack-record.js'
 import type { ChangeDeps } from '../control/deps.js'
-import { isSameRevision, membersOf } from '../stacks/rules/members.js'
-import { objectsAt } from '../stacks/rules/stack-entries.js'
-import { findFailedRevision, type FailedRevision } from '../stacks/rules/undo.js'
+import { burstPauseMs } from '../stacks/record.js'
+import { findUndecided, type FailedRevision } from '../stacks/rules/undo.js'
 import type { Jobs } from '../store/loop-jobs.js'
 import type { Loop } from '../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
-import type { ReadTx, WriteTx } from '../store/store.js'
-import { applyChanges } from './apply.js'
-import { planChanges } from './plan.js'
-import { describeObstacles, listFailedMigrations, listObstacles, refusalOf, type Obstacle } from './undo-obstacles.js'
+import type { ReadTx } from '../store/store.js'
+import { Undo } from './undo.js'
+import { DataEvidence } from './undo-evidence.js'
 
 export interface UndoDeps extends LoopDeps, ChangeDeps {}
 
+/** Requests may be waiting for the rollback, and the usual reason for another attempt is a task that has just changed. */
+const pauseMinMs = 100
 const pauseMaxMs = 15 * 60_000
+/** A task that restarts faster than its node can search its data would keep the decision open for ever. */
+const searchesMax = 8
 
-const keyOf = ({ stack, number }: FailedRevision): string => `${stack} ${number}`
-const actorOf = ({ stack }: FailedRevision): Actor => ({ kind: 'follower', name: 'rollback', stack })
+interface Failure extends FailedRevision {
+  openUntilMs: number
+}
 
-/**
- * Rolls back a commit or digest that has failed, because nobody watches its deployment. It does nothing that a plan would
- * ask a person about. If the stack's rollback has such a step, only the services whose own update has failed go back.
- * After a failed migration, all services go back that have no such step.
- */
+const keyOf = ({ stack, number, openUntilMs }: Failure): string => `${stack} ${number} ${openUntilMs}`
+
+/** Rolls back the revisions that have failed: those of following, and those of stacks with the defaults. */
 class Undoer implements LoopHandler {
-  readonly name = 'rollbacks of following'
+  readonly name = 'stack rollbacks'
   readonly ignoresTasks = true
   /** By stack, until they are dealt with. */
-  private readonly failures = new Map<string, FailedRevision>()
-  private readonly jobs: Jobs<FailedRevision>
+  private readonly failures = new Map<string, Failure>()
+  private readonly jobs: Jobs<Failure>
 
   constructor(
     private readonly deps: UndoDeps,
     loop: Loop,
   ) {
-    this.jobs = loop.jobs<FailedRevision>({
-      atOnce: 4,
-      run: async (failure) => {
-        await this.undo(failure)
+    this.jobs = loop.jobs<Failure>({
+      run: async (failure, signal) => {
+        await this.undo(failure, signal)
         if (this.failures.get(failure.stack) === failure) this.failures.delete(failure.stack)
       },
-      onFailure: ({ stack }, err) => deps.log.warn('cannot roll back a followed stack yet', { stack, err }),
-      pauseMs: (failures) => Math.min(pauseMaxMs, 1_000 * 2 ** failures),
+      onFailure: ({ stack }, err) => deps.log.warn('cannot roll back a failed deployment yet', { stack, err }),
+      pauseMs: (failures) => Math.min(pauseMaxMs, pauseMinMs * 2 ** (failures - 1)),
     })
   }
 
@@ -61,105 +58,27 @@ class Undoer implements LoopHandler {
   }
 
   async run(): Promise<void> {
-    this.jobs.cancelWhere((job) => this.failures.get(job.stack)?.number !== job.number)
+    const keys = new Set([...this.failures.values()].map(keyOf))
+    this.jobs.cancelWhere((_, key) => !keys.has(key))
     for (const failure of this.failures.values()) this.jobs.start(keyOf(failure), failure)
   }
 
   private note(stack: Stack): void {
-    const failure = findFailedRevision(stack)
-    if (failure) this.failures.set(stack.id, failure)
+    const failure = findUndecided(stack)
+    if (failure) this.failures.set(stack.id, { ...failure, openUntilMs: stack.openUntilMs })
   }
 
-  private async undo(failure: FailedRevision): Promise<void> {
-    const { stack, target } = failure
-    const view = this.deps.store.view()
-    let why = 'No earlier revision has worked.'
-    if (target !== undefined) {
-      if (hasSpecsOf(view, stack, target)) return this.giveUp(failure, '')
-      const whole = { ...emptyChangeRequest(), stack, rollbackTo: target }
-      const obstacles = await this.tryApply(failure, whole)
-      if (obstacles.length === 0) return
-      why = describeObstacles(obstacles)
-      const keptServices = obstacles.flatMap(({ service }) => service ?? [])
-      // New code must not stay on a database that lacks its migration.
-      if (keptServices.length > 0 && listFailedMigrations(view, failure).length > 0)
-        if ((await this.tryApply(failure, { ...whole, keptServices }, why)).length === 0) return
-    }
-    const specs: ChangeRequest['services'] = []
-    for (const { spec, updateStatus } of membersOf(view, stack, 'service')) {
-      if (updateStatus?.state !== UpdateState.paused) continue
-      if ((await this.plan(failure, rollbackOf([spec]))).obstacles.length === 0) specs.push(spec)
-    }
-    const whyOnlyThese = `${why} So only services whose own update has failed were rolled back.`
-    if (specs.length === 0 || (await this.tryApply(failure, rollbackOf(specs), whyOnlyThese)).length > 0)
-      await this.giveUp(failure, why)
-  }
-
-  /** Returns why the request needs a person, if it does. `why` is given for a rollback that leaves services out. */
-  private async tryApply(failure: FailedRevision, request: ChangeRequest, why?: string): Promise<Obstacle[]> {
-    const { plan, obstacles } = await this.plan(failure, request)
-    if (!plan || obstacles.length > 0) return obstacles
-    // The plan's id protects against changes from the plan on. This covers the time in which the plan was made.
-    const stored = this.deps.store.view().get('stack', failure.stack)
-    if (!stored || findFailedRevision(stored)?.number !== failure.number) return []
-    if (plan.changes.length === 0) await this.giveUp(failure, why ?? '')
-    else {
-      const record = (tx: WriteTx): void => recordDecision(tx, failure, why)
-      const { errors } = await applyChanges(this.deps, request, plan.id, actorOf(failure), record)
-      if (errors.length > 0) throw conflict(errors.join('\n'))
-    }
-    return []
-  }
-
-  private async plan(
-    failure: FailedRevision,
-    request: ChangeRequest,
-  ): Promise<{ plan?: ChangePlan; obstacles: Obstacle[] }> {
-    const { store, images, log } = this.deps
-    let errors: string[]
-    try {
-      const plan = await planChanges(this.deps, request, actorOf(failure))
-      if (plan.errors.length === 0) return { plan, obstacles: listObstacles(store.view(), failure, plan) }
-      // A new leader has yet to hear which nodes have the earlier build.
-      if (!images.isComplete) throw conflict(plan.errors.join('\n'))
-      errors = plan.errors
-    } catch (thrown) {
-      if (kindOf(thrown) !== 'forbidden') throw thrown
-      errors = [messageOf(thrown)]
-    }
-    log.info('a rollback of a followed stack was refused', { stack: failure.stack, errors: errors.join('; ') })
-    return { obstacles: [refusalOf(failure)] }
-  }
-
-  private async giveUp(failure: FailedRevision, why: string): Promise<void> {
-    await this.deps.store.update((tx) => recordDecision(tx, failure, why))
+  private async undo(failure: Failure, signal: AbortSignal): Promise<void> {
+    const { deps } = this
+    // Docker's client may have more services to send, which would put a part of the failed version back.
+    const openForMs = Math.min(failure.openUntilMs - deps.clock.nowMs(), burstPauseMs)
+    if (openForMs > 0) await delay(deps.clock, openForMs, signal)
+    const asksNodes = this.jobs.failuresOf(keyOf(failure)) < searchesMax
+    await new Undo(deps, failure, new DataEvidence(deps, failure, signal, asksNodes)).run()
   }
 }
 
-function recordDecision(tx: WriteTx, { stack: name, number }: FailedRevision, why: string | undefined): void {
-  const stack = tx.get('stack', name)
-  const at = stack?.revisions.findIndex((one) => one.number === number) ?? -1
-  const failed = stack?.revisions[at]
-  if (!stack || !failed || failed.whyNotRolledBack === why) return
-  const { whyNotRolledBack: _, ...revision } = failed
-  const decided = why === undefined ? revision : { ...revision, whyNotRolledBack: why }
-  tx.update('stack', { ...stack, revisions: stack.revisions.with(at, decided) })
-}
-
-/** True if the services have gone back by their own failure action. */
-function hasSpecsOf(tx: ReadTx, stack: string, revision: number): boolean {
-  const wanted = objectsAt(tx, stack, 'service', revision)
-  const present = membersOf(tx, stack, 'service')
-  return (
-    present.length === wanted.size && present.every(({ spec }) => isSameRevision(spec, wanted.get(spec.name)?.service))
-  )
-}
-
-function rollbackOf(services: ChangeRequest['services']): ChangeRequest {
-  return { ...emptyChangeRequest(), services, rolledBackServices: services.map(({ name }) => name) }
-}
-
-/** The loop that rolls back what following has deployed, if it fails. Start it while leading. */
+/** The loop that rolls back failed deployments. Start it while leading. */
 export function undoLoop(deps: UndoDeps): StoreLoop<UndoDeps> {
   return new StoreLoop(deps, Undoer)
 }

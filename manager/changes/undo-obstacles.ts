@@ -1,18 +1,20 @@
 /* The reasons why the leader leaves a rollback, or a part of it, to a person. */
 import { isDatabaseDirectory } from '#model/data/data-writer.js'
-import { dataOf } from '#model/data/task-data.js'
 import { pinnedIdsOf } from '#model/images/pinned-image.js'
 import { hasKind } from '#model/monitoring/failure.js'
 import { failureOfStartOrder } from '#model/monitoring/failure-of.js'
 import { FailureAction, isJobMode, type Service, type ServiceSpec } from '#model/service.js'
+import { hasActivity } from '#model/services/activity.js'
+import { leavesFailureToStack } from '#model/services/service-defaults.js'
 import type { ChangePlan, PlannedChange } from '#model/stacks/change-plan.js'
 import { buildInputsLabel } from '#model/stacks/stack-source.js'
-import { TaskState } from '#model/task-state.js'
 import { isMigration } from '../orchestrator/rules/migrations.js'
+import { isOfVersion } from '../stacks/rules/failed-deployment.js'
 import { membersOf } from '../stacks/rules/members.js'
 import { objectsAt } from '../stacks/rules/stack-entries.js'
 import type { FailedRevision } from '../stacks/rules/undo.js'
 import type { ReadTx } from '../store/store.js'
+import type { DataEvidence, DataVerdict } from './undo-evidence.js'
 
 const describedMax = 5
 
@@ -23,13 +25,32 @@ export interface Obstacle {
   sentence: string
 }
 
-export function listObstacles(tx: ReadTx, failure: FailedRevision, { changes }: ChangePlan): Obstacle[] {
+const dataReasons: Record<DataVerdict, string | undefined> = {
+  unchanged: undefined,
+  changed: 'has data that has changed since the failed version started',
+  'in-use': 'has volumes that the new version is using',
+  unknown: 'has volumes, and the failed version may have changed their data',
+}
+
+export async function listObstacles(
+  tx: ReadTx,
+  failure: FailedRevision,
+  { changes, rollbackTo }: ChangePlan,
+  evidence: DataEvidence,
+): Promise<Obstacle[]> {
   const migrations = listFailedMigrations(tx, failure)
-  return changes.flatMap((change) => {
+  const atTarget = objectsAt(tx, failure.stack, 'service', rollbackTo ?? 0)
+  const findReason = async (change: PlannedChange): Promise<string | undefined> => {
     const service = change.kind === 'service' ? tx.byName('service', change.name) : undefined
-    const reason = findReason(tx, change, service, migrations)
-    return reason === undefined ? [] : { service: change.name, sentence: `${change.name} ${reason}.` }
-  })
+    const plain = findPlainReason(change, service)
+    if (plain !== undefined || !service || change.action === 'remove') return plain
+    const earlier = rollbackTo === undefined ? service.previousSpec : atTarget.get(change.name)?.service
+    if (!earlier || !startsEarlierVersion(tx, service, earlier)) return undefined
+    if (migrations.some((one) => isApplicationOf(one, service.spec))) return undefined
+    return dataReasons[await evidence.judge(earlier)]
+  }
+  const reasons = await Promise.all(changes.map(findReason))
+  return changes.flatMap(({ name }, at) => (reasons[at] ? { service: name, sentence: `${name} ${reasons[at]}.` } : []))
 }
 
 /** The errors themselves may name what viewers must not see. */
@@ -43,34 +64,26 @@ export function describeObstacles(obstacles: readonly Obstacle[]): string {
   return [...sentences, ...(left > 0 ? [`${left} more cannot go back either.`] : [])].join(' ')
 }
 
-function findReason(
-  tx: ReadTx,
-  change: PlannedChange,
-  service: Service | undefined,
-  failedMigrations: readonly ServiceSpec[],
-): string | undefined {
+/** The reasons for which no node has to be asked. */
+function findPlainReason(change: PlannedChange, service: Service | undefined): string | undefined {
   if (change.risksData)
     return change.action === 'remove' ? 'has data, and a rollback would remove it' : 'would leave data behind'
   if (change.startsEmpty) return 'would start with an empty volume'
-  if (!service) return undefined
-  if (service.spec.update?.failureAction === FailureAction.continue) return 'has the failure action continue'
-  if (!startsOnData(tx, change, service) || failedMigrations.some((one) => isApplicationOf(one, service.spec)))
-    return undefined
-  return 'has volumes, and the failed version may have changed their data'
+  if (service?.spec.update?.failureAction === FailureAction.continue) return 'has the failure action continue'
+  return service && asksToPause(service) ? 'has the failure action pause' : undefined
 }
 
-/** The plan looks only at live tasks. After a crash, it takes those that have ended to tell what the service writes to. */
-function startsOnData(tx: ReadTx, { hasVolumes }: PlannedChange, service: Service): boolean {
-  if (hasVolumes) return true
-  if (isMigration(tx, service) || isJobMode(service.spec.mode)) return false
-  return tx
-    .tasksByService(service.id)
-    .some(
-      (task) =>
-        task.specVersion === service.specVersion &&
-        task.status.state >= TaskState.running &&
-        dataOf(task).some(({ kind }) => kind !== 'path'),
-    )
+/** Whether the service has failed, and its file says `pause`. Only a spec with the defaults tells that from silence. */
+function asksToPause(service: Service): boolean {
+  const { spec, rollouts } = service
+  if (!spec.defaults || leavesFailureToStack(spec) || spec.update?.failureAction !== FailureAction.pause) return false
+  return hasActivity(service, 'failed') || rollouts?.recent.at(-1)?.outcome === 'failed'
+}
+
+/** A rollback runs no migration, and a job only on its schedule. A service may be back by its own failure action. */
+function startsEarlierVersion(tx: ReadTx, service: Service, earlier: ServiceSpec): boolean {
+  if (isMigration(tx, service) || (isJobMode(service.spec.mode) && !service.runs)) return false
+  return !isOfVersion({ spec: service.spec.task }, earlier)
 }
 
 /**

@@ -24,12 +24,12 @@ interface DirtySlot {
   nodeId: string
 }
 
-function retentionOf(tx: ReadTx): number {
+export function retentionOf(tx: ReadTx): number {
   return tx.list('cluster')[0]?.spec.orchestration.taskHistoryRetentionLimit ?? defaults.taskHistoryRetentionLimit
 }
 
 /** The number of tasks that a slot keeps. Undefined keeps all. With a restart limit, the last one has the count. */
-function historyLimit(service: Service, retentionLimit: number): number | undefined {
+export function historyLimit(service: Service, retentionLimit: number): number | undefined {
   // The tasks of a run count its tries, and are removed together with it.
   if (service.runs) return undefined
   const attempts = service.spec.task.restart?.maxAttempts ?? 0

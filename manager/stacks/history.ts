@@ -9,6 +9,7 @@ import { judgeAtAGlance, withVerdict } from './outcome.js'
 import { foundRevision, obstacleToHistory } from './record.js'
 import { lastGoodRevision } from './retention.js'
 import { hasDefaults } from './rules/defaults.js'
+import { findFailedDeployment } from './rules/failed-deployment.js'
 import { holdOf } from './rules/hold.js'
 import { maintenanceOf } from './rules/maintenance.js'
 import { sourceOf } from './rules/source.js'
@@ -55,6 +56,7 @@ export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<S
   const whyNoHistory = last ? undefined : explainNoHistory(tx, name)
   const [source, hold, expiry] = [sourceOf(tx, name), holdOf(tx, name), expiryOf(tx, name)]
   const maintenance = maintenanceOf(tx, name)
+  const failedDeployment = findFailedDeployment(tx, name)
   const origin = tx.get('stack', name)?.origin
   const { commit } = revisions.findLast(decidesCommit) ?? source?.applied ?? {}
   return {
@@ -71,7 +73,8 @@ export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<S
     ...(expiry && { expiry }),
     ...(hasDefaults(tx, name) && { hasDefaults: true }),
     ...(origin && { origin }),
-    revisions: revisions.map(({ isScaling: _, ...revision }) => {
+    ...(failedDeployment && { failedDeployment }),
+    revisions: revisions.map(({ isScaling: _, undoesFailure: _own, ...revision }) => {
       const summary = summarize(name, changes.get(revision.number)) || 'no changes'
       const { rollbackTo: target } = revision
       return { ...revision, summary: target === undefined ? summary : `rollback to ${target}: ${summary}` }

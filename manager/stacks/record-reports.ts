@@ -2,7 +2,7 @@
  * Keeps one report for each deployment that a channel asks for. A report changes in the transaction of its cause, so
  * neither a change of leader nor the next deployment can lose or repeat it.
  */
-import { describeActor } from '#model/access/actor.js'
+import { describeActor, isUndoActor } from '#model/access/actor.js'
 import { matchesStack } from '#model/access/user.js'
 import { endReport, type DeploymentOutcome, type DeploymentReport } from '#model/monitoring/deployment-report.js'
 import { publicText } from '#model/monitoring/public-text.js'
@@ -38,7 +38,7 @@ function recordRevisions(tx: Transaction, name: string): void {
   const [before, newest] = [old?.revisions.at(-1), stack?.revisions.at(-1)]
   const isNew = isDeployment(newest) && !(before?.number === newest.number && isDeployment(before))
   const open = listOpenReports(tx, name)
-  const isUndo = isNew && newest.actor.kind === 'follower' && newest.actor.name === 'rollback'
+  const isUndo = isNew && isUndoActor(newest.actor)
   const undone = isUndo ? open.find(({ revision }) => revision !== undefined && revision === before?.number) : undefined
   for (const report of open) {
     if (report.revision === undefined) continue

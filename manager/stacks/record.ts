@@ -1,6 +1,6 @@
 import { must } from '#base/assert.js'
 import type { Clock } from '#base/clock.js'
-import { unknownActor, type Actor } from '#model/access/actor.js'
+import { isUndoActor, unknownActor, type Actor } from '#model/access/actor.js'
 import { deepEqual } from '#model/schema/equality.js'
 import type { Service } from '#model/service.js'
 import { deployedServicesMax, isStackName } from '#model/stacks/stack.js'
@@ -9,6 +9,7 @@ import type { Lifetime } from '#model/stacks/stack-lifetime.js'
 import { isGitFollower } from '#model/stacks/stack-source.js'
 import { changesOnlyReplicas, writeEntries, type ServiceChange } from './entries.js'
 import { adoptsChanges, unfollowIfRemoved } from './followed-commit.js'
+import { hasDefaults } from './rules/defaults.js'
 import { isSameRevision, memberKinds, membersOf, stackOf } from './rules/members.js'
 import { isWatched, judgeAtAGlance, withVerdict } from './outcome.js'
 import { isRemoved } from './removal.js'
@@ -93,7 +94,8 @@ export function* recordChanges(tx: WriteTx, origin: Origin, intent: Intent = {})
       continue
     }
     const own = deployment?.stack === name ? deployment : undefined
-    const revision = yield* recordStack(tx, name, touched, origin, own)
+    const isRollback = own?.rollbackTo !== undefined || Boolean(intent.rolledBackServices?.length)
+    const revision = yield* recordStack(tx, name, touched, origin, own, !isRollback && hasDefaults(tx, name))
     if (own) deployed = revision
   }
   return deployed
@@ -149,6 +151,7 @@ function* recordStack(
   touched: Touched,
   { actor, nowMs }: Origin,
   deployment: StackDeployment | undefined,
+  undoesFailure: boolean,
 ): Steps<number | undefined> {
   const changed: ServiceChange[] = []
   for (const change of touched.services) {
@@ -162,7 +165,9 @@ function* recordStack(
     changed.push(...touched.services.filter(({ before }) => before?.rollouts?.recent.at(-1)?.outcome === 'failed'))
   const joins = !deployment && stored !== undefined && mayJoin(tx, stored, touched, { actor, nowMs })
   const isUnchanged = changed.length === 0 && !touched.hasNewContent && !(deployment && touched.hasOtherObjects)
-  if (isUnchanged && !(deployment && adoptsChanges(tx.base, name, actor))) {
+  // A person who deploys what an automatic rollback has brought back ends the problem of the failed deployment.
+  const acceptsUndo = undoesFailure && actor.kind !== 'follower' && newest !== undefined && isUndoActor(newest.actor)
+  if (isUnchanged && !(deployment && (acceptsUndo || adoptsChanges(tx.base, name, actor)))) {
     // Docker's client sends unchanged services too. One that comes again is from its next deployment.
     if (stored && newest && !joins && touched.services.length > 0 && stored.openUntilMs > nowMs) {
       // Only the chance of further requests has kept it from its verdict.
@@ -178,8 +183,9 @@ function* recordStack(
   const last = revisions.pop()
   const isScaling = isUnchanged || (!deployment && !touched.hasNewContent && changed.every(changesOnlyReplicas))
   if (last && joins) {
-    const { hasWorked: _, ...joined } = last
-    revisions.push({ ...joined, isScaling: isScaling && last.isScaling === true })
+    const { hasWorked: _, undoesFailure: wasUndone, ...joined } = last
+    const isUndone = undoesFailure && wasUndone && { undoesFailure }
+    revisions.push({ ...joined, isScaling: isScaling && last.isScaling === true, ...isUndone })
   } else {
     if (last) revisions.push(yield* closeRevision(tx.base, name, last, nowMs))
     const { commit, rollbackTo } = deployment ?? {}
@@ -195,6 +201,7 @@ function* recordStack(
       outcome: 'running',
       message: '',
       isScaling,
+      ...(undoesFailure && { undoesFailure }),
     })
   }
   const { number } = must(revisions.at(-1), 'a revision was just added')

@@ -8,7 +8,9 @@ import { failureOfRevision } from '#model/monitoring/failure-of.js'
 import { describeRevisionFailure } from '#model/monitoring/failure-text.js'
 import { publicText } from '#model/monitoring/public-text.js'
 import { isJobMode } from '#model/service.js'
+import { describeChoices, describeLeftServices, encodeFailedDeployment } from '#model/stacks/failed-deployment.js'
 import type { StackEntry, StoredRevision } from '#model/stacks/stack-record.js'
+import { findFailedDeployment } from './rules/failed-deployment.js'
 import { isSameRevision } from './rules/members.js'
 import { entriesOf } from './rules/stack-entries.js'
 import { awaitsRollback } from './rules/undo.js'
@@ -56,6 +58,7 @@ export function advanceReport(tx: WriteTx & { nowMs: number }, report: Deploymen
     rollback && describeRollback(rollback),
     stayed.length > 0 && `The changes to ${listSome(stayed, namedMax)} ${isOvertaken ? 'were' : 'are'} still in place.`,
     own?.whyNotRolledBack,
+    own?.actor.kind !== 'follower' && !isOvertaken && describeAftermath(tx, report.stack),
     own?.hasWorked && 'Its tasks run nevertheless.',
     isOvertaken && overtaken,
   )
@@ -65,6 +68,14 @@ export function advanceReport(tx: WriteTx & { nowMs: number }, report: Deploymen
 function explain(revision: StoredRevision): string {
   const failure = failureOfRevision(revision)
   return asSentence(publicText(failure ? describeRevisionFailure(withoutOutput(failure)) : revision.message))
+}
+
+/** Says what runs, and what a person can do, unless the whole stack is back. */
+function describeAftermath(tx: ReadTx, stack: string): string {
+  const found = findFailedDeployment(tx, stack)
+  if (!found?.reason) return ''
+  const failed = encodeFailedDeployment(found)
+  return joinSentences(describeLeftServices(failed), describeChoices(stack, failed))
 }
 
 function describeRollback(rollback: StoredRevision): string {

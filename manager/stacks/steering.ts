@@ -1,10 +1,10 @@
 /* What a user's request means for the holds, limits and lifetimes of the stacks that it touches. */
 import { StatusError } from '#base/errors.js'
-import type { Actor } from '#model/access/actor.js'
+import { isUndoActor, type Actor } from '#model/access/actor.js'
+import { isImageFollower } from '#model/images/followed-image.js'
 import type { Annotations } from '#model/object.js'
 import type { ChangeRequest } from '#model/stacks/change-plan.js'
 import { describeLifetime } from '#model/stacks/stack-lifetime.js'
-import { isGitFollower } from '#model/stacks/stack-source.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { changesOnlyReplicas, type ServiceChange } from './entries.js'
 import { recordRollback } from './followed-commit.js'
@@ -58,7 +58,7 @@ export function steerStack(
   if (deployment?.rollbackTo !== undefined || first !== undefined)
     recordRollback(tx, stack, deployment?.rollbackTo, names)
   // New digests of a base image must not keep a forgotten preview alive, and only a rollback by hand holds a stack.
-  if (actor.kind === 'follower' && !isGitFollower(actor)) return
+  if (isImageFollower(actor) || isUndoActor(actor)) return
   if (deployment?.rollbackTo !== undefined)
     holdAfterRollback(tx, stack, `to revision ${deployment.rollbackTo}`, actor, nowMs)
   else if (first) holdAfterRollback(tx, stack, `of ${first}`, actor, nowMs)

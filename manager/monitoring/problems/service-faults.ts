@@ -11,6 +11,7 @@ import { isBack } from '#model/services/traffic.js'
 import { settingFaults } from '#model/settings/faults.js'
 import { preStartJobName } from '#model/settings/own-labels.js'
 import { limited, settingWarnings } from '#model/settings/warnings.js'
+import { describeChoices, describeLeftServices, encodeFailedDeployment } from '#model/stacks/failed-deployment.js'
 import { describeCommit } from '#model/stacks/source-text.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import type { Stack } from '#model/stacks/stack-record.js'
@@ -31,6 +32,7 @@ import {
   failureOfUpdate,
 } from '#model/monitoring/failure-of.js'
 import { isHelperJob } from '#model/jobs/helper-job.js'
+import { findFailedDeployment } from '../../stacks/rules/failed-deployment.js'
 import { sourceOf } from '../../stacks/rules/source.js'
 import { explainRevision } from '../../stacks/rules/source-summary.js'
 import type { ReadTx } from '../../store/store.js'
@@ -38,6 +40,7 @@ import { searchRemedy, taskFaults, turnWaitMaxMs, type ServiceFacts, type Servic
 
 /** The earlier version serves after an automatic rollback, so nothing but time would end that problem. */
 const rollbackShownMs = 3600_000
+const rollbackWaitMaxMs = 60_000
 /** A member that restarts or catches up is back by then. */
 const stopWaitMaxMs = 5 * 60_000
 
@@ -68,13 +71,41 @@ export function deploymentFaults(tx: ReadTx, nowMs: number): Fault[] {
   return tx.list('stack').flatMap((stack) => deploymentFault(tx, stack, nowMs) ?? [])
 }
 
-export function deploymentFault(tx: ReadTx, { id, revisions }: Stack, nowMs: number): Fault | undefined {
+export function deploymentFault(tx: ReadTx, stack: Stack, nowMs: number): Fault | undefined {
+  const failed = findFailedDeployment(tx, stack.id)
+  const revision = stack.revisions.find(({ number }) => number === failed?.revision)
+  // A followed change has problems of its own, which last until it is fixed.
+  if (!failed || !revision || revision.actor.kind === 'follower') return newestRevisionFault(tx, stack, nowMs)
+  const [newest = revision] = stack.revisions.slice(-1)
+  const isBack = failed.rollback === 'completed' && failed.reason === ''
+  if (isBack && nowMs - (newest.endedAtMs ?? 0) >= rollbackShownMs) return undefined
+  const fault = newestRevisionFault(tx, { ...stack, revisions: [revision] }, nowMs, newest !== revision)
+  if (!fault) return undefined
+  // The first alert is to say how it has ended.
+  if (failed.rollback === 'pending' && nowMs - (revision.endedAtMs ?? 0) < rollbackWaitMaxMs)
+    return { ...fault, level: 'warning', isPassing: true, message: `${fault.message} The swarm is rolling it back.` }
+  const json = encodeFailedDeployment(failed)
+  const ofRollback = failed.rollback === 'failed' && newest !== revision ? failureOfRevision(newest) : undefined
+  const sentences = [
+    fault.message,
+    isBack && `The stack was rolled back to revision ${failed.target}.`,
+    ofRollback && `Its rollback failed too: ${describeRevisionFailure(ofRollback)}`,
+    failed.reason,
+    failed.reason !== '' && describeLeftServices(json),
+  ]
+  const remedy = [fault.remedy, describeChoices(stack.id, json)].filter(Boolean).join(' ')
+  return { ...fault, message: sentences.filter(Boolean).join(' '), remedy }
+}
+
+/** With `isUndone`, the leader's rollback has followed the revision, and has cleared the status of the updates. */
+function newestRevisionFault(tx: ReadTx, { id, revisions }: Stack, nowMs: number, isUndone = false): Fault | undefined {
   const last = revisions.at(-1)
   const isRolledBack = last?.outcome === 'rolled_back' && nowMs - (last.endedAtMs ?? 0) < rollbackShownMs
   if ((last?.outcome !== 'failed' && !isRolledBack) || last.hasWorked) return undefined
   // Deploying the earlier file again adds no revision, but clears the status of the update.
   if (
     isRolledBack &&
+    !isUndone &&
     !tx.list('service').some(({ spec, updateStatus }) => spec.labels[stackLabel] === id && updateStatus?.rollbackReason)
   )
     return undefined

@@ -5,13 +5,11 @@ import { withoutOutput } from '#model/monitoring/failure.js'
 import { failureOfRevision } from '#model/monitoring/failure-of.js'
 import { describeRevisionFailure } from '#model/monitoring/failure-text.js'
 import { publicText } from '#model/monitoring/public-text.js'
-import { UpdateState } from '#model/service.js'
 import { runningBuildOf } from '#model/stacks/source-build.js'
 import type { StoredRevision } from '#model/stacks/stack-record.js'
 import type { SourceHead, SourceState, SourceSummary, StackSource } from '#model/stacks/stack-source.js'
-import { membersOf } from './members.js'
 import { findDecidingRevision, judgeApplied } from './source.js'
-import { awaitsRollback } from './undo.js'
+import { isRollingBack } from './undo.js'
 import { findRunning } from './running.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -43,18 +41,6 @@ function stateOf(tx: ReadTx, source: StackSource): SourceState {
   if (head.state === 'applied') return judgeApplied(tx, source)
   if (head.state === 'waiting') return 'waiting for approval'
   return head.state === 'skipped' ? 'failed' : head.state
-}
-
-/** Whether the swarm is about to take a failed change back, or is doing so. */
-function isRollingBack(tx: ReadTx, stack: string): boolean {
-  const last = tx.get('stack', stack)?.revisions.at(-1)
-  if (last?.actor.kind !== 'follower') return false
-  if (last.actor.name === 'rollback') return last.outcome === 'running'
-  if (awaitsRollback(tx, stack)) return true
-  return (
-    last.outcome === 'rolled_back' &&
-    membersOf(tx, stack, 'service').some(({ updateStatus }) => updateStatus?.state === UpdateState.rollbackStarted)
-  )
 }
 
 /** Why the newest commit does not run. It never uses the stored message, which may quote files. */

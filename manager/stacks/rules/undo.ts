@@ -1,24 +1,53 @@
-import { hasCompleted, type Stack } from '#model/stacks/stack-record.js'
+/* Which revisions the leader rolls back by itself, and to where. */
+import { isUndoActor } from '#model/access/actor.js'
+import { UpdateState } from '#model/service.js'
+import { hasCompleted, type Stack, type StoredRevision } from '#model/stacks/stack-record.js'
+import { membersOf } from './members.js'
 import type { ReadTx } from '../../store/store.js'
 
-/** The newest revision of a stack, which following has made, and which has not worked. */
+/** A revision that has not worked, and that the leader rolls back while it is its stack's newest. */
 export interface FailedRevision {
   stack: string
   number: number
-  /** The revision to go back to. Following never undoes what a person has done, even if that has failed too. */
+  /** The revision to go back to. */
   target: number | undefined
 }
 
-export function findFailedRevision({ id, revisions }: Stack): FailedRevision | undefined {
+/** Following has made it, or a person has deployed it to a stack with the defaults. A scaling is not a version. */
+export function isUndoneOnFailure({ actor, undoesFailure, isScaling }: StoredRevision): boolean {
+  return actor.kind === 'follower' ? !isUndoActor(actor) : undoesFailure === true && !isScaling
+}
+
+/** Looks at the last of `revisions`. */
+export function findFailedRevision({ id, revisions }: Pick<Stack, 'id' | 'revisions'>): FailedRevision | undefined {
   const last = revisions.at(-1)
-  if (last?.actor.kind !== 'follower' || last.actor.name === 'rollback') return undefined
+  if (!last || !isUndoneOnFailure(last)) return undefined
   if (last.hasWorked || (last.outcome !== 'failed' && last.outcome !== 'rolled_back')) return undefined
-  const target = revisions.findLast((one) => hasCompleted(one) || one.actor.kind !== 'follower')
+  // Following never undoes what a person has done, and nothing leads back to a version that a rollback has left.
+  const isKept = ({ actor, cause }: StoredRevision): boolean =>
+    last.actor.kind === 'follower' ? actor.kind !== 'follower' : cause === 'rollback'
+  const target = revisions.findLast((one) => hasCompleted(one) || isKept(one))
   return { stack: id, number: last.number, target: target?.number }
 }
 
-/** Whether a followed change has failed, and the leader has neither begun its rollback nor decided against one. */
+/** The newest revision if it has failed, and the leader has neither begun its rollback nor decided against one. */
+export function findUndecided(stack: Stack | undefined): FailedRevision | undefined {
+  return stack && stack.revisions.at(-1)?.whyNotRolledBack === undefined ? findFailedRevision(stack) : undefined
+}
+
 export function awaitsRollback(tx: ReadTx, name: string): boolean {
-  const stack = tx.get('stack', name)
-  return !!stack && findFailedRevision(stack) !== undefined && stack.revisions.at(-1)?.whyNotRolledBack === undefined
+  return findUndecided(tx.get('stack', name)) !== undefined
+}
+
+/** Whether the swarm is about to take a failed change back, or is doing so. */
+export function isRollingBack(tx: ReadTx, stack: string): boolean {
+  const last = tx.get('stack', stack)?.revisions.at(-1)
+  if (!last) return false
+  if (isUndoActor(last.actor)) return last.outcome === 'running'
+  if (awaitsRollback(tx, stack)) return true
+  return (
+    isUndoneOnFailure(last) &&
+    last.outcome === 'rolled_back' &&
+    membersOf(tx, stack, 'service').some(({ updateStatus }) => updateStatus?.state === UpdateState.rollbackStarted)
+  )
 }

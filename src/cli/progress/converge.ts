@@ -13,7 +13,7 @@ import { waitedMinMs } from './waiting-reasons.js'
 
 /** As with `timeout` of GNU coreutils. */
 const timeoutCode = 124
-const endingSignals: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT']
+export const endingSignals: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT']
 /** How long a command goes on asking without an answer. An election or a restart of the daemon is over by then. */
 const silenceMaxMs = 60_000
 const lastingErrors = new Set(['invalid', 'unauthorized', 'forbidden', 'notFound', 'unsupported'])

@@ -1,7 +1,7 @@
 import { anySignal } from '#base/abort.js'
 import { messageOf } from '#base/errors.js'
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
-import { hasKind, isAboutTasks, outputOf, taskIdOf, type Failure } from '#model/monitoring/failure.js'
+import { chainOf, hasKind, isAboutTasks, outputOf, taskIdOf, type Failure } from '#model/monitoring/failure.js'
 import { failureOfTaskJson, failureOfUpdateJson } from '#model/monitoring/failure-of-json.js'
 import {
   describeFailure,
@@ -19,6 +19,7 @@ const logLinesMax = 10
 const logBytesMax = 16 * 1024
 /** A node that is away must not hold up the answer. */
 const logTimeoutMs = 10_000
+const logTitle = 'The last lines of its log:'
 
 /** A failure. `taskId` names the task that has failed, if the failure itself names none. */
 export interface Evidence {
@@ -58,16 +59,23 @@ export async function describeSetback(context: Context, service: SwarmService, s
   ].join('\n')
 }
 
+/** As `describeOutput`, for the failure of a revision. Its task may be gone by now. */
+export async function readOutput(context: Context, failure: Failure | undefined): Promise<string[]> {
+  if (!failure) return []
+  const { kind, output } = chainOf(failure).at(-1) ?? failure
+  // The leader keeps the end of the log of a service that its rollback removes.
+  if (kind === 'exited' && output) return section(logTitle, output.split('\n'))
+  const taskId = taskIdOf(failure)
+  const task = taskId === undefined ? undefined : await context.api.tasks.inspect(taskId).catch(() => undefined)
+  return describeOutput(context, failure, task)
+}
+
 /** The output of a failed task and of its health check, as lines with headings. */
-export async function describeOutput(
-  context: Context,
-  failure: Failure,
-  task: SwarmTask | undefined,
-): Promise<string[]> {
+async function describeOutput(context: Context, failure: Failure, task: SwarmTask | undefined): Promise<string[]> {
   // A task that never had a container has no log.
   const log = task?.Status?.ContainerStatus?.ContainerID ? await lastLines(context, task) : []
   const outputTitle = hasKind(failure, 'unhealthy') ? 'The output of its health check:' : 'The whole error:'
-  return [...section(outputTitle, outputOf(failure)?.split('\n') ?? []), ...section('The last lines of its log:', log)]
+  return [...section(outputTitle, outputOf(failure)?.split('\n') ?? []), ...section(logTitle, log)]
 }
 
 function describeStartFailure(service: SwarmService, failure: Failure, taskName: string | undefined): string {

@@ -10,6 +10,7 @@ import { planFlags } from '../plan-flags.js'
 import { followChanges, type WaitOptions } from '../progress/converge.js'
 import { waitFlags, type WaitFlags } from '../progress/wait-flags.js'
 import { routeLines } from '../route-urls.js'
+import { followWithUndo } from './follow-undo.js'
 import type { ReviewOptions } from './review.js'
 
 export const applyFlags = {
@@ -85,12 +86,15 @@ export async function followStack(context: Context, deployed: Deployed, flags: W
   return 0
 }
 
-/** Waits for the verdicts on the services and the revision. */
+/** Waits for the verdicts on the services and the revision, and for the leader's rollback after a failure. */
 export async function followApplied(context: Context, deployed: Deployed, options: WaitOptions): Promise<void> {
   const { stack, specs, applied, rollouts: others = [] } = deployed
   const written = (applied?.Changes ?? []).filter(({ Kind, Action }) => Kind === 'service' && Action !== 'remove')
   const rollouts = new Map([...others, ...written.map(({ Name, Rollout }) => [Name, Rollout] as const)])
   const changes = specs.map(({ Name: ref = '' }) => ({ ref, rollout: rollouts.get(ref) }))
   const revision = applied?.Revision === undefined ? {} : { revision: { stack, number: applied.Revision } }
-  await followChanges(context, changes, { ...options, ...revision, isSummary: true })
+  const follow = (): Promise<void> => followChanges(context, changes, { ...options, ...revision, isSummary: true })
+  const isWithoutRevision = applied !== undefined && applied.Revision === undefined
+  if (options.isUndone || isWithoutRevision) return follow()
+  await followWithUndo(context, { stack, number: applied?.Revision }, options, follow)
 }

@@ -7,6 +7,7 @@ import { ExitError } from '../errors.js'
 import { isJob } from '../progress/task-states.js'
 import type { WaitFlags } from '../progress/wait-flags.js'
 import { followApplied, followStack } from './apply.js'
+import { describeWayOut } from './follow-undo.js'
 import { listStackServices } from './names.js'
 import { inStartOrder } from './service-order.js'
 
@@ -54,13 +55,6 @@ async function checkNoneIsDown({ api }: Context, stack: string): Promise<void> {
   const down = (await listStackServices(api, stack, true)).filter(isDown).map(nameOf)
   if (down.length > 0)
     throw new ExitError(1, `No task of ${listSome(down)} runs. Use \`skep service ps ${down[0]}\` to see why.`)
-}
-
-function describeWayOut(stack: string): string {
-  return [
-    `Stack ${stack} is not known to work after the rollback, which undoes no changes to data.`,
-    `If the earlier version cannot use the data, deploy a corrected version or restore a backup. For other revisions, see \`skep stack history ${stack}\`.`,
-  ].join('\n')
 }
 
 const nameOf = ({ Spec: spec }: SwarmService): string => spec?.Name ?? ''

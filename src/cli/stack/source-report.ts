@@ -1,6 +1,5 @@
 import { kindOf } from '#base/errors.js'
 import { asSentence } from '#base/sentence.js'
-import { taskIdOf } from '#model/monitoring/failure.js'
 import { failureOfRevisionJson } from '#model/monitoring/failure-of-json.js'
 import type { SourceJson } from '#model/stacks/source-requests.js'
 import { describeCommit, hasDrifted, restoreRemedy, retryRemedy, rollbackRemedy } from '#model/stacks/source-text.js'
@@ -8,11 +7,12 @@ import { shortCommit } from '#model/stacks/stack-source.js'
 import type { Context } from '../context.js'
 import { ExitError } from '../errors.js'
 import { followChanges } from '../progress/converge.js'
-import { describeOutput } from '../progress/failure-report.js'
+import { readOutput } from '../progress/failure-report.js'
 import type { WaitFlags } from '../progress/wait-flags.js'
 import { escapeControls, escapeInLines } from '../terminal-text.js'
 import { waitUntil } from '../wait-until.js'
 import { BuildWatcher } from './build-watcher.js'
+import { listWhatRuns } from './follow-undo.js'
 import { listStackServices } from './names.js'
 import { describeMessage, describeOutages, describeWhatRuns } from './source-view.js'
 
@@ -85,6 +85,7 @@ async function reportOutcome(context: Context, stack: string, source: SourceJson
       describeMessage(source),
       ...(number === undefined ? [] : await readFailedOutput(context, stack, number)),
       ...whatRuns,
+      ...(await readLeftServices(context, stack)),
       retryRemedy(stack, isHeld),
       rollbackRemedy(stack, source, source.NewestCommit),
     )
@@ -104,14 +105,16 @@ async function reportOutcome(context: Context, stack: string, source: SourceJson
   return 0
 }
 
-/** The revision or its task may be gone by now, and the reason is known without them. */
+/** The revision may be gone by now, and the reason is known without it. */
 async function readFailedOutput(context: Context, stack: string, number: number): Promise<string[]> {
-  const { stacks, tasks } = context.api
-  const failure = await stacks.revision(stack, number).then(failureOfRevisionJson, () => undefined)
-  if (!failure) return []
-  const taskId = taskIdOf(failure)
-  const task = taskId === undefined ? undefined : await tasks.inspect(taskId).catch(() => undefined)
-  return describeOutput(context, failure, task)
+  const revision = await context.api.stacks.revision(stack, number).catch(() => undefined)
+  return readOutput(context, revision && failureOfRevisionJson(revision))
+}
+
+/** Says which services are up, unless the whole stack has gone back. */
+async function readLeftServices({ api }: Context, stack: string): Promise<string[]> {
+  const failed = (await api.stacks.inspect(stack).catch(() => undefined))?.FailedDeployment
+  return failed && (failed.Reason !== '' || failed.Rollback === 'failed') ? listWhatRuns(failed) : []
 }
 
 export function describeWaitingPlan(source: SourceJson): string {

@@ -8,19 +8,24 @@ export type Actor =
   | { kind: 'user'; name: string }
   /** One of the leader's loops. */
   | { kind: 'loop'; name: string }
-  /** The swarm deploys a new commit or digest by itself, or rolls it back, with the rights of a deployer of that stack. */
+  /** The swarm deploys a new commit or digest by itself, or rolls a stack back, with the rights of a deployer of that stack. */
   | { kind: 'follower'; name: 'git' | 'image' | 'rollback'; stack: string }
   /** The request came with a key that the swarm does not know. */
   | { kind: 'unknown' }
 
 export const unknownActor: Actor = { kind: 'unknown' }
 
+/** Whether it is the leader rolling back a failed deployment: as a loop after an admin's, and otherwise as a follower. */
+export function isUndoActor(actor: Actor): boolean {
+  return (actor.kind === 'follower' || actor.kind === 'loop') && actor.name === 'rollback'
+}
+
 /** For sentences such as `update by TLS client ci`. */
 export function describeActor(actor: Actor): string {
   if (actor.kind === 'user') return `user ${actor.name}`
   if (actor.kind === 'tls') return `TLS client ${actor.name}`
+  if (isUndoActor(actor)) return 'the swarm (after a failed deployment)'
   if (actor.kind === 'loop') return `the leader (${actor.name})`
-  if (actor.kind === 'follower' && actor.name === 'rollback') return 'the swarm (after a failed deployment)'
   if (actor.kind === 'follower') return `the swarm (following ${actor.name === 'git' ? 'git' : 'an image'})`
   return actor.kind === 'socket' ? "a client of the daemon's socket" : 'an unknown client'
 }

@@ -1,5 +1,6 @@
 import { describeActor, type Actor } from '../access/actor.js'
 import type { PlannedChange } from './change-plan.js'
+import { encodeFailedDeployment, type FailedDeployment, type FailedDeploymentJson } from './failed-deployment.js'
 import { encodeHold, type StackHold, type StackHoldJson } from './stack-hold.js'
 import { encodeExpiry, type Expiry, type ExpiryJson } from './stack-lifetime.js'
 import { encodeMaintenance, type StackMaintenance, type StackMaintenanceJson } from './stack-maintenance.js'
@@ -49,7 +50,7 @@ export interface Revision {
   /** Its services have run although it has not completed: after its failure, or just before the next revision. */
   hasWorked?: boolean
   /**
-   * For a followed change that has failed: sentences that name the services which the leader does not roll back, and why.
+   * For a failed revision that the leader takes care of: sentences that name the services which the leader does not roll back, and why.
    * Empty if nothing was left to roll back. Absent until the leader has decided, and after a rollback of the whole stack.
    */
   whyNotRolledBack?: string
@@ -87,6 +88,7 @@ export interface StackDetails {
   /** Whether it has the defaults of `skep deploy`. */
   hasDefaults?: boolean
   origin?: StackOrigin
+  failedDeployment?: FailedDeployment
   /** Oldest first. */
   revisions: Revision[]
   /** Where a rollback leads that names no revision. Absent if no earlier one has worked. */
@@ -99,7 +101,7 @@ export interface StackDetails {
 export interface RevisionJson {
   Number: number
   CreatedAt: string
-  /** `Kind` is `user`, `socket`, `tls`, `follower` or `unknown`. `Text` is for people, such as `TLS client ci`. */
+  /** `Kind` is `user`, `socket`, `tls`, `follower`, `loop` or `unknown`. `Text` is for people, such as `TLS client ci`. */
   Actor: { Kind: Actor['kind']; Name?: string; Text: string }
   Cause: RevisionCause
   RollbackTo?: number
@@ -111,7 +113,7 @@ export interface RevisionJson {
   EndedAt?: string
   /** Its services have run although it has not completed, so a rollback may lead to it. */
   HasWorked?: boolean
-  /** Why the leader has rolled back only a part of a followed change that has failed, or none of it. */
+  /** Why the leader has rolled back only a part of this failed revision, or none of it. */
   WhyNotRolledBack?: string
   Summary: string
 }
@@ -141,6 +143,8 @@ export interface StackJson {
   Defaults?: boolean
   /** Where `skep deploy` has last deployed it from. */
   Origin?: StackOriginJson
+  /** Present after a failed deployment that the swarm rolls back by itself, until the next deployment. */
+  FailedDeployment?: FailedDeploymentJson
   Revisions: RevisionJson[]
   RollbackTo?: number
   WhyNoHistory?: string
@@ -161,6 +165,7 @@ export function encodeStack(stack: StackDetails): StackJson {
     ...(stack.expiry && { Expiry: encodeExpiry(stack.expiry) }),
     ...(stack.hasDefaults && { Defaults: true }),
     ...(stack.origin && { Origin: encodeOrigin(stack.origin) }),
+    ...(stack.failedDeployment && { FailedDeployment: encodeFailedDeployment(stack.failedDeployment) }),
     Revisions: stack.revisions.map(encodeRevision),
     ...(stack.rollbackTo !== undefined && { RollbackTo: stack.rollbackTo }),
     ...(stack.whyNoHistory !== undefined && { WhyNoHistory: stack.whyNoHistory }),

@@ -26,6 +26,8 @@ export interface StoredRevision extends Omit<Revision, 'summary'> {
    * think of those as a version of their stack.
    */
   isScaling?: boolean
+  /** A person has deployed it to a stack with the defaults, so the leader rolls it back if it fails. */
+  undoesFailure?: boolean
 }
 
 export function hasCompleted({ outcome, hasWorked }: StoredRevision): boolean {

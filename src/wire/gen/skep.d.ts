@@ -9405,6 +9405,9 @@ export namespace skep {
             /** Revision whyNotRolledBack. */
             whyNotRolledBack?: (string|null);
 
+            /** Revision undoesFailure. */
+            undoesFailure?: (boolean|null);
+
             /**
              * Creates a new Revision instance using the specified properties.
              * @param [properties] Properties to set
@@ -9481,6 +9484,9 @@ export namespace skep {
 
                 /** Revision whyNotRolledBack */
                 whyNotRolledBack?: (string|null);
+
+                /** Revision undoesFailure */
+                undoesFailure?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -25922,6 +25928,9 @@ export namespace skep {
             /** StackDetails origin. */
             origin?: (skep.v1.StackOrigin.$Properties|null);
 
+            /** StackDetails failedDeployment. */
+            failedDeployment?: (skep.v1.FailedDeployment.$Properties|null);
+
             /**
              * Creates a new StackDetails instance using the specified properties.
              * @param [properties] Properties to set
@@ -26002,12 +26011,181 @@ export namespace skep {
                 /** StackDetails origin */
                 origin?: (skep.v1.StackOrigin.$Properties|null);
 
+                /** StackDetails failedDeployment */
+                failedDeployment?: (skep.v1.FailedDeployment.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StackDetails. */
             type $Shape = skep.v1.StackDetails.$Properties;
+        }
+
+        /**
+         * Properties of a FailedDeployment.
+         * @deprecated Use skep.v1.FailedDeployment.$Properties instead.
+         */
+        interface IFailedDeployment extends skep.v1.FailedDeployment.$Properties {
+        }
+
+        /** Represents a FailedDeployment. */
+        class FailedDeployment {
+
+            /**
+             * Constructs a new FailedDeployment.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.FailedDeployment.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** FailedDeployment revision. */
+            revision: number;
+
+            /** FailedDeployment rollback. */
+            rollback: string;
+
+            /** FailedDeployment target. */
+            target?: (number|null);
+
+            /** FailedDeployment reason. */
+            reason: string;
+
+            /** FailedDeployment services. */
+            services: skep.v1.ServiceAfterFailure.$Properties[];
+
+            /**
+             * Creates a new FailedDeployment instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns FailedDeployment instance
+             */
+            static create(properties: skep.v1.FailedDeployment.$Shape): skep.v1.FailedDeployment & skep.v1.FailedDeployment.$Shape;
+            static create(properties?: skep.v1.FailedDeployment.$Properties): skep.v1.FailedDeployment;
+
+            /**
+             * Encodes the specified FailedDeployment message. Does not implicitly {@link skep.v1.FailedDeployment.verify|verify} messages.
+             * @param message FailedDeployment message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.FailedDeployment.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FailedDeployment message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.FailedDeployment & skep.v1.FailedDeployment.$Shape} FailedDeployment
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.FailedDeployment & skep.v1.FailedDeployment.$Shape;
+        }
+
+        namespace FailedDeployment {
+
+            /** Properties of a FailedDeployment. */
+            interface $Properties {
+
+                /** FailedDeployment revision */
+                revision?: (number|null);
+
+                /** FailedDeployment rollback */
+                rollback?: (string|null);
+
+                /** FailedDeployment target */
+                target?: (number|null);
+
+                /** FailedDeployment reason */
+                reason?: (string|null);
+
+                /** FailedDeployment services */
+                services?: (skep.v1.ServiceAfterFailure.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a FailedDeployment. */
+            type $Shape = skep.v1.FailedDeployment.$Properties;
+        }
+
+        /**
+         * Properties of a ServiceAfterFailure.
+         * @deprecated Use skep.v1.ServiceAfterFailure.$Properties instead.
+         */
+        interface IServiceAfterFailure extends skep.v1.ServiceAfterFailure.$Properties {
+        }
+
+        /** Represents a ServiceAfterFailure. */
+        class ServiceAfterFailure {
+
+            /**
+             * Constructs a new ServiceAfterFailure.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ServiceAfterFailure.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ServiceAfterFailure name. */
+            name: string;
+
+            /** ServiceAfterFailure version. */
+            version: string;
+
+            /** ServiceAfterFailure state. */
+            state: string;
+
+            /**
+             * Creates a new ServiceAfterFailure instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ServiceAfterFailure instance
+             */
+            static create(properties: skep.v1.ServiceAfterFailure.$Shape): skep.v1.ServiceAfterFailure & skep.v1.ServiceAfterFailure.$Shape;
+            static create(properties?: skep.v1.ServiceAfterFailure.$Properties): skep.v1.ServiceAfterFailure;
+
+            /**
+             * Encodes the specified ServiceAfterFailure message. Does not implicitly {@link skep.v1.ServiceAfterFailure.verify|verify} messages.
+             * @param message ServiceAfterFailure message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ServiceAfterFailure.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ServiceAfterFailure message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ServiceAfterFailure & skep.v1.ServiceAfterFailure.$Shape} ServiceAfterFailure
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ServiceAfterFailure & skep.v1.ServiceAfterFailure.$Shape;
+        }
+
+        namespace ServiceAfterFailure {
+
+            /** Properties of a ServiceAfterFailure. */
+            interface $Properties {
+
+                /** ServiceAfterFailure name */
+                name?: (string|null);
+
+                /** ServiceAfterFailure version */
+                version?: (string|null);
+
+                /** ServiceAfterFailure state */
+                state?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ServiceAfterFailure. */
+            type $Shape = skep.v1.ServiceAfterFailure.$Properties;
         }
 
         /**

@@ -14350,6 +14350,7 @@ export const skep = $root.skep = (() => {
             Revision.prototype.failure = null;
             Revision.prototype.subject = null;
             Revision.prototype.whyNotRolledBack = null;
+            Revision.prototype.undoesFailure = null;
 
             let $oneOfFields;
 
@@ -14401,6 +14402,12 @@ export const skep = $root.skep = (() => {
                 set: $util.oneOfSetter($oneOfFields)
             });
 
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Revision.prototype, "_undoesFailure", {
+                get: $util.oneOfGetter($oneOfFields = ["undoesFailure"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
             Revision.create = function(properties) {
                 return new Revision(properties);
             };
@@ -14442,6 +14449,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(242).string(message.subject);
                 if (message.whyNotRolledBack != null)
                     writer.uint32(322).string(message.whyNotRolledBack);
+                if (message.undoesFailure != null)
+                    writer.uint32(328).bool(message.undoesFailure);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -14586,6 +14595,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.whyNotRolledBack = reader.stringVerify();
                             message._whyNotRolledBack = "whyNotRolledBack";
+                            continue;
+                        }
+                    case 41: {
+                            if (wireType !== 0)
+                                break;
+                            message.undoesFailure = reader.bool();
+                            message._undoesFailure = "undoesFailure";
                             continue;
                         }
                     }
@@ -39962,6 +39978,7 @@ export const skep = $root.skep = (() => {
             StackDetails.prototype.maintenance = null;
             StackDetails.prototype.hasDefaults = null;
             StackDetails.prototype.origin = null;
+            StackDetails.prototype.failedDeployment = null;
 
             let $oneOfFields;
 
@@ -40038,6 +40055,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(272).bool(message.hasDefaults);
                 if (message.origin != null)
                     $root.skep.v1.StackOrigin.encode(message.origin, writer.uint32(330).fork(), _depth + 1).ldelim();
+                if (message.failedDeployment != null)
+                    $root.skep.v1.FailedDeployment.encode(message.failedDeployment, writer.uint32(402).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -40186,6 +40205,12 @@ export const skep = $root.skep = (() => {
                             message.origin = $root.skep.v1.StackOrigin.decode(reader, reader.size(), $undefined, _depth + 1, message.origin);
                             continue;
                         }
+                    case 50: {
+                            if (wireType !== 2)
+                                break;
+                            message.failedDeployment = $root.skep.v1.FailedDeployment.decode(reader, reader.size(), $undefined, _depth + 1, message.failedDeployment);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -40204,6 +40229,257 @@ export const skep = $root.skep = (() => {
             };
 
             return StackDetails;
+        })();
+
+        v1.FailedDeployment = (function() {
+
+            const FailedDeployment = function (properties) {
+                this.services = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            FailedDeployment.prototype.revision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            FailedDeployment.prototype.rollback = "";
+            FailedDeployment.prototype.target = null;
+            FailedDeployment.prototype.reason = "";
+            FailedDeployment.prototype.services = $util.emptyArray;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(FailedDeployment.prototype, "_target", {
+                get: $util.oneOfGetter($oneOfFields = ["target"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            FailedDeployment.create = function(properties) {
+                return new FailedDeployment(properties);
+            };
+
+            FailedDeployment.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.revision != null && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                    writer.uint32(8).uint64(message.revision);
+                if (message.rollback != null && message.rollback !== "")
+                    writer.uint32(18).string(message.rollback);
+                if (message.target != null)
+                    writer.uint32(24).uint64(message.target);
+                if (message.reason != null && message.reason !== "")
+                    writer.uint32(34).string(message.reason);
+                if (message.services != null && message.services.length)
+                    for (let i = 0; i < message.services.length; ++i)
+                        $root.skep.v1.ServiceAfterFailure.encode(message.services[i], writer.uint32(42).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            FailedDeployment.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.FailedDeployment();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.revision = value;
+                            else
+                                delete message.revision;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.rollback = value;
+                            else
+                                delete message.rollback;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            message.target = reader.uint64();
+                            message._target = "target";
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reason = value;
+                            else
+                                delete message.reason;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.services && message.services.length))
+                                message.services = [];
+                            message.services.push($root.skep.v1.ServiceAfterFailure.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return FailedDeployment;
+        })();
+
+        v1.ServiceAfterFailure = (function() {
+
+            const ServiceAfterFailure = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ServiceAfterFailure.prototype.name = "";
+            ServiceAfterFailure.prototype.version = "";
+            ServiceAfterFailure.prototype.state = "";
+
+            ServiceAfterFailure.create = function(properties) {
+                return new ServiceAfterFailure(properties);
+            };
+
+            ServiceAfterFailure.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && message.name !== "")
+                    writer.uint32(10).string(message.name);
+                if (message.version != null && message.version !== "")
+                    writer.uint32(18).string(message.version);
+                if (message.state != null && message.state !== "")
+                    writer.uint32(26).string(message.state);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ServiceAfterFailure.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.ServiceAfterFailure();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.version = value;
+                            else
+                                delete message.version;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.state = value;
+                            else
+                                delete message.state;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ServiceAfterFailure;
         })();
 
         v1.StacksPart = (function() {

@@ -3,7 +3,7 @@ import type { Subscription } from '#base/watch-queue.js'
 import { withRejection } from '#manager/orchestrator/rules/reject-task.js'
 import type { Store } from '#manager/store/store.js'
 import type { StoreEvent } from '#manager/store/store.js'
-import type { ContainerStatus, Task } from '#model/task.js'
+import type { ContainerStatus, Task, TaskStatus } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 
 /**
@@ -20,6 +20,8 @@ export class FakeAgent implements Disposable {
   behave: (task: Task) => Behaviour = () => 'run'
   /** The status of each container that starts. */
   container: ContainerStatus = { containerId: '', pid: 0, exitCode: 0, imageVolume: '' }
+  /** The error of each task that fails. */
+  failure: Partial<Pick<TaskStatus, 'err' | 'failure'>> = {}
   readonly silent = new Set<string>()
   /** `<task> <state>` in order. */
   readonly history: string[] = []
@@ -87,6 +89,7 @@ export class FakeAgent implements Disposable {
             timestampMs: nowMs,
             appliedAtMs: nowMs,
             message: 'agent',
+            ...(state === TaskState.failed && this.failure),
             ...(state === TaskState.running && { container: { ...this.container, ...task.status.container } }),
           }),
         })

@@ -4,11 +4,13 @@ import type { EngineApi } from '#client/engine.js'
 import { sentAuth, setImage, unlessPinned } from '#client/service-images.js'
 import { changesOf, submitUpdate, type ServiceUpdate } from '#client/service-updates.js'
 import { flag } from '#base/flags.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import { verb } from '../../command.js'
 import { networkAttachment } from './create.js'
 import { updateFlags, type UpdateFlagValues } from './flags.js'
 import { planFlags } from '../../plan-flags.js'
 import { warnAndFollow } from '../../progress/converge.js'
+import { followWithUndo } from '../../stack/follow-undo.js'
 import { waitFlags } from '../../progress/wait-flags.js'
 import { routeLines } from '../../route-urls.js'
 import { reviewOnRequest } from '../../stack/review.js'
@@ -48,7 +50,10 @@ export const update = verb({
     if (code !== undefined) return code
     const { warnings, rollout } = await submitUpdate(api, prepared)
     context.stdout.write(`${ref}\n`)
-    await warnAndFollow(context, { ref, rollout }, [...warnings, ...(await unlessPinned(context, id, unpinned))], flags)
+    const said = [...warnings, ...(await unlessPinned(context, id, unpinned))]
+    const follow = (): Promise<void> => warnAndFollow(context, { ref, rollout }, said, flags)
+    const stack = service.Skep?.Defaults && !flags.detach ? current.Labels?.[stackLabel] : undefined
+    await (stack === undefined ? follow() : followWithUndo(context, { stack, number: undefined }, flags, follow))
     const closing = flags.detach ? context.stderr : context.stdout
     if (!flags.quiet && (given.has('http') || given.has('http-add')))
       closing.write(await routeLines(api, [spec], flags))

@@ -80,6 +80,7 @@ function revisionText(stack: string, revision: RevisionDetailsJson, nowMs: numbe
     `By:        ${revision.Actor.Text}`,
     ...(commit === undefined ? [] : [`Commit:    ${commit}`]),
     `Outcome:   ${describeOutcome(revision)}${message === '' ? '' : `: ${message}`}`,
+    ...section('Not rolled back', revision.WhyNotRolledBack ? [revision.WhyNotRolledBack] : []),
     ...section('Output', output ? escapeInLines(output).split('\n') : []),
     ...section('Changes', describeChanges(stack, revision)),
     ...section('Images', images),

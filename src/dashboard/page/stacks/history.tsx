@@ -67,6 +67,7 @@ export function Revision({ stack, revision, children }: RevisionProps): VNode {
     Commit: revision.Commit && <code>{revision.Commit}</code>,
     Subject: revision.Subject,
     Outcome: `${describeOutcome(revision)}${revision.Message && `: ${describeRevisionMessage(revision)}`}`,
+    'Not rolled back': revision.WhyNotRolledBack,
     Output: outputOf(failureOfRevisionJson(revision)),
     Changes: listLines(details ? describeChanges(stack, details) : []),
     Images: listLines(images.map(([name, image]) => `${withoutStack(stack, name)}: ${formatImage(image)}`)),

@@ -281,9 +281,7 @@ for (const [form, version] of Object.entries(forms))
         assert.deepEqual([migrations.runs().lastIndexOf('app:1'), namesIn(shop).includes('shop_added')], [0, false])
         assert.deepEqual(
           [shop.running('db'), (await shop.control.getRevision('shop', 2)).revision.whyNotRolledBack],
-          withDatabase
-            ? [['db:2'], 'shop_db has volumes, and the failed version may have changed their data.']
-            : [['db:1'], undefined],
+          withDatabase ? [['db:2'], 'shop_db has volumes that the new version is using.'] : [['db:1'], undefined],
         )
       })
   })

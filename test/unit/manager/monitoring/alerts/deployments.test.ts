@@ -121,6 +121,19 @@ describe('messages about deployments', () => {
     )
   })
 
+  it("tell once of a person's failed deployment to a stack with the defaults, and what runs after it", async () => {
+    await using shop = await startReporting()
+    await shop.deploy({ services: [member('web', 'web:1'), member('db', 'db:1', {}, { mounts })], defaults: true })
+    await shop.hear()
+    await shop.deploy({ services: [member('web', 'bad')] })
+    assert.match((await shop.hear()).join('\n'), /^ROLLED BACK stack shop, revision 2 .* rolled back to revision 1\.$/)
+    await shop.deploy({ services: [member('db', 'bad', {}, { mounts })] })
+    assert.match(
+      (await shop.hear()).join('\n'),
+      /^FAILED stack shop, revision 4 .* shop_db is down, with the new version\. .*"skep stack rollback --to 3 shop".*$/,
+    )
+  })
+
   it('tell of commits that become no revision, without the output of their builds', async () => {
     await using shop = await startReporting()
     const db = member('db', 'db:1', {}, { mounts })
@@ -171,7 +184,7 @@ describe('messages about deployments', () => {
 
   it('wait a limited time for a rollback, and in a limited number for a channel', async () => {
     await using shop = await startReporting()
-    shop.manager.leaveOut('rollbacks of following')
+    shop.manager.leaveOut('stack rollbacks')
     await shop.commit('c1', [member('web', 'bad')])
     assert.deepEqual(await shop.hear(4), [])
     assert.match((await shop.hear()).join('\n'), /^FAILED stack shop, revision 1 .* has not ended within 5 minutes/)

@@ -1,0 +1,81 @@
+/** What has become of a stack after a failed deployment, in the words that commands, problems and alerts share. */
+
+/**
+ * The leader's rollback:
+ * - `pending`: it has yet to decide, or the rollback has no verdict.
+ * - `completed`, `failed`: the verdict on it. It may have left services out.
+ * - `none`: the leader has left the stack as it is.
+ */
+export type RollbackState = 'pending' | 'completed' | 'failed' | 'none'
+
+export interface ServiceAfterFailure {
+  name: string
+  /** The version of its running tasks, or without any, of its next one. `same` if the deployment has not changed it. */
+  version: 'new' | 'earlier' | 'both' | 'same'
+  /** `failing`: a task runs at the moment, but its version has failed. */
+  state: 'up' | 'failing' | 'down' | 'removed'
+}
+
+/** A stack's last deployment, if it has failed and is one that the leader rolls back. */
+export interface FailedDeployment {
+  revision: number
+  rollback: RollbackState
+  /** The revision to go back to. Absent if none has worked. */
+  target?: number
+  /** Sentences that say why services have not gone back. Empty if all have. */
+  reason: string
+  /** Those that are meant to run all the time. */
+  services: ServiceAfterFailure[]
+}
+
+/** A `FailedDeployment` in the API's JSON. */
+export interface FailedDeploymentJson {
+  Revision: number
+  Rollback: 'pending' | 'completed' | 'failed' | 'none'
+  Target?: number
+  Reason: string
+  Services: {
+    Name: string
+    Version: 'new' | 'earlier' | 'both' | 'same'
+    State: 'up' | 'failing' | 'down' | 'removed'
+  }[]
+}
+
+export function encodeFailedDeployment(failed: FailedDeployment): FailedDeploymentJson {
+  return {
+    Revision: failed.revision,
+    Rollback: failed.rollback,
+    ...(failed.target !== undefined && { Target: failed.target }),
+    Reason: failed.reason,
+    Services: failed.services.map(({ name, version, state }) => ({ Name: name, Version: version, State: state })),
+  }
+}
+
+const versionTexts = {
+  new: 'the new version',
+  earlier: 'the earlier version',
+  both: 'both versions',
+  same: 'its unchanged version',
+}
+
+/** A sentence such as `shop_web is down, with the new version.` */
+export function describeService({ Name, Version, State }: FailedDeploymentJson['Services'][number]): string {
+  if (State === 'removed') return `${Name} was removed.`
+  if (State === 'down') return `${Name} is down, with ${versionTexts[Version]}.`
+  return `${Name} runs ${versionTexts[Version]}${State === 'failing' ? ', which has failed' : ''}.`
+}
+
+/** The state of the services that a short message has to name: those that are not simply as before. */
+export function describeLeftServices({ Services: services }: FailedDeploymentJson): string {
+  const namedMax = 5
+  const left = services.filter(({ Version, State }) => State !== 'up' || Version === 'new' || Version === 'both')
+  const more = left.length > namedMax ? [`${left.length - namedMax} more are not as before.`] : []
+  return [...left.slice(0, namedMax).map(describeService), ...more].join(' ')
+}
+
+/** What a person can do about the services that have not gone back. Empty if all have, or the leader is not done. */
+export function describeChoices(stack: string, { Rollback, Target, Reason }: FailedDeploymentJson): string {
+  if (Rollback === 'pending' || Reason === '') return ''
+  if (Target === undefined) return 'Deploy a corrected version.'
+  return `Deploy a corrected version, or go back anyway with "skep stack rollback --to ${Target} ${stack}". That undoes no changes to data, so restore a backup first if the earlier version cannot read it.`
+}

@@ -1,0 +1,90 @@
+import { strict as assert } from 'node:assert'
+import { turnOnDefaults } from '#manager/stacks/rules/defaults.js'
+import type { WritesVerdict } from '#model/data/task-writes.js'
+import { errorFields } from '#model/monitoring/failure-message.js'
+import { questions } from '#model/questions/questions.js'
+import { followAdvice } from '#test/support/advice.js'
+import { noAnswers } from '#test/support/cluster/asked-nodes.js'
+import { AdvisedSwarm } from './advised-swarm.js'
+
+const shop = (web: string, worker: string, more: object = {}): object => ({
+  services: { web: { image: web, volumes: ['uploads:/uploads'] }, worker: { image: worker }, ...more },
+  volumes: { uploads: {} },
+})
+
+describe('the report on a failed deployment of a stack with the defaults', function () {
+  this.timeout(120_000)
+  let swarm: AdvisedSwarm
+  let writes: WritesVerdict
+  const deploy = (file: object, code: number): Promise<string> => {
+    const path = swarm.write('compose.yml', JSON.stringify(file))
+    return swarm.skep(`stack deploy --detach=false --yes --resolve-image never -c ${path} shop`, code)
+  }
+  const images = (): string[] => ['shop_web', 'shop_worker'].map((name) => swarm.images(name))
+
+  beforeEach(async () => {
+    swarm = await AdvisedSwarm.start()
+    const { manager } = swarm.daemon
+    const answers = noAnswers()
+      .set(questions.taskWrites, () => writes)
+      .set(questions.lastOutput, () => 'No module named missing')
+    manager.askNode = (_node, kind, body) => answers.answer(kind, body)
+    writes = 'unchanged'
+    await manager.store.update((tx) => turnOnDefaults(tx, 'shop'))
+    await deploy(shop('web:1', 'worker:1'), 0)
+  })
+  afterEach(() => swarm[Symbol.asyncDispose]())
+
+  it('comes after the rollback, and its problem ends with the next deployment', async () => {
+    const report = await deploy(shop('bad:1', 'worker:2'), 1)
+    assert.deepEqual(images(), ['web:1', 'worker:1'])
+    assert.match(report, /The deployment of shop failed: .*web/)
+    const end = ['Stack shop was rolled back to revision 1.', 'What runs now:']
+    const services = ['  shop_web runs the earlier version.', '  shop_worker runs the earlier version.', '']
+    assert.deepEqual(report.split('\n').slice(-5), [...end, ...services])
+    assert.doesNotMatch(report, /skep service (rollback|update)/)
+    assert.match(await swarm.problem('deployment-failed'), /The stack was rolled back to revision 1\./)
+    await deploy(shop('web:1', 'worker:1'), 0)
+    await swarm.resolved('deployment-failed')
+  })
+
+  it('says what runs if data forbids the rollback, and how to go back anyway', async () => {
+    writes = 'changed'
+    const report = await deploy(shop('bad:1', 'worker:2'), 1)
+    const problem = await swarm.problem('deployment-failed')
+    for (const text of [report, problem]) {
+      assert.match(text, /shop_web has data that has changed since the failed version started\./)
+      assert.match(text, /shop_web is down, with the new version\.\s+shop_worker runs the new version\./)
+      assert.match(text, /"skep stack rollback --to 1 shop"/)
+    }
+    assert.match(await swarm.skep('stack history shop 2'), /Not rolled back:\n {2}shop_web has data/)
+    await followAdvice(swarm, report, 'failed-deployment.ts: stack rollback --to')
+    await swarm.resolved('deployment-failed')
+    assert.deepEqual(images(), ['web:1', 'worker:1'])
+  })
+
+  it('tells of a rollback that has failed too', async () => {
+    swarm.daemon.manager.agent.behave = ({ spec, specVersion }) =>
+      spec.container?.image.startsWith('worker') || specVersion === 0 ? 'run' : 'fail'
+    const report = await deploy(shop('bad:1', 'worker:2'), 1)
+    assert.match(
+      report,
+      /Its rollback failed too: [^]*shop_web is down, with the earlier version\.[^]*not known to work/,
+    )
+    assert.match(await swarm.problem('deployment-failed'), /Its rollback failed too/)
+  })
+
+  it('has the output of a new service that the rollback has removed', async () => {
+    const { manager } = swarm.daemon
+    manager.agent.failure = errorFields({ kind: 'exited', exitCode: 1 })
+    const report = await deploy(shop('web:1', 'worker:1', { added: { image: 'bad:1' } }), 1)
+    assert.match(report, /The last lines of its log:\n {2}No module named missing\nStack shop was rolled back/)
+    assert.equal(manager.store.view().byName('service', 'shop_added'), undefined)
+  })
+
+  it('is that of a single update too', async () => {
+    const report = await swarm.skep('service update -q --no-resolve-image --image bad:1 shop_worker', 1)
+    assert.match(report, /rolled back to revision 1\.[^]*shop_web runs its unchanged version\./)
+    assert.deepEqual(images(), ['web:1', 'worker:1'])
+  })
+})
