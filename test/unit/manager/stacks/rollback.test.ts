@@ -243,6 +243,28 @@ describe('the rollback of a stack', () => {
     assert.equal(task?.spec.container?.fixedImage?.builds[0]?.id, 'sha256:aa')
   })
 
+  it('brings back a shipped path, which nodes keep, and is refused without it', async () => {
+    await using shop = await startShop()
+    const mount = {
+      type: 'image',
+      source: 'shipped.invalid/shop:conf',
+      target: '/conf',
+      readOnly: true,
+      consistency: '',
+    }
+    for (const id of ['sha256:aa', 'sha256:bb', 'sha256:cc']) {
+      const fixedImage = { builds: [{ platform: 'any', id }], taggedAtMs: 0 }
+      const mounts = [{ ...mount, image: { subpath: 'content', projectPath: './conf', fixedImage } }]
+      await shop.deploy({ services: [member('web', 'web:1', {}, { mounts })] })
+    }
+    const view = shop.store.view()
+    assert.ok(serviceNeeds(view, view.get('node', 'n1') ?? assert.fail(), []).images.includes('sha256:aa'))
+    assert.match(await refusalOf(shop, 1), /no node has \.\/conf as it was in revision 1/)
+    shop.manager.imageHolders.set('sha256:aa', ['n1'])
+    await shop.rollBack(1)
+    assert.deepEqual(await shop.changesOf(4), ['update service shop_web, ./conf has changed'])
+  })
+
   it('is refused while a secret or network is gone or a port is taken, and works after the remedy', async () => {
     await using shop = await startShop()
     const { control } = shop

@@ -339,4 +339,20 @@ describe('the volumes of a swarm that was restored', () => {
     assert.equal(empty, 'Empty on new hosts: cache of web.')
     assert.match(image ?? '', /^In no registry: the image web:1 of web\. Load it on any node/)
   })
+
+  it('are named together with the shipped paths, which no backup has', async () => {
+    const { task } = specOf('web', [])
+    const fixedImage = { builds: [{ platform: 'any', id: `sha256:${'a'.repeat(64)}` }], taggedAtMs: 0 }
+    const mount = {
+      type: 'image',
+      source: 'shipped.invalid/shop:conf',
+      target: '/conf',
+      readOnly: true,
+      consistency: '',
+    }
+    const mounts = [{ ...mount, image: { subpath: 'content', projectPath: './conf', fixedImage } }]
+    await manager.create('web', { task: { ...task, container: containerSpec({ ...task.container, mounts }) } })
+    const [line] = await restoreSwarm()
+    assert.equal(line, 'Not in the backup: the shipped ./conf of web. Deploy its project again.')
+  })
 })
