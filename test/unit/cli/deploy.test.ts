@@ -48,7 +48,8 @@ describe('skep deploy', () => {
     beforeEach(async () => {
       daemon = await startManagerDaemon(1)
       newest = digest('1')
-      daemon.backends.system.version = async () => ({ Platform: { Name: 'skep' }, Version: '0.5.0' })
+      const version = await daemon.backends.system.version()
+      daemon.backends.system.version = async () => ({ ...version, Platform: { Name: 'skep' }, Version: '0.5.0' })
       daemon.backends.images.distribution = async () => ({
         Descriptor: { mediaType: '', digest: newest, size: 1 },
         Platforms: [{ architecture: 'amd64', os: 'linux' }],
