@@ -9,6 +9,7 @@ import { surveyVolumes, type VolumeSurvey } from '../control/empty-volumes.js'
 import { warnOfHeldPorts } from '../control/held-ports.js'
 import { withInheritedVolumes } from '../control/inherited-volumes.js'
 import { runSteps } from '../store/steps.js'
+import { locateFilledVolumes } from './filled-volumes.js'
 import { planRollback } from './rollback.js'
 
 /** A request with all that has to be known before its transaction, which cannot wait for anything. */
@@ -47,7 +48,7 @@ export async function prepareDeployment(deps: ChangeDeps, given: ChangeRequest, 
   })
   const isTakeover = Boolean(request.firstTasks?.length)
   const [survey, portWarnings] = await Promise.all([
-    surveyVolumes(deps, [...created, ...updated], isTakeover),
+    surveyVolumes(deps, [...created, ...updated], isTakeover, Object.keys(request.filledVolumes ?? {})),
     warnOfHeldPorts(deps, request.services, actor, isTakeover ? stack : undefined),
   ])
   return {
@@ -55,6 +56,7 @@ export async function prepareDeployment(deps: ChangeDeps, given: ChangeRequest, 
     portWarnings,
     newServiceIds: new Map(created.map(({ id, spec }) => [spec.name, id])),
     ...survey,
+    presentVolumes: [...locateFilledVolumes(view, request, [...created, ...updated]), ...survey.presentVolumes],
   }
 }
 

@@ -33,7 +33,8 @@ import type { ReadTx } from '../store/store.js'
 export class Forecast {
   private readonly nodes = new NodeSet()
   private readonly addresses: AddressForecast
-  private readonly homes: VolumeHomes
+  /** After `changes`, it also knows where the new tasks would create their volumes. */
+  readonly homes: VolumeHomes
   private readonly clusters: ClusterWarnings
 
   constructor(

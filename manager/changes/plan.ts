@@ -12,6 +12,7 @@ import { TransactionTooLargeError } from '../store/memory-store.js'
 import { runSteps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
 import { prepareDeployment, type Deployment } from './deployment.js'
+import { chooseVolumeNodes } from './filled-volumes.js'
 import { Forecast } from './forecast.js'
 import { writeChanges, type Outcome } from './write-changes.js'
 
@@ -49,8 +50,8 @@ export async function planDeployment(
   if (hasDefaults(copy.view(), stack) && !hasDefaults(before, stack))
     remarks.notes = [`stack ${stack} gets the defaults, and keeps them: ${stackDefaultsText}`, ...(remarks.notes ?? [])]
   const warningsOf = new Map(applied.map(({ kind, name, warnings }) => [`${kind} ${name}`, warnings]))
-  const steps = new Forecast(before, copy.view(), deps, remarks.rollbackTo !== undefined).changes()
-  const forecast = (await runSteps(steps, deps.clock, () => deps.store.nextTurn())).map((change) => ({
+  const future = new Forecast(before, copy.view(), deps, remarks.rollbackTo !== undefined)
+  const forecast = (await runSteps(future.changes(), deps.clock, () => deps.store.nextTurn())).map((change) => ({
     ...change,
     ...(deployment.startingEmpty.includes(change.name) && { startsEmpty: true }),
     ...(Boolean(deployment.remarks.get(change.name)?.warnings?.length) && { risksData: true }),
@@ -61,7 +62,12 @@ export async function planDeployment(
     .map((change) => (losesSecret(before, change, stack) ? { ...change, risksData: true } : change))
   const isPruned = ({ action }: PlannedChange): boolean => action === 'remove'
   const changes = [...others.filter((change) => !isPruned(change)), ...forecast, ...others.filter(isPruned)]
-  return { plan: { id: planIdOf(before, deployment.request, changes, errors), changes, errors, ...remarks }, bases }
+  const volumeNodes = chooseVolumeNodes(future.homes, deployment.request)
+  const id = planIdOf(before, deployment.request, changes, errors)
+  return {
+    plan: { id, changes, errors, ...remarks, ...(Object.keys(volumeNodes).length > 0 && { volumeNodes }) },
+    bases,
+  }
 }
 
 /** The new, changed or pruned secret, config or network. The forecast has the services. */

@@ -40,15 +40,16 @@ export interface VolumeSurvey {
 
 /**
  * Asks the nodes about the services' data. Call it before the services are written, whose tasks then create their volumes.
- * With `replacesWriters`, the client stops the data's present writers by itself.
+ * With `replacesWriters`, the client stops the data's present writers by itself. It fills the volumes in `filled` first.
  */
 export async function surveyVolumes(
   deps: ChangeDeps,
   services: readonly WantedService[],
   replacesWriters = false,
+  filled: readonly string[] = [],
 ): Promise<VolumeSurvey> {
   const [survey, ofWriters] = await Promise.all([
-    findEmptyVolumes(deps, services),
+    findEmptyVolumes(deps, services, filled),
     findOutsideWriters(deps, replacesWriters ? [] : services),
   ])
   const remarks = new Map(survey.remarks)
@@ -59,12 +60,18 @@ export async function surveyVolumes(
   return { ...survey, remarks }
 }
 
-async function findEmptyVolumes(deps: ChangeDeps, services: readonly WantedService[]): Promise<VolumeSurvey> {
+async function findEmptyVolumes(
+  deps: ChangeDeps,
+  services: readonly WantedService[],
+  filled: readonly string[],
+): Promise<VolumeSurvey> {
   // The admission, which comes later, says what is wrong.
   const wanted = services.filter(({ spec }) => localVolumeMounts(spec.task).length > 0 && isWellFormed(spec))
   if (wanted.length === 0) return { presentVolumes: [], startingEmpty: [], remarks: new Map() }
   const view = deps.store.view()
-  const uses = wanted.flatMap(({ id, spec }) => findUses(view, { id, spec: withScaledReplicas(spec) }))
+  const uses = wanted
+    .flatMap(({ id, spec }) => findUses(view, { id, spec: withScaledReplicas(spec) }))
+    .filter(({ volume }) => !filled.includes(volume))
   // Data on a node that the task cannot go to is worth a mention.
   const allNodes = view.count('node') <= nodesMax ? view.list('node') : undefined
   const searches = uses.map(({ volume, nodes, hasHome }) => ({

@@ -18,6 +18,7 @@ import { useServiceFeatures } from './features.js'
 import { failedDigestsAfter } from './followed-images.js'
 import { findReplacedServices, releaseSuccessors, type StackFile } from './replaced-services.js'
 import { holdForMigration, skipMigration, withoutNeedlessRun, withRetry } from './migration-order.js'
+import { withProjectMounts } from './project-mounts.js'
 import { firstRollout, isWithoutRollout, nextRollout } from './rollouts.js'
 import { withScheduleIfValid } from './schedule.js'
 import { historyAfterUpdate, makesSameTasks, withWorked } from './worked.js'
@@ -71,7 +72,11 @@ export interface Written {
 export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Written {
   const { actor, nowMs, alongside, takenOverNodes, file } = origin
   const [id, present] = 'service' in change ? [change.service.id, change.service] : [change.id, undefined]
-  const given = 'spec' in change ? change.spec : previousSpecOf(change.service)
+  const sent = 'spec' in change ? change.spec : previousSpecOf(change.service)
+  const source = change.cause === 'restore' ? 'revision' : file && 'file'
+  const { spec: given, warnings: ofMounts } = source
+    ? withProjectMounts(tx.base, sent, source)
+    : { spec: sent, warnings: [] }
   const isRollback = !('spec' in change) || change.cause === 'restore'
   const owner = 'owner' in change ? change.owner : undefined
   const isFromFile = file !== undefined
@@ -141,7 +146,7 @@ export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Writ
   }
   return {
     service: must(tx.get('service', id), 'a written service is there'),
-    warnings: [...admitted.warnings, ...warnings],
+    warnings: [...ofMounts, ...admitted.warnings, ...warnings],
   }
 }
 

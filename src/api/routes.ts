@@ -23,6 +23,7 @@ import { withTaskRoutes } from './remote/task-routes.js'
 import type { Route } from './route.js'
 import { secretRoutes } from './secrets/handlers.js'
 import { serviceRoutes } from './services/handlers.js'
+import { stackDataRoutes } from './stacks/data-handlers.js'
 import { stackRoutes } from './stacks/handlers.js'
 import { statsRoutes } from './stats/handlers.js'
 import { swarmBackupRoutes } from './swarm/backups.js'
@@ -69,6 +70,7 @@ export function apiRoutes(deps: ApiDeps): Route[] {
     ...configRoutes(deps),
     ...changeRoutes(deps),
     ...stackRoutes(deps),
+    ...stackDataRoutes(deps),
     ...migrationRoutes(deps),
     dockerRoute(deps.docker),
     ...takeoverRoutes(deps),

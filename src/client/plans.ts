@@ -46,6 +46,8 @@ export interface Changes {
   Origin?: StackOriginJson
   /** In place of objects: see `StacksClient.prepareRollback`. */
   RollbackTo?: number
+  /** New volumes that the client fills first, with the nodes from the plan's `VolumeNodes`. For that plan, these are empty. */
+  FilledVolumes?: Record<string, string>
   /** The nodes on which new services begin, and their tasks that have completed in another swarm. Only for admins. */
   FirstTasks?: { Service: string; Slot: number; NodeID: string; IsComplete: boolean }[]
 }

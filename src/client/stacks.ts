@@ -4,9 +4,11 @@ import type { GrantChangeJson, RefusalsJson, StackGrantJson } from '#model/acces
 import type { RemovedVolumesJson, RevisionDetailsJson, StackJson } from '#model/stacks/stack-history.js'
 import { protectionSince } from '#model/access/protection.js'
 import type { KeptObjectJson } from '#model/stacks/stack.js'
+import type { StackDataJson } from '#model/stacks/project-paths.js'
 import { buildLogsSince, type BuildLogJson } from '#model/stacks/source-build.js'
 import type { SourceChangeJson, SourceJson } from '#model/stacks/source-requests.js'
 import { sourcesSince } from '#model/stacks/stack-source.js'
+import { defaultsSince } from '#model/stacks/stack-defaults.js'
 import { holdsSince } from '#model/stacks/stack-hold.js'
 import {
   maintenanceSince,
@@ -57,6 +59,26 @@ export class StacksClient {
   addFiles(name: string, digest: string, archive: Readable): Promise<void> {
     const options = { query: { digest }, stream: archive, headers: { 'Content-Type': 'application/x-tar' } }
     return this.client.json('POST', `/skep/v1/stacks/${encodeURIComponent(name)}/files`, options)
+  }
+
+  /** The volumes and directories that the stack has, or has left behind. Needs skep 0.5.0 or later. */
+  listData(name: string): Promise<StackDataJson> {
+    return this.client
+      .json<StackDataJson>('GET', `/skep/v1/stacks/${encodeURIComponent(name)}/data`)
+      .catch(explainMissing("cannot keep a project's data in volumes", defaultsSince))
+  }
+
+  /**
+   * Creates a volume of the stack on a node from a tar archive, all or nothing, in place of the project's `path`. It replaces
+   * only such a copy that no container has used. `uid` is the client's user. Needs skep 0.5.0 or later.
+   */
+  async fillVolume(
+    name: string,
+    { volume, ...query }: { volume: string; node: string; path: string; uid: number },
+    archive: Readable,
+  ): Promise<void> {
+    const path = `/skep/v1/stacks/${encodeURIComponent(name)}/volumes/${encodeURIComponent(volume)}`
+    await this.client.json('PUT', path, { query, stream: archive, headers: { 'Content-Type': 'application/x-tar' } })
   }
 
   /** Deletes the volumes of a stack without services, on all nodes. */

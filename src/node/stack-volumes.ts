@@ -4,6 +4,7 @@ import { protectedError } from '#model/access/protection.js'
 import { matchesStack } from '#model/access/user.js'
 import { keptAsideLabel } from '#model/data/kept-volume.js'
 import type { PruneLimits } from '#model/services/service-needs.js'
+import { replacedPathLabel, type HeldStackVolume } from '#model/stacks/project-paths.js'
 import { stackLabel, type VolumeRemoval } from '#model/stacks/stack.js'
 import type { AgentHost } from './agent-host.js'
 
@@ -15,6 +16,15 @@ export interface StackVolumeDeps {
   volumes: AgentHost['volumes']
   listNeeds: (volumes: string[]) => Promise<PruneLimits>
   clock: Clock
+}
+
+/** This host's volumes with the stack's label. Old copies have lost it. */
+export function listStackVolumes(volumes: StackVolumeDeps['volumes'], stack: string): HeldStackVolume[] {
+  return [...volumes.listLabels()].flatMap(([name, labels]) =>
+    labels[stackLabel] === stack
+      ? { name, path: labels[replacedPathLabel] ?? '', isUnusedCopy: volumes.project.isUnusedCopy(name) }
+      : [],
+  )
 }
 
 /** Removes this host's volumes with the stack's label, except old copies and those that a service still mounts. */

@@ -3,6 +3,7 @@ import type { TreePlan } from '../containers/files/tree-files.js'
 import type { UserFiles } from '../containers/files/user-files.js'
 import type { MountRequest } from '../kernel/mount.js'
 import { hideSecrets } from '../volume/mount-options.js'
+import type { HandOver } from '../volume/hand-over.js'
 import type { VolumeFiles } from '../volume/volume-files.js'
 import type { fileJobs } from './jobs.js'
 import type { FileProcessPool, Work } from './pool.js'
@@ -98,6 +99,10 @@ export class HostFiles implements UserFiles, VolumeFiles {
 
   fillEmpty(folder: string, part: string, source: string): Promise<void> {
     return this.run({ path: folder }, 'fillEmpty', folder, part, source)
+  }
+
+  handOver(folder: string, order: HandOver): Promise<void> {
+    return this.run({ path: folder }, 'handOver', folder, order)
   }
 
   removeTree(folder: string): Promise<void> {

@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { readTree, statPath, writeTree, type TreePlan, type UnpackOptions } from '../containers/files/tree-files.js'
 import { userFilesHere } from '../containers/files/user-files.js'
 import type { MountRequest } from '../kernel/mount.js'
+import type { HandOver } from '../volume/hand-over.js'
 import { volumeFilesHere } from '../volume/volume-files.js'
 import { resolveInRoot, type Approach } from '../snapshot/resolve-in-root.js'
 
@@ -61,5 +62,7 @@ export const fileJobs = {
   folderBytes: (approach: Approach, folder: string) => volumeFilesHere.folderBytes(enter(folder, approach)),
   fillEmpty: (approach: Approach, folder: string, part: string, source: string) =>
     volumeFilesHere.fillEmpty(enter(folder, approach), part, source),
+  handOver: (approach: Approach, folder: string, order: HandOver) =>
+    volumeFilesHere.handOver(enter(folder, approach), order),
   removeTree: (approach: Approach, folder: string) => volumeFilesHere.removeTree(enter(folder, approach)),
 }

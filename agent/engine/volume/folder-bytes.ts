@@ -63,7 +63,7 @@ async function bytesIn(folder: FileHandle, seen: Set<string>, levels: number): P
   return total
 }
 
-async function ignoreVanished<T, U>(work: Promise<T>, otherwise: U): Promise<T | U> {
+export async function ignoreVanished<T, U>(work: Promise<T>, otherwise: U): Promise<T | U> {
   try {
     return await work
   } catch (thrown) {

@@ -4,6 +4,7 @@ import { removeTree } from '#sys/remove-tree.js'
 import { mount, unmountAll, type MountRequest } from '../kernel/mount.js'
 import { copyIntoEmpty } from './copy-tree.js'
 import { folderBytes } from './folder-bytes.js'
+import { handOver, type HandOver } from './hand-over.js'
 
 export interface FolderState {
   /** Differs for another directory at the same path. It has no device number, which may change with a boot. */
@@ -30,6 +31,8 @@ export interface VolumeFiles {
    * `part` in it. Does nothing if that is not empty. Throws `ELOOP` or `ENOTDIR` if there is a link in `part`.
    */
   fillEmpty(folder: string, part: string, source: string): Promise<void>
+  /** Makes a part of a volume, and gives it an owner. */
+  handOver(folder: string, order: HandOver): Promise<void>
   /** Removes a directory with its content. */
   removeTree(folder: string): Promise<void>
 }
@@ -47,6 +50,7 @@ export const volumeFilesHere: VolumeFiles = {
     const present = await lstat(source).catch(() => undefined)
     if (present?.isDirectory()) await copyIntoEmpty(source, folder, part)
   },
+  handOver,
   removeTree,
 }
 

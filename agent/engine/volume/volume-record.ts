@@ -22,6 +22,8 @@ export interface VolumeRecord {
   stamps?: { floorMs: number; lastMs?: number; aheadMs?: number }
   /** The id of the directory that containers have got in place of the one that has vanished. */
   standInId?: string
+  /** See `ProjectVolumes`. `uid` is the client's user, and `claimed` has the subpaths that have had a writer. */
+  copiedIn?: { uid: number; isUsed: boolean; claimed: string[] }
   /** Of a volume that was set aside: its former name, and when it is removed. */
   keptAside?: { name: string; untilMs?: number }
 }

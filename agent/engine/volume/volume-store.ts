@@ -17,6 +17,7 @@ import { AbsentVolumes } from './absent-volumes.js'
 import { makeDataFolder } from './capture/subvolumes.js'
 import { parseMountOptions } from './mount-options.js'
 import { findPlugin, ignoreIfGone } from './plugin-volumes.js'
+import { ProjectVolumes } from './project-volumes.js'
 import { VolumeContents, type VolumeContentsDeps } from './volume-contents.js'
 import { volumeFilesHere, type VolumeFiles } from './volume-files.js'
 import type { VolumeFolder } from './volume-folder.js'
@@ -73,6 +74,7 @@ export class VolumeStore {
   readonly contents: VolumeContents
   readonly absent: AbsentVolumes
   readonly stamps: VolumeStamps
+  readonly project: ProjectVolumes
   private readonly mounts: VolumeMounts
   private readonly records: VolumeRecords
   private readonly listing: VolumeListing
@@ -116,6 +118,7 @@ export class VolumeStore {
     this.contents = new VolumeContents(access)
     this.stamps = new VolumeStamps({ ...access, contents: this.contents, hostId, saved: store.bucket('volume-stamps') })
     this.absent = new AbsentVolumes({ ...access, contents: this.contents, records: records.all })
+    this.project = new ProjectVolumes(access)
     this.listing = new VolumeListing({ ...access, records, plugins })
     this.mounts = new VolumeMounts(this.holders, plugins, files, access.folderOf)
     this.renames = new VolumeRenames(root, store, {
@@ -434,8 +437,9 @@ export class VolumeStore {
     from: string,
     labels: Record<string, string>,
     createdMs = this.clock.nowMs(),
+    more: Pick<VolumeRecord, 'copiedIn'> = {},
   ): Promise<void> {
-    const record = { driver: localDriver, options: {}, labels, createdMs }
+    const record = { driver: localDriver, options: {}, labels, createdMs, ...more }
     await this.changes.run(name, () => this.renames.run(name, { from, record }))
     // If it were emptied before its first measurement, its next backups would replace the good ones.
     if (backupSeriesLabel in labels) await this.contents.refresh(name, AbortSignal.timeout(firstMeasurementMaxMs))

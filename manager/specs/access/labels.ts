@@ -2,6 +2,7 @@ import { own } from '#base/own.js'
 import { httpLabel, httpRoutesOf } from '#model/http/http-route.js'
 import type { Carrier } from '#model/settings/setting.js'
 import { findSetting } from '#model/settings/settings.js'
+import { projectPathsLabel, replacedPathLabel } from '#model/stacks/project-paths.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { buildInputsLabel } from '#model/stacks/stack-source.js'
 import { projectLabel } from '#model/stacks/takeover.js'
@@ -56,6 +57,8 @@ export function labelsOn(carrier?: Carrier): Rule<Record<string, string>> {
       if (label === stackLabel) return text === context.stack ? [] : `each label ${stackLabel} must be ${context.stack}`
       // It marks the mounts that a stack has inherited from its project.
       if (label === projectLabel && carrier === 'volume' && text === context.stack) return []
+      // They only lead later deployments to mounts, which have their own rules.
+      if (label === projectPathsLabel || label === replacedPathLabel) return []
       if (!reserved.test(label) || label === buildInputsLabel) return []
       const setting = findSetting(label)
       if (setting && setting.on !== carrier) return `the label ${setting.label} belongs on a ${setting.on}`

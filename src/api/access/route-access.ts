@@ -115,6 +115,8 @@ export const routeAccess: Readonly<Record<string, Access>> = {
 
   // Each node checks which of its volumes belong to the stack.
   'DELETE /skep/v1/stacks/:name/volumes': { role: 'deployer', check: 'stack' },
+  'GET /skep/v1/stacks/:name/data': { role: 'deployer', check: 'stack' },
+  'PUT /skep/v1/stacks/:name/volumes/:volume': { role: 'deployer', check: 'stack' },
   'DELETE /volumes/:name': { role: 'deployer', check: 'volumeRemoval' },
   'POST /skep/v1/volumes/:name/backup': { role: 'deployer', check: 'stackVolume' },
   'GET /skep/v1/volumes/:name/backups': { role: 'deployer', check: 'stackVolume' },

@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events'
-import { conflict, messageOf } from '#base/errors.js'
+import { conflict, invalid, messageOf } from '#base/errors.js'
 import { own } from '#base/own.js'
 import { Semaphore } from '#base/semaphore.js'
 import type { AppliedChange, ChangeRequest, FirstTask, PlannedChange } from '#model/stacks/change-plan.js'
@@ -75,6 +75,7 @@ const fileJson = shape<{ InactiveServices?: string[]; ExposedServices?: string[]
 })
 
 const subjectLengthMax = 200
+const filledVolumesMax = 100
 
 /** `RegistryAuth` has the credentials for services by their names, as `X-Registry-Auth` has them. */
 export const sentChanges: Check<SentChanges> = (value, path) => {
@@ -99,6 +100,7 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
     'File',
     'Origin',
     'FirstTasks',
+    'FilledVolumes',
     'Builds',
   ])(value, path)
   const read = <T, N>(name: string, check: Check<T>, absent: N): T | N =>
@@ -112,6 +114,9 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
   const lifetime = read('Lifetime', text, undefined)
   const origin = read('Origin', stackOrigin, undefined)
   const images = list('Builds', text)
+  const filledVolumes = read('FilledVolumes', mapOf(text), {})
+  if (Object.keys(filledVolumes).length > filledVolumesMax)
+    throw invalid(`FilledVolumes may name up to ${filledVolumesMax} volumes`)
   const firstTasks = list('FirstTasks', firstTask)
   const file = read('File', fileJson, undefined)
   const exposed = new Set(file?.ExposedServices)
@@ -138,6 +143,7 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
     ...(origin && { origin }),
     ...(file && { file: { inactiveServices: file.InactiveServices ?? [] } }),
     ...(firstTasks.length > 0 && { firstTasks }),
+    ...(Object.keys(filledVolumes).length > 0 && { filledVolumes }),
     ...(images.length > 0 && { builds: { images } }),
   }
 }

@@ -1,3 +1,4 @@
+import type { CopiedVolume } from '#model/stacks/project-paths.js'
 import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
 
@@ -7,6 +8,8 @@ export interface VolumeArchivesBackend {
   export(name: string, write: (chunk: Uint8Array) => Promise<void>): Promise<void>
   /** Merges an archive into the volume, or changes nothing. May return a warning. Throws `notFound`, `invalid` and `conflict`. */
   import(name: string, archive: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<string | undefined>
+  /** Creates a volume with all of the archive, or none. Throws `invalid`, and `conflict` if there is one that has been used. */
+  copyIn(volume: CopiedVolume, archive: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void>
 }
 
 /** Not in Docker's API. */

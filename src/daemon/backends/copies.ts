@@ -9,6 +9,7 @@ import type { IdSource } from '#base/id.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
 import { listCopies, listNodeCopies, type CopiesDeps } from '#manager/data/copies/list-copies.js'
 import { listProtection } from '#manager/data/copies/list-protection.js'
+import { listStackData } from '#manager/data/copies/stack-data.js'
 import { findNamedCopy, restoreCopy } from '#manager/data/restore/restore-copy.js'
 import { restoreEmpty } from '#manager/data/restore/restore-empty.js'
 import type { DataProtection } from '#model/data/protection.js'
@@ -24,7 +25,9 @@ import {
 } from '#model/data/volume-copy.js'
 import type { Answers } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
+import type { StackDataJson } from '#model/stacks/project-paths.js'
 import type { AgentHost } from '#node/agent-host.js'
+import { listStackVolumes } from '#node/stack-volumes.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 import { isStoredOnThisHost } from './repository-place.js'
 
@@ -54,6 +57,7 @@ export class DaemonCopies implements CopiesBackend {
       clock,
     })
     answers.set(questions.volumeCopies, (volume) => this.here.list(volume))
+    answers.set(questions.stackVolumes, (stack) => listStackVolumes(parts.volumes, stack))
     answers.set(questions.heldStamps, () => this.here.listStamps())
     answers.set(questions.compareStamp, (held) => parts.volumes.stamps.compare(held))
     answers.set(questions.volumeBackups, (question) => this.here.listBackups(question))
@@ -74,6 +78,12 @@ export class DaemonCopies implements CopiesBackend {
     if (!cluster) throw unavailable("only a swarm's manager knows the copies on other nodes: run the command there")
     const { Copies, Unasked } = await listNodeCopies(cluster, volume, signal)
     return { Copies, Unasked }
+  }
+
+  async listOfStack(stack: string, signal: AbortSignal): Promise<StackDataJson> {
+    const cluster = this.findCluster()
+    if (!cluster) throw unavailable("only a swarm's manager knows the data of a stack: run the command there")
+    return listStackData(cluster, stack, signal)
   }
 
   async restore(request: CopyRestoreRequest, signal: AbortSignal): Promise<CopyRestoreResult> {

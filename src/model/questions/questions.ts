@@ -6,6 +6,7 @@ import type { KeepImageRequest } from '../images/pinned-image.js'
 import type { LoginCheck } from '../images/registry-login.js'
 import { openPortsSince } from '../monitoring/open-ports.js'
 import { portQuery, portReply, sitesSince } from '../monitoring/site.js'
+import type { HeldStackVolume } from '../stacks/project-paths.js'
 import { buildLogsSince, type BuildLogPart } from '../stacks/source-build.js'
 import type { VolumeRemoval } from '../stacks/stack.js'
 import { maintenanceSince, type MaintenanceState } from '../stacks/stack-maintenance.js'
@@ -189,6 +190,14 @@ export const questions = {
     timeoutMs: 3_000,
     body: nothing,
     answer: json(listOf(text), 512 * 1024),
+  }),
+  /** The node's volumes of the stack with this name, without old copies. */
+  stackVolumes: question({
+    kind: 'stack-volumes',
+    since: '0.5.0',
+    timeoutMs: 5_000,
+    body: json(text),
+    answer: json(listOf(complete<HeldStackVolume>({ name: text, path: text, isUnusedCopy: flag })), 512 * 1024),
   }),
   /** Has the node remove the volumes of the stack with this name. */
   removeStackVolumes: question({

@@ -4,6 +4,7 @@ import { deepEqual } from '../schema/equality.js'
 import { httpLabel, httpRoutesOf, routeAddress, type HttpRoute } from '../http/http-route.js'
 import { addressPrefix, allowSuffix } from '../networks/port-access.js'
 import { privatePortsLabel } from '../networks/private-port-label.js'
+import { projectPathsLabel } from '../stacks/project-paths.js'
 import { buildInputsLabel } from '../stacks/stack-source.js'
 import { withoutDefaults } from './service-defaults.js'
 import { pinnedIdsOf, withMountedImage, withPinnedImage } from '../images/pinned-image.js'
@@ -90,6 +91,7 @@ function valuesOf({ labels, task: { container }, before }: ServiceSpec): Record<
     'com.docker.stack.image': _file,
     [httpLabel]: _routes,
     [buildInputsLabel]: _inputs,
+    [projectPathsLabel]: _paths,
     [privatePortsLabel]: _ports,
     ...given
   } = labels
@@ -164,6 +166,7 @@ function comparable(spec: ServiceSpec): Fields {
     'com.docker.stack.image': _file,
     [httpLabel]: _routes,
     [buildInputsLabel]: _inputs,
+    [projectPathsLabel]: _paths,
     [privatePortsLabel]: privatePorts,
     ...given
   } = (all ?? {}) as Fields

@@ -15,6 +15,7 @@ import { wentBackLabel } from '../data/volume-stamp.js'
 import { rebootLabel } from '../hosts/reboot.js'
 import type { Service } from '../service.js'
 import { awaitedLabel } from '../services/sleep.js'
+import { projectPathsLabel, replacedPathLabel } from '../stacks/project-paths.js'
 import { buildInputsLabel } from '../stacks/stack-source.js'
 import { inheritedPathLabel } from '../stacks/takeover.js'
 
@@ -67,6 +68,7 @@ export const ownLabels: readonly DeclaredLabel[] = [
     'deployments skip the [keys that Docker ignores](migration.md#keys-that-docker-ignores)',
   ),
   own(buildInputsLabel, 'service', '0.4.0', 'a digest of what its image was built from, in a stack that follows git'),
+  own(projectPathsLabel, 'service', '0.5.0', "which of its mounts stand for the project's paths"),
   own(dockerIdLabel, 'container', '0.4.0', 'its ID in Docker before a [migration](migration.md)'),
   own(
     holderLabel,
@@ -90,6 +92,7 @@ export const ownLabels: readonly DeclaredLabel[] = [
     'the time whose [writes it lacks](volumes.md#lost-data), until you confirm that',
   ),
   own(inheritedPathLabel, 'volume', '0.4.0', 'where a stack mounts this anonymous volume of its former project'),
+  own(replacedPathLabel, 'volume', '0.5.0', 'the path whose place it takes'),
   own(keptAsideLabel, 'volume', '0.2.0', "an [old copy](volumes.md#old-copies)'s original name"),
   own(keptUntilLabel, 'volume', '0.2.0', 'when an old copy is deleted'),
   own(supersededLabel, 'volume', '0.2.0', 'time of the snapshot that replaced an old copy'),

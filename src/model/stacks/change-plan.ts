@@ -50,6 +50,8 @@ export interface ChangeRequest {
   /** Only a stack with the defaults stores it. */
   origin?: StackOrigin
   firstTasks?: FirstTask[]
+  /** The ids of the nodes on which the client has filled new volumes, by their names. They are empty for a plan. */
+  filledVolumes?: Record<string, string>
   /** The images that the client is about to build, so that one refusal names their grants too. */
   builds?: { images: string[] }
 }
@@ -103,6 +105,8 @@ export interface ChangePlan extends StackRemarks {
   changes: PlannedChange[]
   /** Why the managers would refuse the changes. */
   errors: string[]
+  /** For the request's `filledVolumes`, the id of the one node that would run their tasks, if there is one. */
+  volumeNodes?: Record<string, string>
 }
 
 export interface PlannedChange {

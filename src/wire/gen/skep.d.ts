@@ -24901,6 +24901,9 @@ export namespace skep {
             /** ChangeRequest origin. */
             origin?: (skep.v1.StackOrigin.$Properties|null);
 
+            /** ChangeRequest filledVolumes. */
+            filledVolumes: { [k: string]: string };
+
             /**
              * Creates a new ChangeRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -24986,6 +24989,9 @@ export namespace skep {
 
                 /** ChangeRequest origin */
                 origin?: (skep.v1.StackOrigin.$Properties|null);
+
+                /** ChangeRequest filledVolumes */
+                filledVolumes?: ({ [k: string]: string }|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -25806,6 +25812,9 @@ export namespace skep {
             /** ChangePlan notes. */
             notes: string[];
 
+            /** ChangePlan volumeNodes. */
+            volumeNodes: { [k: string]: string };
+
             /**
              * Creates a new ChangePlan instance using the specified properties.
              * @param [properties] Properties to set
@@ -25852,6 +25861,9 @@ export namespace skep {
 
                 /** ChangePlan notes */
                 notes?: (string[]|null);
+
+                /** ChangePlan volumeNodes */
+                volumeNodes?: ({ [k: string]: string }|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

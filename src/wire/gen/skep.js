@@ -38294,6 +38294,7 @@ export const skep = $root.skep = (() => {
                 this.rolledBackServices = [];
                 this.external = [];
                 this.firstTasks = [];
+                this.filledVolumes = {};
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -38318,6 +38319,7 @@ export const skep = $root.skep = (() => {
             ChangeRequest.prototype.defaults = null;
             ChangeRequest.prototype.file = null;
             ChangeRequest.prototype.origin = null;
+            ChangeRequest.prototype.filledVolumes = $util.emptyObject;
 
             let $oneOfFields;
 
@@ -38410,6 +38412,9 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.DeployedFile.encode(message.file, writer.uint32(258).fork(), _depth + 1).ldelim();
                 if (message.origin != null)
                     $root.skep.v1.StackOrigin.encode(message.origin, writer.uint32(330).fork(), _depth + 1).ldelim();
+                if (message.filledVolumes != null)
+                    for (let keys = $Object.keys(message.filledVolumes), i = 0; i < keys.length; ++i)
+                        writer.uint32(410).fork().uint32(10).string(keys[i]).uint32(18).string(message.filledVolumes[keys[i]]).ldelim();
                 if (message.subject != null)
                     writer.uint32(482).string(message.subject);
                 if (message.$unknowns != null)
@@ -38425,7 +38430,7 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message, value;
+                let end, message, key, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -38573,6 +38578,42 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.origin = $root.skep.v1.StackOrigin.decode(reader, reader.size(), $undefined, _depth + 1, message.origin);
+                            continue;
+                        }
+                    case 51: {
+                            if (wireType !== 2)
+                                break;
+                            if (message.filledVolumes === $util.emptyObject)
+                                message.filledVolumes = {};
+                            let end2 = reader.size() + reader.pos;
+                            if (end2 > reader.len)
+                                throw $RangeError("index out of range");
+                            reader.len = end2;
+                            key = "";
+                            value = "";
+                            while (reader.pos < end2) {
+                                let tag2 = reader.tag();
+                                wireType = tag2 & 7;
+                                switch (tag2 >>>= 3) {
+                                case 1:
+                                    if (wireType !== 2)
+                                        break;
+                                    key = reader.stringVerify();
+                                    continue;
+                                case 2:
+                                    if (wireType !== 2)
+                                        break;
+                                    value = reader.stringVerify();
+                                    continue;
+                                }
+                                reader.skipType(wireType, _depth, tag2);
+                            }
+                            if (reader.pos !== end2)
+                                throw $RangeError("index out of range");
+                            reader.len = end;
+                            if (key === "__proto__")
+                                $util.makeProp(message.filledVolumes, key);
+                            message.filledVolumes[key] = value;
                             continue;
                         }
                     }
@@ -39810,6 +39851,7 @@ export const skep = $root.skep = (() => {
                 this.changes = [];
                 this.errors = [];
                 this.notes = [];
+                this.volumeNodes = {};
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -39821,6 +39863,7 @@ export const skep = $root.skep = (() => {
             ChangePlan.prototype.errors = $util.emptyArray;
             ChangePlan.prototype.rollbackTo = null;
             ChangePlan.prototype.notes = $util.emptyArray;
+            ChangePlan.prototype.volumeNodes = $util.emptyObject;
 
             let $oneOfFields;
 
@@ -39854,6 +39897,9 @@ export const skep = $root.skep = (() => {
                 if (message.notes != null && message.notes.length)
                     for (let i = 0; i < message.notes.length; ++i)
                         writer.uint32(42).string(message.notes[i]);
+                if (message.volumeNodes != null)
+                    for (let keys = $Object.keys(message.volumeNodes), i = 0; i < keys.length; ++i)
+                        writer.uint32(410).fork().uint32(10).string(keys[i]).uint32(18).string(message.volumeNodes[keys[i]]).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -39867,7 +39913,7 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message, value;
+                let end, message, key, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -39925,6 +39971,42 @@ export const skep = $root.skep = (() => {
                             if (!(message.notes && message.notes.length))
                                 message.notes = [];
                             message.notes.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 51: {
+                            if (wireType !== 2)
+                                break;
+                            if (message.volumeNodes === $util.emptyObject)
+                                message.volumeNodes = {};
+                            let end2 = reader.size() + reader.pos;
+                            if (end2 > reader.len)
+                                throw $RangeError("index out of range");
+                            reader.len = end2;
+                            key = "";
+                            value = "";
+                            while (reader.pos < end2) {
+                                let tag2 = reader.tag();
+                                wireType = tag2 & 7;
+                                switch (tag2 >>>= 3) {
+                                case 1:
+                                    if (wireType !== 2)
+                                        break;
+                                    key = reader.stringVerify();
+                                    continue;
+                                case 2:
+                                    if (wireType !== 2)
+                                        break;
+                                    value = reader.stringVerify();
+                                    continue;
+                                }
+                                reader.skipType(wireType, _depth, tag2);
+                            }
+                            if (reader.pos !== end2)
+                                throw $RangeError("index out of range");
+                            reader.len = end;
+                            if (key === "__proto__")
+                                $util.makeProp(message.volumeNodes, key);
+                            message.volumeNodes[key] = value;
                             continue;
                         }
                     }

@@ -580,7 +580,7 @@ export function fakeDeps(): FakeDeps {
     build: new FakeBuild(),
     networks: new FakeNetworks(),
     volumes: new FakeVolumes(),
-    volumeArchives: { export: noContent, import: noContent },
+    volumeArchives: { export: noContent, import: noContent, copyIn: noContent },
     backups: {
       here: { backUp: noRestic, list: noRestic, restore: noRestic },
       schedules: {
@@ -603,6 +603,7 @@ export function fakeDeps(): FakeDeps {
     copies: {
       list: noContent,
       listOnNodes: noContent,
+      listOfStack: noContent,
       restore: noContent,
       restoreEmpty: noContent,
       listProtection: noContent,

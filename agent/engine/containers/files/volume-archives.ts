@@ -1,4 +1,4 @@
-import { lstat, mkdir } from 'node:fs/promises'
+import { chmod, lstat, mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { conflict, invalid } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
@@ -6,6 +6,8 @@ import type { Bucket } from '#base/key-value.js'
 import type { Logger } from '#base/log.js'
 import { TarError } from '#base/tar/header.js'
 import { copyLimits, quoteEntryName } from '#base/tar/reader.js'
+import type { CopiedVolume } from '#model/stacks/project-paths.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import { syncFolder } from '#sys/atomic-file.js'
 import { removeTree } from '#sys/remove-tree.js'
 import { incomingFolder } from '../../volume/volume-renames.js'
@@ -16,6 +18,9 @@ import { OutsideRootError } from '../../snapshot/tree-writer.js'
 import { unpackTar, type UnpackResult } from '../../snapshot/unpack.js'
 import { isSubvolume } from '../../kernel/btrfs.js'
 import { isMounted } from '../../kernel/mount.js'
+import { makeDataFolder } from '../../volume/capture/subvolumes.js'
+import { newCopy } from '../../volume/project-volumes.js'
+import { checkVolumeName } from '../../volume/volume-record.js'
 import { cloneTree } from '../../volume/tree-clone.js'
 import { linkTree } from '../../volume/tree-links.js'
 import type { VolumeStore } from '../../volume/volume-store.js'
@@ -86,12 +91,54 @@ export class VolumeArchives {
       // The lock does not keep a container from binding the directory.
       await this.checkImportable(name)
       signal.throwIfAborted()
+      await volumes.project.noteUse(name)
       exchangePaths(present, merged)
       await syncFolder(join(volumes.root, name))
       return warning
     } finally {
       await this.cleanUp(id, name)
     }
+  }
+
+  /**
+   * Creates a volume from an archive: all of it or nothing. It replaces only an earlier copy of the same stack that nothing has
+   * used. Throws `invalid`, and `conflict` for any other volume of that name.
+   */
+  async copyIn(volume: CopiedVolume, archive: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
+    const { volumes, jobs, environment, ids } = this.deps
+    const { name, labels, uid } = volume
+    const id = `copy-${ids.hexId().slice(0, 16)}`
+    const copy = join(this.folderOf(id), '_data')
+    checkVolumeName(name)
+    this.checkReplaceable(volume)
+    await jobs.put(id, name)
+    try {
+      await volumes.lock(name, { owner: id, reason: 'is being filled: wait until that deployment has ended' })
+      await mkdir(this.folderOf(id), { recursive: true, mode: 0o700 })
+      await makeDataFolder(copy, environment)
+      await unpack(archive, copy, signal)
+      await syncFileSystem(copy)
+      this.checkReplaceable(volume)
+      signal.throwIfAborted()
+      if (volumes.has(name)) {
+        exchangePaths(volumes.folder(name), copy)
+        await syncFolder(join(volumes.root, name))
+        await volumes.project.noteCopy(name, uid)
+      } else {
+        await chmod(this.folderOf(id), 0o755)
+        await volumes.adopt(name, join(incomingFolder, id), labels, undefined, { copiedIn: newCopy(uid) })
+      }
+    } finally {
+      await this.cleanUp(id, name)
+    }
+  }
+
+  private checkReplaceable({ name, labels }: CopiedVolume): void {
+    const { volumes } = this.deps
+    if (!volumes.has(name)) return
+    const isUnused = volumes.project.isUnusedCopy(name) && volumes.holdersOf(name).length === 0
+    if (!isUnused || volumes.labelsOf(name)[stackLabel] !== labels[stackLabel])
+      throw conflict(`the volume ${name} exists already, and is not overwritten`)
   }
 
   private async checkImportable(name: string): Promise<void> {

@@ -35,6 +35,7 @@ import { prepareImageMount } from './image-mounts.js'
 import { removeStaged, StagedMounts } from './staged-mounts.js'
 import { refreshPrograms, runtimeOf } from './installed-programs.js'
 import { openStartNamespace } from './start-namespace.js'
+import { findWriter } from './volume-writer.js'
 import { checkParts, partOf, type VolumePart } from './volume-parts.js'
 
 /** The first kernel with mount_setattr(2), which makes whole trees read-only. */
@@ -125,6 +126,11 @@ const mounts: SetUpStep = {
       }
       if (mount.type === 'volume' && mount.name !== undefined) {
         folder = await context.volumes.acquire(mount.name, container.id, mount)
+        await context.volumes.project.prepare(mount.name, {
+          subpath: mount.subpath ?? '',
+          isWritable: mount.readWrite,
+          findOwner: () => findWriter(container, mount, draft.rootfs, draft.user?.mapping),
+        })
         if (mount.copyUp) {
           // An earlier version of the daemon created the container, and left this to the first start.
           await fillVolume(context, mount, folder, draft.rootfs)

@@ -2,6 +2,7 @@ import type { ImageGate } from '../../image/image-gate.js'
 import type { CommitRequest } from '../../image/images.js'
 import type { NetworkController } from '../../network/controller.js'
 import type { Snapshotter } from '../../snapshot/snapshotter.js'
+import type { ProjectMount } from '../../volume/project-volumes.js'
 import type { VolumeFolder } from '../../volume/volume-folder.js'
 
 /** The engine's only way to the files of an image. */
@@ -77,6 +78,8 @@ export interface VolumeProvider {
   }): Promise<VolumeInfo>
   /** Mounts it for a container and returns the directory. May be repeated. Throws `notFound`. */
   acquire(name: string, containerId: string, mountPoint?: VolumeMountPoint): Promise<VolumeFolder>
+  /** Prepares a volume that takes the place of a project's path, for a container that has acquired it. */
+  readonly project: { prepare(name: string, mount: ProjectMount): Promise<void> }
   /** Warns a new container of a volume that has vanished, or was set aside here. */
   readonly absent: { warnOfEmptyStart(name: string): Promise<string[]> }
   /** Whether it is a directory in the data root, and not a mount or a plugin's. */

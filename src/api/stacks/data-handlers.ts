@@ -1,0 +1,54 @@
+import { invalid, StatusError } from '#base/errors.js'
+import { replacedPathLabel } from '#model/stacks/project-paths.js'
+import { checkStackName, stackLabel } from '#model/stacks/stack.js'
+import type { ApiDeps } from '../backends.js'
+import { forward, type WholeAnswer } from '../remote/forward.js'
+import type { Handler, Route } from '../route.js'
+
+export type StackDataDeps = Pick<ApiDeps, 'access' | 'copies' | 'remote' | 'swarm' | 'volumeArchives'>
+
+const pathLengthMax = 4096
+const uidMax = 0x7fff_ffff
+
+/** Not in Docker's API: the data that a stack has, and the first content of a volume that takes the place of a project's path. */
+export function stackDataRoutes({ access, copies, remote, swarm, volumeArchives }: StackDataDeps): Route[] {
+  const list: Handler = async (exchange) => {
+    const stack = exchange.param('name')
+    checkStackName(stack)
+    exchange.json(200, await copies.listOfStack(stack, exchange.signal))
+  }
+
+  const fill: Handler = async (exchange) => {
+    const { query, scope } = exchange
+    const [stack, volume] = [exchange.param('name'), exchange.param('volume')]
+    const [node, path, uid] = [query.text('node'), query.text('path') ?? '', query.wholeNumber('uid') ?? 0]
+    checkStackName(stack)
+    if (!volume.startsWith(`${stack}_`)) throw invalid(`the name of a volume of ${stack} must begin with ${stack}_`)
+    if (path === '' || path.length > pathLengthMax)
+      throw invalid(`the query parameter path must be the project's path, of up to ${pathLengthMax} characters`)
+    if (uid < 0 || uid > uidMax) throw invalid(`the query parameter uid must be a number from 0 to ${uidMax}`)
+    if (scope && access.listStacksWithVolume(volume).some((owner) => owner !== stack))
+      throw scope.refusal(`fill the volume ${volume}, which another stack has`)
+    if (node !== undefined && !exchange.isFromManager && node !== (await swarm.info()).NodeID) {
+      const own = `/skep/v1/stacks/${encodeURIComponent(stack)}/volumes/${encodeURIComponent(volume)}`
+      return forward(exchange, await remote.connectNode(node, exchange.user), { path: own, amend: explainOldNode })
+    }
+    const labels = { [stackLabel]: stack, [replacedPathLabel]: path }
+    await volumeArchives.copyIn({ name: volume, labels, uid }, exchange.body, exchange.signal)
+    exchange.empty(204)
+  }
+
+  return [
+    { method: 'GET', path: '/skep/v1/stacks/:name/data', handle: list },
+    { method: 'PUT', path: '/skep/v1/stacks/:name/volumes/:volume', handle: fill },
+  ]
+}
+
+/** The request creates its volume, so only the route itself can be missing. */
+function explainOldNode({ status, text }: WholeAnswer): string {
+  if (status !== 404) return text
+  throw new StatusError(
+    'unsupported',
+    "the volume's node runs a release before 0.5.0: upgrade it, or constrain the service to another node",
+  )
+}

@@ -1,0 +1,57 @@
+/** What a swarm remembers of the paths of a stack's project, so that each clone of the project gets the same mounts. */
+
+/** On a service: a JSON object with the project's path, such as `./data`, for each path in the container. */
+export const projectPathsLabel = 'skep.project-paths'
+
+/**
+ * On a volume and its mounts: the path whose place it takes. That is a path of the project, which ends with a slash for a
+ * directory (`./data/`), or the absolute path of a host's directory that was turned into the volume.
+ */
+export const replacedPathLabel = 'skep.replaces-path'
+
+/** The paths by their targets. A label that is malformed has none. */
+export function projectPathsOf(labels: Readonly<Record<string, string>> | undefined): Map<string, string> {
+  try {
+    const entries = Object.entries(JSON.parse(labels?.[projectPathsLabel] ?? '{}') as Record<string, unknown>)
+    return new Map(entries.filter((entry): entry is [string, string] => typeof entry[1] === 'string'))
+  } catch {
+    return new Map()
+  }
+}
+
+export function projectPathsText(paths: ReadonlyMap<string, string>): string {
+  return JSON.stringify(Object.fromEntries([...paths].sort(([a], [b]) => (a < b ? -1 : 1))))
+}
+
+/** Whether the absolute path could be the project's path in some clone, whose directory is unknown. */
+export function mayBeInClone(source: string, written: string): boolean {
+  const tail = written.replace(/^(?:(?:\.\.?|~)(?:\/|$))*\/?/, '')
+  return tail === '' || source.replaceAll('\\', '/').replace(/\/$/, '').endsWith(`/${tail}`)
+}
+
+/** A volume of a stack, as its node reports it. */
+export interface HeldStackVolume {
+  name: string
+  /** See `replacedPathLabel`. Empty without that label. */
+  path: string
+  /** A client has copied its files in, and no container has started with it since. */
+  isUnusedCopy: boolean
+}
+
+/** A new volume, whose first content comes from a client. */
+export interface CopiedVolume {
+  name: string
+  labels: Record<string, string>
+  /** The client's user. What it owns goes to the user of the first container that writes to the volume. */
+  uid: number
+}
+
+/** The data that a stack has, or has left behind. */
+export interface StackDataJson {
+  /** `Path` is absent if the node has not answered, so that only the swarm's records know of the volume. */
+  Volumes: { Name: string; Node: string; Path?: string; IsUnusedCopy: boolean }[]
+  /** The directories of nodes to which its services have written. */
+  Directories: { Service: string; Node: string; Path: string; Target: string }[]
+  /** The names of the nodes that have not answered. */
+  Unasked: string[]
+}
