@@ -32,6 +32,8 @@ export interface LoadSettings {
   onMissing: (name: string) => void
   /** Called for each relative path, with the absolute one that it becomes. */
   onRelativePath?: (written: string, absolute: string) => void
+  /** Called for each bind whose source is relative, or begins with `~` or `$PWD`, with the absolute path that it becomes. */
+  onLocalBind?: (written: string, source: string) => void
 }
 
 /** Where files are read: relative paths and variables have their meaning by it. */
@@ -92,6 +94,7 @@ export class ComposeLoader {
       folder: settings.resolvePaths ? folder : undefined,
       home: settings.home,
       onRelativePath: settings.onRelativePath,
+      onLocalBind: settings.onLocalBind,
     })
     const parsed = await this.parse(file)
     if (parsed.length > filesMax) throw invalid(`${file} has more than ${filesMax} YAML documents`)

@@ -54,13 +54,21 @@ export const volumes = list<VolumeMount>(
       return {
         ...mount,
         type,
-        ...(source !== undefined && { source: type === 'bind' ? absolutePath(source, at) : source }),
+        ...(source !== undefined && { source: type === 'bind' ? bindSource(source, node, at) : source }),
         target: posix.normalize(target).replace(/(?<=.)\/$/, ''),
       }
     },
   },
   { keyOf: ({ target = '' }) => target },
 )
+
+function bindSource(written: string, { value }: YamlNode, at: KeyPath): string {
+  const source = absolutePath(written, at)
+  const raw = value instanceof Map ? (value as ReadonlyMap<string, YamlNode>).get('source')?.value : value
+  const isInCurrentDirectory = typeof raw === 'string' && /^\$(\{\w+:?-\$)?\{?PWD\b/.test(raw)
+  if (source !== written || isInCurrentDirectory) at.reader.options.onLocalBind?.(written, source)
+  return source
+}
 
 function shortVolume(value: Scalar, at: KeyPath, node: YamlNode): VolumeMount | undefined {
   try {

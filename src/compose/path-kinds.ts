@@ -24,6 +24,10 @@ export const pathKindsByPath: Shape<unknown> = {
   ...free,
   item: oneOf(...pathKinds) as Shape<never>,
   omits: () => false,
+  schema: () => ({
+    description: `What the project's paths become in a stack. ${pathKinds.map((kind) => `${kind}: ${pathKindHelp[kind]}.`).join(' ')}`,
+    patternProperties: { '^[.~/]': oneOf(...pathKinds).schema() },
+  }),
   read(node, at) {
     const read = free.read(node, at)
     if (!(node.value instanceof Map)) return read

@@ -15,6 +15,7 @@ export interface ReaderOptions {
   folder: string | undefined
   home: string | undefined
   onRelativePath?: ((written: string, absolute: string) => void) | undefined
+  onLocalBind?: ((written: string, source: string) => void) | undefined
 }
 
 /** Reads the values of a file and gathers its mistakes, so that all are reported at once. */

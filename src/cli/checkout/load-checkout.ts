@@ -37,7 +37,7 @@ export async function loadCheckout(order: CheckoutOrder): Promise<StackFile> {
     throw invalid(
       `these variables are not set: ${listSome([...missing], 10)}. Set them with "skep stack follow ${stack} --env NAME=VALUE", or write \${NAME:-} for an empty one`,
     )
-  return { ...file, warnings: [...file.warnings, ...warnings, ...checkBinds(file, order)] }
+  return { ...file, checkoutRoot: root, warnings: [...file.warnings, ...warnings, ...checkBinds(file, order)] }
 }
 
 /** They are stored, and a repository can name any number of them in `COMPOSE_FILE`. */

@@ -25,6 +25,7 @@ export async function configText(file: StackFile, interpolated: boolean): Promis
     folder: __,
     commit: _commit,
     relativePaths: _relativePaths,
+    localBinds: _localBinds,
     warnings: _warnings,
     subject: _subject,
     inactive: ___,

@@ -6,6 +6,7 @@ import type { StackOriginJson } from '#model/stacks/stack-origin.js'
 import { checkServiceCount } from '#model/stacks/stack.js'
 import type { Context } from '../context.js'
 import type { WaitFlags } from '../progress/wait-flags.js'
+import { escapeInLines } from '../terminal-text.js'
 import { applyChanges, printChanges, type Deployed } from './apply.js'
 import { StackBuilds } from './builds.js'
 import { withImageNames } from './built-images.js'
@@ -22,7 +23,7 @@ import { findProject } from './takeover/project.js'
 import { Takeover } from './takeover/take-over.js'
 
 export interface DeployOptions
-  extends Omit<ImageOptions, 'needsApproval' | 'isUnattended' | 'findProject' | 'hasDefaults'>,
+  extends Omit<ImageOptions, 'needsApproval' | 'isUnattended' | 'findProject' | 'hasDefaults' | 'mayAsk'>,
     ReviewOptions {
   prune: boolean
   /** Gives the stack the defaults of `skep deploy`. */
@@ -59,7 +60,8 @@ export async function deployStack(
   if (hasDefaults) checkHasServices(stack, file)
   const deployed = await deployWith(context, stack, file, { ...options, hasDefaults }, builds).catch(
     (thrown: unknown) => {
-      throw withConfigHints(thrown, stack, file)
+      // With the defaults, a bind that is left is meant for the nodes.
+      throw hasDefaults ? thrown : withConfigHints(thrown, stack, file)
     },
   )
   if (typeof deployed !== 'number') builds.releasePlans()
@@ -78,18 +80,21 @@ async function deployWith(
   const mayTakeOver = options.takeover && options.lifetime === undefined
   const search = mayTakeOver ? { findProject: () => findProject(context.api, stack, file) } : {}
   const isUnattended = options.decide !== undefined
+  const mayAsk = !isUnattended && !options.yes && !options.plan && options.ifPlan === undefined
   const prepared = await prepareStack(
     context,
     stack,
     file,
-    { ...options, needsApproval, isUnattended, ...search },
+    { ...options, needsApproval, isUnattended, mayAsk, ...search },
     builds,
   )
   const takeover = prepared.project && new Takeover(context, prepared.project, prepared, file)
   const changes = { ...changesOf(prepared, options), ...(options.hasDefaults && { File: describeFile(stack, file) }) }
   const { sharedNames } = builds
+  const { paths } = prepared
   const planned = {
     ...(takeover?.toPlan(changes) ?? changes),
+    ...paths.toPlan(),
     // Older managers plan the removal of a service only if it is named.
     RemovedServices: options.prune ? prepared.leftOut : [],
     ...(sharedNames.length > 0 && { PlannedImages: sharedNames }),
@@ -99,20 +104,32 @@ async function deployWith(
     return deployWith(context, stack, file, options, new StackBuilds(context, stack))
   let made: ChangePlanJson | undefined
   const amend = (plan: ChangePlanJson): ChangePlanJson =>
-    (made = withShippingNotes(takeover?.amend(plan) ?? plan, prepared.shipment?.notes))
+    (made = withShippingNotes(paths.amend(takeover?.amend(plan) ?? plan), prepared.shipment?.notes))
   const review = () => reviewChanges(context, planned, withProject(options, prepared), scopedName(stack, ''), amend)
-  const isReviewed = showsPlan(context, options) || (needsApproval && builds.awaitApproval) || takeover
+  const isReviewed =
+    showsPlan(context, options) || (needsApproval && builds.awaitApproval) || takeover || paths.needsPlan
   const shown = isReviewed ? await review() : undefined
   if (options.plan && made?.Changes.length && made.Errors.length === 0) await builds.keepForPlan(made.Id)
   if (typeof shown === 'number') return shown
+  if (!showsPlan(context, options))
+    for (const note of [...paths.notes, ...(prepared.shipment?.notes ?? [])])
+      context.stderr.write(escapeInLines(`note: ${note}\n`))
   await prepared.shipment?.upload()
+  const filled = await paths.copyData(shown, options)
+  if (!filled) return 1
   await builds.approve()
   const { commit, subject } = file
-  const request = { ...changes, ...(commit !== undefined && { Commit: commit }), ...(subject && { Subject: subject }) }
+  const request = {
+    ...changes,
+    ...filled,
+    ...(commit !== undefined && { Commit: commit }),
+    ...(subject && { Subject: subject }),
+  }
   options.onApply?.()
   if (takeover) return takeover.run(request, { ...options, ...options.takeover }).then(() => 0)
   // Requests for single objects cannot carry a lifetime, or turn on the defaults.
-  const needsApply = options.decide !== undefined || options.lifetime !== undefined || options.defaults
+  const needsApply =
+    options.decide !== undefined || options.lifetime !== undefined || options.defaults || paths.needsPlan
   const applied = await applyChanges(context, request, shown, options).catch(needsApply ? undefined : unlessUnavailable)
   const specs = prepared.targets.map(({ spec }) => spec)
   if (applied) {

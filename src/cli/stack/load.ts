@@ -26,6 +26,10 @@ export interface StackFile extends ComposeFile {
   subject?: string
   /** As they were written, by the absolute paths that they have become. */
   relativePaths: ReadonlyMap<string, string>
+  /** The same for the sources of binds that depend on where the project is, or who deploys it. */
+  localBinds: ReadonlyMap<string, string>
+  /** For a followed commit, the directory of the repository. */
+  checkoutRoot?: string
   /** About the files of a repository's checkout. */
   warnings: readonly string[]
   /** Services that are left out, because their profiles are not active. */
@@ -34,7 +38,7 @@ export interface StackFile extends ComposeFile {
   disabled: Record<string, Service>
 }
 
-export interface StackOptions extends Omit<LoadSettings, 'onRelativePath'> {
+export interface StackOptions extends Omit<LoadSettings, 'onRelativePath' | 'onLocalBind'> {
   environment: Readonly<Record<string, string | undefined>>
   /** The name of the stack, if it is known before the files are read. They see it as the name of a project. */
   stack?: string | undefined
@@ -54,6 +58,7 @@ export interface StackOptions extends Omit<LoadSettings, 'onRelativePath'> {
  */
 export async function loadStackFile(files: readonly string[], options: StackOptions): Promise<StackFile> {
   const relativePaths = new Map<string, string>()
+  const localBinds = new Map<string, string>()
   const { folder, files: absolute, environment: found } = findComposeFiles({ envFiles: [], ...options, files })
   if (absolute.length === 0) throw invalid('specify a Compose file (with --compose-file)')
   const { stack } = options
@@ -65,6 +70,7 @@ export async function loadStackFile(files: readonly string[], options: StackOpti
   const loader = new ComposeLoader({
     ...options,
     onRelativePath: (written, path) => relativePaths.set(path, written),
+    onLocalBind: (written, source) => localBinds.set(source, written),
   })
   const { services = {}, jobs, ...file } = await loader.load(absolute, { folder, environment })
   const { scheduled, manual } = splitJobs(jobs ?? {}, services)
@@ -90,6 +96,7 @@ export async function loadStackFile(files: readonly string[], options: StackOpti
     folder,
     ...(commit !== undefined && { commit }),
     relativePaths,
+    localBinds,
     warnings: [],
     inactive: all.flatMap(([name, service]) => (hasProfile(service, active) ? [] : [name])),
     disabled: Object.fromEntries(all.filter(([, service]) => !hasProfile(service, active))),

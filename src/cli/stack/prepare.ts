@@ -14,8 +14,9 @@ import type { StackFile } from './load.js'
 import { Mistakes } from './mistakes.js'
 import { listStackServices, scopedName } from './names.js'
 import { dataOf, networksOf, type StackData, type StackNetworks } from './networks-and-data.js'
-import { decidePaths } from './paths/decide.js'
-import type { ProjectPath } from './paths/project-path.js'
+import { noPaths } from './paths/decide.js'
+import { placePaths } from './paths/path-mounts.js'
+import { PathPlan } from './paths/path-plan.js'
 import { checkPresentObjects } from './present-objects.js'
 import { checkGrantsBeforeBuilds } from './refusals.js'
 import { findFormerRouteOwners } from './routes.js'
@@ -33,6 +34,8 @@ export interface ImageOptions extends ResolveOptions {
   needsApproval?: boolean
   /** The stack has the defaults of `skep deploy`, or is about to get them. */
   hasDefaults?: boolean
+  /** A terminal may be asked what a path of the project is. */
+  mayAsk?: boolean
   /** Looks for a project that the stack replaces. It is called only for a file without mistakes. */
   findProject?: () => Promise<ReplacedProject | undefined>
 }
@@ -48,8 +51,8 @@ export interface PreparedStack {
   targets: Target[]
   /** The names of the stack's services that the file no longer has. */
   leftOut: string[]
-  /** Empty unless the stack has the defaults. */
-  paths: ProjectPath[]
+  /** It has no paths unless the stack has the defaults. */
+  paths: PathPlan
   /** Absent unless a path is shipped. */
   shipment?: Shipment | undefined
 }
@@ -65,18 +68,22 @@ export async function prepareStack(
   options: ImageOptions,
   builds = new StackBuilds(context, stack),
 ): Promise<PreparedStack> {
-  const file = withImageNames(written, stack)
-  const services = Object.entries(file.services)
-  const converted = convertFile(file, stack)
+  const named = withImageNames(written, stack)
+  const services = Object.entries(named.services)
+  const asWritten = convertFile(named, stack)
   const project = await options.findProject?.()
-  const paths = options.hasDefaults ? await decidePaths(context, file) : []
-  const shipment = await shipPaths(context, stack, file, paths)
+  const listPresent = () => listStackServices(context.api, stack)
+  const { file, decided } = options.hasDefaults
+    ? await placePaths(context, named, { stack, project, listPresent, mayAsk: options.mayAsk ?? false })
+    : { file: named, decided: noPaths }
+  const converted = file === named ? asWritten : convertFile(file, stack)
+  const shipment = await shipPaths(context, stack, file, decided.paths)
+  const paths = await PathPlan.make(context, { stack, folder: file.folder }, decided)
   // Its bridges become networks of the swarm.
   await refuseMissingNetworks(context, converted.networks, project?.bridges.map(({ Name = '' }) => Name) ?? [])
   const names = services.map(([key]) => scopedName(stack, key))
   for (const warning of await checkPresentObjects(context, stack, converted.networks.own, names))
     context.stderr.write(warning)
-  const listPresent = () => listStackServices(context.api, stack)
   if (options.build && services.some(([, { build }]) => build)) {
     // A host that is no manager refuses now, and not after the builds.
     const before = await listPresent()

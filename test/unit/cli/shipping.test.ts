@@ -56,7 +56,8 @@ describe("shipping a project's paths", () => {
   }
   const pathOf = (written: string, kind: ProjectPath['kind'] = 'ship'): ProjectPath => ({
     ...{ written, path: at(written), found: 'directory', kind, reason: '' },
-    mounts: [{ service: 'web', target: '/app', readOnly: false }],
+    ...{ real: at(written), place: 'project', contents: 'files' },
+    mounts: [{ service: 'web', source: at(written), target: '/app', readOnly: false }],
   })
   async function ship(written: string, others: ProjectPath[] = [], stack = 'shop'): Promise<Shipment> {
     const context = { api: { stacks }, environment } as unknown as Context

@@ -5,6 +5,8 @@ import type { PathKind } from '#compose/path-kinds.js'
 export interface PathMount {
   /** The service's key in the file. */
   service: string
+  /** The absolute path as this mount spells it. */
+  source: string
   target: string
   readOnly: boolean
 }
@@ -15,8 +17,14 @@ export interface BoundPath {
   written: string
   /** The absolute path on this machine. */
   path: string
+  /** The same path without links. */
+  real: string
+  /** A `link` leads out of the project's repository, `outside` is a relative path that does, and `host` begins with `~` or `/`. */
+  place: 'project' | 'link' | 'outside' | 'host'
   /** What is there, after following links. */
   found: 'file' | 'directory' | 'other' | 'missing'
+  /** The most that a directory has. Placeholders, such as `.gitkeep`, do not count as files. */
+  contents: 'none' | 'placeholders' | 'directories' | 'files'
   mounts: PathMount[]
 }
 
@@ -26,8 +34,33 @@ export interface Decision {
   reason: string
 }
 
+/** Where a volume has the contents of a path. */
+export interface PathVolume {
+  name: string
+  subpath: string
+  /** See `replacedPathLabel`. */
+  replaces: string
+}
+
 /** A path of the project, with what its mounts become. */
-export interface ProjectPath extends BoundPath, Decision {}
+export interface ProjectPath extends BoundPath, Decision {
+  /** Set for the kind `volume`. */
+  volume?: PathVolume
+  /** Set for the kind `host`. It differs from `path` if the stack was first deployed from another place. */
+  hostPath?: string
+  /** The volume or the node's path that the stack has had for it, if its kind changes. */
+  former?: string
+}
+
+/** The services that mount the path without `:ro`. */
+export function writersOf({ mounts }: Pick<BoundPath, 'mounts'>): string[] {
+  return [...new Set(mounts.flatMap(({ service, readOnly }) => (readOnly ? [] : service)))]
+}
+
+/** Whether this machine has something to copy into the path's volume. Programs may expect even empty directories. */
+export function hasData({ found, contents }: BoundPath): boolean {
+  return found === 'file' || contents === 'files' || contents === 'directories'
+}
 
 /** Whether the path is the directory itself or lies below it. */
 export function isWithin(path: string, directory: string): boolean {

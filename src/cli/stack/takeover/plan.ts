@@ -2,6 +2,7 @@ import { listSome } from '#base/list-some.js'
 import type { NetworkCreate } from '#client/networks.js'
 import type { Changes } from '#client/plans.js'
 import { mayHoldState } from '#model/data/data-writer.js'
+import { adviseVolume } from '#model/data/path-gap.js'
 import type { ContainerSummary } from '#model/engine-api/container.js'
 import type { Network } from '#model/engine-api/network.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
@@ -103,8 +104,10 @@ function inheritData(
       if (type !== 'volume' && !(type === 'bind' && RW && mayHoldState({ place: path, target }))) continue
       const source = type === 'volume' ? volume : cleanPath(path)
       const isMounted = spec.TaskTemplate?.ContainerSpec?.Mounts?.some(
-        ({ Source = '', Target = '' }) =>
-          (type === 'volume' ? Source : cleanPath(Source)) === source && cleanPath(Target) === cleanPath(target),
+        ({ Type, Source = '', Target = '' }) =>
+          cleanPath(Target) === cleanPath(target) &&
+          // The files of a shipped path stay on the host, and the plan says that they are shipped.
+          (type === 'volume' ? Source === source : Type === 'image' || cleanPath(Source) === source),
       )
       if (isMounted) continue
       const isAnonymous = type === 'volume' && isAnonymousName(volume)
@@ -194,8 +197,9 @@ function describeDifferences(project: ReplacedProject, specs: readonly ServiceSp
     ...note('ports without a number in the file get another one', (spec) =>
       portsOfSpec(spec).some(({ PublishedPort }) => !PublishedPort),
     ),
-    ...note('the first tasks run on this host, but later ones may go to nodes that lack the bind mounts', (spec) =>
-      spec.TaskTemplate?.ContainerSpec?.Mounts?.some(({ Type }) => project.hasOtherNodes && Type === 'bind'),
+    ...note(
+      `the tasks stay with this host's paths. A directory of data can move once ${adviseVolume('NODE', '/PATH')} has made it a volume`,
+      (spec) => spec.TaskTemplate?.ContainerSpec?.Mounts?.some(({ Type }) => project.hasOtherNodes && Type === 'bind'),
     ),
     ...note('secrets and configs are copied into the swarm, so a changed file needs a deployment', ({ TaskTemplate }) =>
       Boolean(TaskTemplate?.ContainerSpec?.Secrets ?? TaskTemplate?.ContainerSpec?.Configs),

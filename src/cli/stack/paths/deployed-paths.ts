@@ -1,0 +1,93 @@
+/** What a stack has made of its project's paths so far. That outweighs what one clone of the project looks like. */
+import type { Mount } from '#model/engine-api/container.js'
+import type { SwarmService } from '#model/engine-api/extensions.js'
+import { mayBeInClone, projectPathsOf, replacedPathLabel, type StackDataJson } from '#model/stacks/project-paths.js'
+import { shortName } from '#model/stacks/stack.js'
+import { cleanPath } from '../takeover/inherited.js'
+import type { ReplacedProject } from '../takeover/project.js'
+import type { BoundPath, PathVolume } from './project-path.js'
+
+export type DeployedPath =
+  | { kind: 'ship' }
+  | { kind: 'volume'; volume: PathVolume }
+  /** A bind is `undecided` if a project, or a deployment without the defaults, has made it. */
+  | { kind: 'host'; source: string; isUndecided: boolean; serviceId?: string | undefined }
+
+interface DeployedMount {
+  service: string
+  serviceId?: string | undefined
+  mount: Mount
+  /** The project's path that it was made for. */
+  written?: string | undefined
+}
+
+export class DeployedPaths {
+  private readonly mounts: DeployedMount[]
+
+  /** `absolute` has the sources that the file binds by their absolute paths. */
+  constructor(
+    private readonly stack: string,
+    services: readonly SwarmService[],
+    project: Pick<ReplacedProject, 'containers'> | undefined,
+    private readonly absolute: ReadonlySet<string>,
+  ) {
+    const ofServices = services.flatMap(({ ID: serviceId, Spec: spec }) => {
+      const paths = projectPathsOf(spec?.Labels)
+      return (spec?.TaskTemplate?.ContainerSpec?.Mounts ?? []).map((mount) => ({
+        service: shortName(stack, spec?.Name ?? ''),
+        serviceId,
+        mount,
+        written: paths.get(cleanPath(mount.Target ?? '')),
+      }))
+    })
+    const ofProject = (project?.containers ?? []).flatMap(({ service, summary }) =>
+      (summary.Mounts ?? []).flatMap(({ Type, Source = '', Destination: Target = '' }) =>
+        Type === 'bind' ? { service, mount: { Type, Source, Target } } : [],
+      ),
+    )
+    this.mounts = [...ofServices, ...ofProject]
+  }
+
+  /** How the stack's services, or the containers of the project that it replaces, mount the path. */
+  find(path: BoundPath): DeployedPath | undefined {
+    const found = this.mounts.find(({ written }) => written === path.written) ?? this.findUndecided(path, this.mounts)
+    if (!found) return undefined
+    const { Type: type, Source: source = '', VolumeOptions: options } = found.mount
+    if (type === 'image') return { kind: 'ship' }
+    if (type === 'bind') return { kind: 'host', source, isUndecided: !found.written, serviceId: found.serviceId }
+    const replaces = options?.Labels?.[replacedPathLabel]
+    return type === 'volume' && replaces !== undefined
+      ? { kind: 'volume', volume: { name: source, subpath: options?.Subpath ?? '', replaces } }
+      : undefined
+  }
+
+  /** The directory that a removed service of the stack has left on a node. */
+  findLeftDirectory(path: BoundPath, { Directories: directories }: StackDataJson): string | undefined {
+    const left = directories.map(({ Service, Path: Source, Target }) => ({
+      service: shortName(this.stack, Service),
+      mount: { Type: 'bind' as const, Source, Target },
+    }))
+    return this.findUndecided(path, left)?.mount.Source
+  }
+
+  listVolumes(): Set<string> {
+    return new Set(this.mounts.flatMap(({ mount }) => (mount.Type === 'volume' && mount.Source) || []))
+  }
+
+  /** The clone of the earlier deployment may have been anywhere, so the service, the target and the path's end have to tell. */
+  private findUndecided(path: BoundPath, mounts: readonly DeployedMount[]): DeployedMount | undefined {
+    const candidates = mounts.flatMap((one) => {
+      const { Type: type, Source: bound, Target: target = '', VolumeOptions: options } = one.mount
+      const source = type === 'bind' ? bound : options?.Labels?.[replacedPathLabel]
+      if (one.written !== undefined || !source?.startsWith('/')) return []
+      const own = path.mounts.filter((mount) => mount.target === cleanPath(target))
+      const isSameMount = own.some(({ service }) => service === one.service)
+      const isSameSource = cleanPath(source) === path.path
+      // The service may have been renamed.
+      const isLike = own.length > 0 && /\w/.test(path.written) && !this.absolute.has(source)
+      const isMatch = isSameSource || ((isSameMount || isLike) && mayBeInClone(source, path.written))
+      return isMatch ? { one, rank: Number(isSameMount) } : []
+    })
+    return candidates.sort((a, b) => b.rank - a.rank)[0]?.one
+  }
+}

@@ -1,0 +1,126 @@
+import { kindOf, messageOf } from '#base/errors.js'
+import { listSome } from '#base/list-some.js'
+import type { Changes } from '#client/plans.js'
+import type { ChangePlanJson } from '#model/stacks/change-plan.js'
+import type { Context } from '../../context.js'
+import { confirm } from '../consent.js'
+import type { ReviewOptions } from '../review.js'
+import { copyIn, describeAmount, type FirstCopy } from './copy-in.js'
+import type { DecidedPaths } from './decide.js'
+import { surveyData } from './local-data.js'
+import { describePath } from './path-notes.js'
+import { hasData, type ProjectPath } from './project-path.js'
+
+/** What a deployment says about its project's paths, and the data that it copies into new volumes first. */
+export class PathPlan {
+  private constructor(
+    private readonly context: Context,
+    private readonly project: { stack: string; folder: string },
+    private readonly decided: DecidedPaths,
+    private readonly copies: readonly FirstCopy[],
+    private readonly errors: readonly string[],
+  ) {}
+
+  /** Reads the data that is to be copied. */
+  static async make(
+    context: Context,
+    project: { stack: string; folder: string },
+    decided: DecidedPaths,
+  ): Promise<PathPlan> {
+    const copies: FirstCopy[] = []
+    const errors: string[] = []
+    for (const path of decided.paths) {
+      const { volume } = path
+      if (!volume || !needsCopy(path, decided)) continue
+      try {
+        copies.push({ path, volume, data: await surveyData(path) })
+      } catch (thrown) {
+        if (kindOf(thrown) !== 'invalid') throw thrown
+        errors.push(messageOf(thrown))
+      }
+    }
+    return new PathPlan(context, project, decided, copies, errors)
+  }
+
+  /** Whether the deployment cannot go on without the managers' plan. */
+  get needsPlan(): boolean {
+    return this.copies.length > 0 || this.errors.length > 0
+  }
+
+  get notes(): string[] {
+    const { paths, data } = this.decided
+    const lines = paths.map((path) =>
+      describePath(
+        path,
+        this.copies.find(({ volume }) => volume.name === path.volume?.name),
+        data,
+      ),
+    )
+    const isUnsure = this.copies.length > 0 && data.Unasked.length > 0
+    return [...lines, ...(isUnsure ? [`The stack's volumes were not looked for on ${listSome(data.Unasked)}`] : [])]
+  }
+
+  /** Asks the plan for the nodes of the new volumes. */
+  toPlan(): Pick<Changes, 'FilledVolumes'> {
+    return this.copies.length === 0
+      ? {}
+      : { FilledVolumes: Object.fromEntries(this.copies.map(({ volume }) => [volume.name, ''])) }
+  }
+
+  amend(plan: ChangePlanJson): ChangePlanJson {
+    const homeless = plan.Errors.length > 0 ? [] : this.copies.filter(({ volume }) => !plan.VolumeNodes?.[volume.name])
+    const errors = homeless.map(
+      ({ path, volume }) =>
+        `${path.written} cannot be copied: the volume ${volume.name} is on one node, and there is not exactly one for the tasks that mount it. Give its services one replica each, or constrain them to one node that is available`,
+    )
+    return {
+      ...plan,
+      Errors: [...plan.Errors, ...this.errors, ...errors],
+      Notes: [...(plan.Notes ?? []), ...this.notes],
+    }
+  }
+
+  /** Asks, and copies. Returns what the deployment has to tell the managers, or undefined if the user declines. */
+  async copyData(
+    plan: ChangePlanJson | undefined,
+    options: ReviewOptions,
+  ): Promise<Pick<Changes, 'FilledVolumes'> | undefined> {
+    const { context, copies } = this
+    if (copies.length === 0) return {}
+    // Whoever names a plan has agreed to it, and directories without files are not worth a question.
+    const yes = options.yes || options.ifPlan !== undefined || options.decide !== undefined
+    const asked = copies.filter(
+      ({ path, data }) => path.contents === 'files' || (path.found === 'file' && data.bytes > 0),
+    )
+    if (!yes && asked.length > 0) {
+      const statement = asked
+        .map(
+          ({ path, volume, data }) =>
+            `${path.written} has data (${describeAmount(data)}) that the volume ${volume.name} lacks.`,
+        )
+        .join('\n')
+      if (!(await confirm(context, { yes }, statement, 'Copy it in?'))) {
+        const names = listSome(asked.map(({ path }) => path.written))
+        context.stderr.write(`Nothing was deployed. To start without that data, move the contents of ${names} away.\n`)
+        return undefined
+      }
+    }
+    const filled: Record<string, string> = {}
+    for (const copy of copies) {
+      const node = plan?.VolumeNodes?.[copy.volume.name] ?? ''
+      await copyIn(context, { ...this.project, node }, copy)
+      filled[copy.volume.name] = node
+    }
+    return { FilledVolumes: filled }
+  }
+}
+
+/** Only a volume that does not exist gets a copy, or one that has nothing but the copy of an unfinished deployment. */
+function needsCopy(path: ProjectPath, { data, mounted }: DecidedPaths): boolean {
+  const { volume, written } = path
+  if (!volume || !hasData(path) || volume.replaces !== (path.found === 'file' ? written : `${written}/`)) return false
+  const known = data.Volumes.filter(({ Name }) => Name === volume.name)
+  if (known.length > 0) return known.every(({ IsUnusedCopy }) => IsUnusedCopy)
+  // The swarm has no record of a volume that several replicas have.
+  return data.Unasked.length === 0 || !mounted.has(volume.name)
+}

@@ -1,0 +1,354 @@
+import { strict as assert } from 'node:assert'
+import { execFileSync } from 'node:child_process'
+import { closeSync, mkdirSync, mkdtempSync, openSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join, resolve } from 'node:path'
+import { PassThrough, type Readable } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
+import type { Context } from '#cli/context.js'
+import { loadStackFile } from '#cli/stack/load.js'
+import { placePaths } from '#cli/stack/paths/path-mounts.js'
+import { PathPlan } from '#cli/stack/paths/path-plan.js'
+import { mountsOf } from '#cli/stack/volumes.js'
+import type { Mount } from '#model/engine-api/container.js'
+import type { SwarmService } from '#model/engine-api/extensions.js'
+import type { ChangePlanJson } from '#model/stacks/change-plan.js'
+import type { StackDataJson } from '#model/stacks/project-paths.js'
+import { JumpingClock } from './support/run-line.js'
+
+describe("the paths of a stack's project", () => {
+  let top: string
+  let folder: string
+  let data: StackDataJson
+  let present: SwarmService[]
+  let tasks: object[]
+  let environment: NodeJS.ProcessEnv
+  let onFill: (archive: Readable) => Promise<unknown>
+  beforeEach(() => {
+    top = realpathSync(mkdtempSync(join(tmpdir(), 'skep-paths-')))
+    mkdirSync((folder = join(top, 'repository', 'shop')), { recursive: true })
+    data = { Volumes: [], Directories: [], Unasked: [] }
+    present = []
+    tasks = [{ Status: { State: 'running' } }]
+    environment = { PATH: process.env['PATH'], GIT_CONFIG_GLOBAL: '/dev/null' }
+    onFill = buffer
+  })
+  afterEach(() => rmSync(top, { recursive: true }))
+
+  const at = (name: string): string => resolve(folder, name)
+  const git = (directory: string, ...words: string[]): void =>
+    void execFileSync('git', ['-C', at(directory), '-c', 'user.name=A', '-c', 'user.email=a@example.com', ...words], {
+      env: environment,
+      stdio: 'ignore',
+    })
+  /** A name that ends with a slash is a directory. */
+  function write(...names: (string | [string, string])[]): void {
+    for (const [name, content] of names.map((one) => (typeof one === 'string' ? ([one, 'x'] as const) : one))) {
+      mkdirSync(name.endsWith('/') ? at(name) : dirname(at(name)), { recursive: true })
+      if (!name.endsWith('/')) writeFileSync(at(name), content)
+    }
+  }
+  function track(...names: (string | [string, string])[]): void {
+    write(...names)
+    git('..', 'init', '-q')
+    git('..', 'add', '.')
+  }
+
+  interface Options {
+    /** More of the Compose file. */
+    more?: object
+    answer?: string
+    checkoutRoot?: string
+  }
+
+  /** `volumes` are the mounts of the service web, or of several services. */
+  async function place(volumes: string[] | Record<string, string[]>, { more, answer, checkoutRoot }: Options = {}) {
+    const byService = Object.entries(Array.isArray(volumes) ? { web: volumes } : volumes)
+    const services = Object.fromEntries(byService.map(([key, mounts]) => [key, { image: 'web', volumes: mounts }]))
+    write(['compose.yml', JSON.stringify({ services, ...more })])
+    const loaded = await loadStackFile([at('compose.yml')], {
+      ...{ cwd: folder, home: join(top, 'home'), environment: { PWD: folder }, interpolate: true, resolvePaths: true },
+      stdin: assert.fail,
+      onMissing: assert.fail,
+    })
+    const isTTY = answer !== undefined
+    const [stdin, stdout] = [Object.assign(new PassThrough(), { isTTY }), Object.assign(new PassThrough(), { isTTY })]
+    stdin.write(`${answer}\n`)
+    const stacks = { listData: async () => data, fillVolume: (_a: string, _b: object, tar: Readable) => onFill(tar) }
+    const api = { stacks, tasks: { list: async () => tasks } }
+    const [clock, { signal }] = [new JumpingClock(), new AbortController()]
+    const context = { api, stdin, stdout, stderr: stdout, environment, clock, signal } as unknown as Context
+    const around = { stack: 'shop', mayAsk: true, listPresent: async () => present }
+    const { file, decided } = await placePaths(context, { ...loaded, ...(checkoutRoot && { checkoutRoot }) }, around)
+    const scope = { stack: 'shop', services: file.services, volumes: new Map(Object.entries(file.volumes ?? {})) }
+    const isShipped = ({ Source }: Mount): boolean =>
+      decided.paths.some(({ kind, path }) => kind === 'ship' && path === Source)
+    const specs = Object.entries(file.services).map(([key, service]) => ({
+      Name: `shop_${key}`,
+      Labels: service.deploy?.labels ?? {},
+      TaskTemplate: {
+        ContainerSpec: {
+          Mounts: mountsOf(key, service, scope).map((one): Mount => (isShipped(one) ? { ...one, Type: 'image' } : one)),
+        },
+      },
+    }))
+    const show = ({ Type, Source, VolumeOptions: options }: Mount): string =>
+      Type === 'image' ? 'ship' : `${Source}${options?.Subpath ? `/${options.Subpath}` : ''}`
+    return {
+      /** `ship`, a volume with its subpath, or a host's path. */
+      mounts: specs.flatMap(({ TaskTemplate }) => TaskTemplate.ContainerSpec.Mounts.map(show)),
+      deploy: () => void (present = specs.map((Spec) => ({ ID: Spec.Name, Spec }))),
+      plan: await PathPlan.make(context, { stack: 'shop', folder }, decided),
+      printed: () => String(stdout.read() ?? ''),
+    }
+  }
+  const mounts = async (...given: Parameters<typeof place>): Promise<string[]> => (await place(...given)).mounts
+  const bindsOf = (...Mounts: Mount[]): SwarmService[] => [
+    { ID: 'web', Spec: { Name: 'shop_web', TaskTemplate: { ContainerSpec: { Mounts } } } },
+  ]
+
+  describe('in a first deployment', () => {
+    it('ships what is in git, and makes volumes of directories that are missing, ignored or only kept', async () => {
+      track(
+        ['.gitignore', 'db\ndist\n.env\n*.sqlite3\nacme.json'],
+        ...['nginx.conf', 'html/index.html', 'kept/.gitkeep', '../common/a', 'initdb/.gitkeep', 'db/a', 'dist/a'],
+        ...['.env', 'app.sqlite3', 'acme.json', 'own/a'],
+        ['own/.gitignore', '*\n!.gitignore'],
+      )
+      write('new/a', 'empty/')
+      const expected = {
+        './nginx.conf:/a': 'ship',
+        './html:/b': 'ship',
+        '../common:/c': 'ship',
+        './initdb:/d:ro': 'ship',
+        './dist:/e:ro': 'ship',
+        './new:/f:ro': 'ship',
+        './.env:/g': 'ship',
+        './missing:/h': 'shop_missing',
+        './conf.d:/i': 'shop_conf.d-fbd8d0',
+        './db:/j': 'shop_db',
+        './kept:/k': 'shop_kept',
+        './own:/l': 'shop_own',
+        './empty:/m': 'shop_empty',
+        './app.sqlite3:/n': 'shop_app.sqlite3-000000/app.sqlite3',
+        './acme.json:/o': 'shop_acme.json-000000/acme.json',
+        '${PWD}/pwd:/p': 'shop_pwd',
+        '~/media:/q': join(top, 'home/media'),
+        [`${at('absolute')}:/r`]: at('absolute'),
+      }
+      const withoutDigest = (name: string): string => name.replace(/-[\da-f]{6}\b/, '-DIGEST')
+      assert.deepEqual(
+        (await mounts(Object.keys(expected))).map(withoutDigest),
+        Object.values(expected).map(withoutDigest),
+      )
+    })
+
+    it('gives all spellings of a directory, and the paths in it, one volume', async () => {
+      track(['.gitignore', 'data'], 'data/log.txt', 'app.py')
+      symlinkSync('data', at('link'))
+      const spellings = ['./data/:/a', '../shop/data:/b', './link:/c', '${PWD}/data:/d']
+      assert.deepEqual(
+        await mounts({ web: spellings, db: ['./data/db:/a', './data/log.txt:/b:ro'], app: ['.:/app'] }),
+        [...spellings.map(() => 'shop_data'), ...['shop_data/db', 'shop_data/log.txt', 'ship', 'shop_data']],
+      )
+    })
+
+    it("avoids the names of the file's volumes, of those that the stack has left, and of other paths", async () => {
+      data.Volumes.push({ Name: 'shop_b', Node: 'h1', Path: '', IsUnusedCopy: false })
+      const names = await mounts(['./a:/a', './b:/b', './c/d:/c', './c.d:/d', './ü:/e'], {
+        more: { volumes: { a: {} } },
+      })
+      assert.match(names.join(' '), /^shop_a-\w{6} shop_b-\w{6} shop_c\.d shop_c\.d-\w{6} shop_project-\w{6}$/)
+    })
+
+    it('resolves the paths and the x-paths of an included file from its directory', async () => {
+      const other = { services: { db: { image: 'db', volumes: ['./files:/a'] } }, 'x-paths': { './files': 'Volume' } }
+      track(['db/compose.yml', JSON.stringify(other)], 'db/files/a')
+      assert.deepEqual(await mounts({}, { more: { include: ['db/compose.yml'] } }), ['shop_db.files'])
+    })
+
+    it('looks into submodules, and refuses one that is not checked out', async () => {
+      write('theme/css/a', ['theme/.gitignore', 'cache'], 'theme/cache/a')
+      for (const words of [['init'], ['add', '.'], ['commit', '-m', 'a']]) git('theme', ...words)
+      track()
+      assert.deepEqual(await mounts({ a: ['./theme/css:/a', './theme/cache:/b'] }), ['ship', 'shop_theme.cache'])
+      assert.deepEqual(await mounts(['./theme:/a:ro']), ['ship'])
+      rmSync(at('theme'), { recursive: true })
+      write('theme/')
+      for (const mount of ['./theme:/a', './theme/css:/a']) await assert.rejects(place([mount]), /git submodule update/)
+    })
+
+    it('refuses a missing file, a deleted directory and a wrong setting', async () => {
+      track('html/a')
+      rmSync(at('html'), { recursive: true })
+      await assert.rejects(
+        place(['./nginx.conf:/a', './caddy:/etc/Caddyfile', './html:/b']),
+        /caddy, which is missing, and looks like a file.*\n.*html, which is in git, but.*\n.*nginx\.conf, which is missing/,
+      )
+      const more = { 'x-paths': { './a': 'volumes', mine: '/srv' } }
+      await assert.rejects(
+        place(['./a:/a'], { more }),
+        /compose\.yml:1: x-paths: \.\/a must be .*did you mean volume\?$/,
+      )
+      const { printed } = await place(['./a:/a'], { more: { 'x-paths': { './b': 'ship' } } })
+      assert.match(printed(), /x-paths names \.\/b, which no service mounts/)
+    })
+
+    it('asks where it cannot tell, and without a terminal prints lines that settle it', async () => {
+      write('uploads/a', 'pg/a', 'nginx.conf', '../../far/a')
+      symlinkSync(at('../../far'), at('far'))
+      assert.deepEqual(await mounts(['./pg:/var/lib/postgresql/data', './nginx.conf:/a']), ['shop_pg', 'ship'])
+      const refusal = await place(['./uploads:/a', './far:/b', '../x:/c']).then(assert.fail, String)
+      assert.match(refusal, /\.\/uploads is: the project is not in git, and web may write to it/)
+      assert.match(refusal, /\.\/far is: it is a link to /)
+      write(['paths.yml', /^x-paths:\n( .*\n)+/m.exec(refusal)?.[0] ?? ''])
+      const more = { include: ['paths.yml'] }
+      assert.deepEqual(await mounts(['./uploads:/a', './far:/b', '../x:/c'], { more }), ['ship', at('far'), at('../x')])
+      const answered = await place(['./uploads:/a'], { answer: 'v' })
+      answered.deploy()
+      assert.deepEqual([answered.mounts, await mounts(['./uploads:/a'])], [['shop_uploads'], ['shop_uploads']])
+    })
+
+    it('says why git does not tell', async () => {
+      track('html/a')
+      environment['GIT_TEST_ASSUME_DIFFERENT_OWNER'] = '1'
+      await assert.rejects(place(['./html:/a']), /git refuses: fatal: detected dubious ownership/)
+      environment = { PATH: top }
+      await assert.rejects(place(['./html:/a']), /git is not installed/)
+    })
+
+    it("takes all that a followed commit has as the project's", async () => {
+      write('html/a', 'kept/.gitkeep')
+      const checkoutRoot = at('..')
+      assert.deepEqual(await mounts(['./html:/a', './kept:/b', './db:/c'], { checkoutRoot }), [
+        'ship',
+        'shop_kept',
+        'shop_db',
+      ])
+      const more = { 'x-paths': { './db': 'host' } }
+      await assert.rejects(place(['./db:/a'], { checkoutRoot, more }), /write the absolute path/)
+    })
+  })
+
+  describe('in later deployments', () => {
+    it('stay what they are, whatever the clone has and wherever it is, until x-paths changes that', async () => {
+      track('html/a')
+      ;(await place(['./html:/a', './data:/b'])).deploy()
+      mkdirSync((folder = join(top, 'other', 'clone')), { recursive: true })
+      track(['.gitignore', 'html'], 'html/a', 'data/a')
+      assert.deepEqual(await mounts({ renamed: ['./html:/c', './data:/d'] }), ['ship', 'shop_data'])
+      const { plan } = await place(['./data:/b'], { more: { 'x-paths': { data: 'ship' } } })
+      assert.match(
+        plan.notes.join(),
+        /^\.\/data is shipped, read-only \(x-paths\)\. It takes the place of the volume shop_data/,
+      )
+      rmSync(at('html'), { recursive: true })
+      await assert.rejects(place(['./html:/a']), /html, which is shipped \(as deployed before\), but is missing here/)
+    })
+
+    it('keep the volume of a directory that gets a mounted parent', async () => {
+      ;(await place({ db: ['./data/db:/a'] })).deploy()
+      assert.deepEqual(await mounts({ db: ['./data/db:/a'], backup: ['./data:/b'] }), [
+        'shop_data.db',
+        'shop_data',
+        'shop_data.db',
+      ])
+    })
+
+    it("keep a host's directories as binds, also from a laptop, and ship only what nothing writes", async () => {
+      track('nginx.conf', 'html/a', 'static/a')
+      const written = ['./db:/a', './html:/b', './nginx.conf:/c', './static:/d:ro']
+      present = bindsOf(
+        ...written.map((one): Mount => {
+          const [source = '', Target = ''] = one.split(':')
+          return { Type: 'bind', Source: join('/srv/shop', source), Target }
+        }),
+      )
+      const first = await place(written)
+      assert.deepEqual(first.mounts, ['/srv/shop/db', '/srv/shop/html', 'ship', 'ship'])
+      first.deploy()
+      const more = { 'x-paths': { './db': 'volume' } }
+      assert.deepEqual(await mounts({ renamed: ['./db:/e'], new: ['./db/dumps:/f'] }, { more }), [
+        '/srv/shop/db',
+        '/srv/shop/db/dumps',
+      ])
+    })
+
+    it('give up a bind that has never worked, or that the file has replaced', async () => {
+      present = bindsOf(
+        { Type: 'bind', Source: at('db'), Target: '/a' },
+        { Type: 'bind', Source: '/mnt/x', Target: '/b' },
+      )
+      assert.deepEqual(await mounts(['./db:/a', './files:/b']), [at('db'), 'shop_files'])
+      tasks = [{ Status: { State: 'rejected' } }]
+      assert.deepEqual(await mounts(['./db:/a']), ['shop_db'])
+    })
+
+    it("keep the volume that a host's directory was turned into", async () => {
+      const VolumeOptions = { Labels: { 'skep.replaces-path': '/srv/shop/db' } }
+      present = bindsOf({ Type: 'volume', Source: 'moved', Target: '/a', VolumeOptions })
+      write('db/a')
+      const { mounts: found, plan } = await place(['./db:/a'])
+      assert.deepEqual([found, plan.needsPlan], [['moved'], false])
+    })
+
+    it('find the data of a removed stack, also on a node that is down, and copy nothing over it', async () => {
+      track('a/a', 'b/a', 'c/a')
+      data.Volumes.push({ Name: 'shop_a', Node: 'h1', Path: './a/', IsUnusedCopy: false })
+      data.Volumes.push({ Name: 'shop_b', Node: 'h2', IsUnusedCopy: false })
+      data.Directories.push({ Service: 'shop_web', Node: 'h1', Path: '/srv/c', Target: '/c' })
+      const { mounts: found, plan } = await place(['./a:/a', './b:/b', './c:/c'])
+      assert.deepEqual([found, plan.needsPlan], [['shop_a', 'shop_b', '/srv/c'], false])
+      assert.equal(
+        plan.notes[1],
+        './b is the volume shop_b (as deployed before). The contents on this machine are not used',
+      )
+    })
+  })
+
+  describe('with data to copy in', () => {
+    const made: ChangePlanJson = { Id: 'a', Changes: [], Errors: [], VolumeNodes: { shop_db: 'n1' } }
+    const review = { plan: false, ifPlan: undefined, yes: false }
+    const planOf = async (answer?: string): Promise<PathPlan> =>
+      (await place(['./db:/var/lib/mysql'], answer === undefined ? {} : { answer })).plan
+    const errorsOf = async (plan = made): Promise<string> => (await planOf()).amend(plan).Errors.join('\n')
+    beforeEach(() => write('db/rows'))
+
+    it('copies only with consent, and again over the copy of an unfinished deployment', async () => {
+      data.Volumes.push({ Name: 'shop_db', Node: 'h1', Path: './db/', IsUnusedCopy: true })
+      await assert.rejects((await planOf()).copyData(made, review), /\(1 file, 1B\)[^]*add --yes/)
+      assert.equal(await (await planOf('n')).copyData(made, review), undefined)
+      assert.deepEqual(await (await planOf('y')).copyData(made, review), { FilledVolumes: { shop_db: 'n1' } })
+      assert.match(await errorsOf({ ...made, VolumeNodes: {} }), /not exactly one for the tasks/)
+    })
+
+    it('names a database that runs, and a file that is open for writing', async () => {
+      for (const [name, database] of [
+        ['db/18/postmaster.pid', 'PostgreSQL'],
+        ['db/mongod.lock', 'MongoDB'],
+      ] as const) {
+        write(name)
+        assert.match(await errorsOf(), new RegExp(`^./db is in use.*${name} shows that ${database} runs.*Stop`))
+        rmSync(at(name))
+      }
+      for (const [flags, error] of [
+        ['r', /^$/],
+        ['r+', /\(process \d+\) has \.\/db\/rows open/],
+      ] as const) {
+        const fd = openSync(at('db/rows'), flags)
+        assert.match(await errorsOf().finally(() => closeSync(fd)), error)
+      }
+    })
+
+    it('breaks off the archive if a file changes during the copy', async () => {
+      write(['db/large', 'x'.repeat(4 * 1024 * 1024)])
+      onFill = async (archive) => {
+        for await (const _ of archive) write('db/late')
+      }
+      await assert.rejects(
+        (await planOf()).copyData(made, { ...review, yes: true }),
+        /db was not copied, and nothing was deployed: .* it has changed while it was read/,
+      )
+    })
+  })
+})
