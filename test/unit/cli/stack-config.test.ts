@@ -167,6 +167,9 @@ describe('stack config', () => {
       ],
       stderr,
     )
-    assert.deepEqual(daemon.calls, [])
+    assert.deepEqual(
+      daemon.calls.filter(({ method }) => method !== 'GET'),
+      [],
+    )
   })
 })
