@@ -14,6 +14,7 @@ import { loginFor } from '#model/images/registry-login.js'
 import { isImageFollower } from '#model/images/followed-image.js'
 import { mention } from '#model/access/mention.js'
 import type { ControlDeps } from '../control/deps.js'
+import { summarizeNewVolumes } from '../control/empty-volumes.js'
 import {
   isSameFile,
   restoreVersion,
@@ -33,7 +34,8 @@ import { createService, removeService, restoreService, rollBackService, updateSe
 import type { Origin, Written } from '../specs/write-spec.js'
 import { recordOrigin } from '../stacks/origin.js'
 import { recordChanges } from '../stacks/record.js'
-import { turnOnDefaults } from '../stacks/rules/defaults.js'
+import { hasDefaults, turnOnDefaults } from '../stacks/rules/defaults.js'
+import { membersOf } from '../stacks/rules/members.js'
 import { findObstacle, listSteeringNotes } from '../stacks/steering.js'
 import { withFileIds } from '../store/resolve.js'
 import type { Steps } from '../store/steps.js'
@@ -83,9 +85,12 @@ export function* writeChanges(
   // A new digest comes without the other services of the file.
   const isFile = stack !== undefined && !rollback && !isImageFollower(origin.actor)
   const file = isFile ? { stack, services: new Set(request.services.map(({ name }) => name)) } : undefined
+  // Nobody is surprised by the empty volumes of a new stack.
+  const isNew = stack !== undefined && hasDefaults(tx, stack) && membersOf(tx, stack, 'service').length === 0
+  const ofVolumes = isNew ? summarizeNewVolumes(deployment) : { remarks: deployment.remarks, notes: [] }
   const writer = new ChangeWriter(
     tx,
-    { ...deployment, request },
+    { ...deployment, request, remarks: ofVolumes.remarks },
     ids,
     { ...origin, alongside, file, takenOverNodes: request.firstTasks?.map(({ nodeId }) => nodeId) },
     rollback?.untouched,
@@ -102,6 +107,7 @@ export function* writeChanges(
   const notes = [
     ...(rollback?.notes ?? []),
     ...listSteeringNotes(tx, request),
+    ...ofVolumes.notes,
     ...describeLeftBehind(tx.base, tx, request),
   ]
   return { ...outcome, ...remarks, ...(notes.length > 0 && { notes }), ...(revision !== undefined && { revision }) }

@@ -1,3 +1,4 @@
+import { listSome } from '#base/list-some.js'
 import type { WrittenService } from '#model/control.js'
 import { withScaledReplicas } from '#model/services/autoscale.js'
 import { localVolumeMounts, localVolumesOf, slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
@@ -28,12 +29,15 @@ interface Use {
 }
 
 const namedNodesMax = 5
+const namedVolumesMax = 10
 
 export interface VolumeSurvey {
   /** The volumes of the new services that nodes have already. */
   presentVolumes: readonly PresentVolume[]
   /** The names of the services with a volume that will start empty. */
   startingEmpty: readonly string[]
+  /** The names of the volumes that no node has ever had. The notices are about these. */
+  newVolumes: readonly string[]
   /** Warnings and notices about empty volumes and other writers, by service name. */
   remarks: ReadonlyMap<string, Pick<WrittenService, 'warnings' | 'notices'>>
 }
@@ -67,7 +71,7 @@ async function findEmptyVolumes(
 ): Promise<VolumeSurvey> {
   // The admission, which comes later, says what is wrong.
   const wanted = services.filter(({ spec }) => localVolumeMounts(spec.task).length > 0 && isWellFormed(spec))
-  if (wanted.length === 0) return { presentVolumes: [], startingEmpty: [], remarks: new Map() }
+  if (wanted.length === 0) return { presentVolumes: [], startingEmpty: [], newVolumes: [], remarks: new Map() }
   const view = deps.store.view()
   const uses = wanted
     .flatMap(({ id, spec }) => findUses(view, { id, spec: withScaledReplicas(spec) }))
@@ -83,6 +87,7 @@ async function findEmptyVolumes(
   const unsettled = uses.filter(
     ({ service, volume }) => !present.some((one) => one.serviceId === service.id && one.volume === volume),
   )
+  const fresh = new Set(unsettled.filter((use) => isNewVolume(view, use, found)))
   const remarks = new Map(
     wanted.map(({ id, spec }) => {
       const own = unsettled.filter(({ service }) => service.id === id)
@@ -91,12 +96,24 @@ async function findEmptyVolumes(
           some.flatMap((use) => describeUse(view, use, found) ?? []),
           `volumes of ${spec.name} start empty`,
         )
-      const fresh = new Set(own.filter((use) => isNewVolume(view, use, found)))
-      return [spec.name, { warnings: describe(own.filter((use) => !fresh.has(use))), notices: describe([...fresh]) }]
+      const [warnings, notices] = [own.filter((use) => !fresh.has(use)), own.filter((use) => fresh.has(use))]
+      return [spec.name, { warnings: describe(warnings), notices: describe(notices) }]
     }),
   )
   const startingEmpty = unsettled.flatMap((use) => (describeUse(view, use, found) ? use.service.spec.name : []))
-  return { presentVolumes: present, startingEmpty, remarks }
+  const newVolumes = [...new Set([...fresh].map(({ volume }) => volume))]
+  return { presentVolumes: present, startingEmpty, newVolumes, remarks }
+}
+
+/** Replaces the notices, which come for each volume and each service that mounts it, with one note. */
+export function summarizeNewVolumes({
+  newVolumes,
+  remarks,
+}: VolumeSurvey): Pick<VolumeSurvey, 'remarks'> & { notes: string[] } {
+  return {
+    remarks: new Map([...remarks].map(([name, { warnings = [] }]) => [name, { warnings }])),
+    notes: newVolumes.length === 0 ? [] : [`new volumes start empty: ${listSome(newVolumes, namedVolumesMax)}`],
+  }
 }
 
 /** Leaves out the volumes that the service's tasks have already. */

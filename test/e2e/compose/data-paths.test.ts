@@ -101,7 +101,7 @@ describe("the data in a project's directories", function () {
       refused.stdout,
       /\.\/db is the volume shop_db \(ignored by git\)\. Its contents are copied in once \(3 files, 21MB\)/,
     )
-    assert.doesNotMatch(refused.stdout, /shop_db of shop_db starts empty/)
+    assert.doesNotMatch(refused.stdout, /start empty: .*shop_db\b/)
     assert.match(refused.stderr, /Copy it in\? To agree without a terminal, add --yes/)
     assert.match((await deployAs('other', '--yes')).stderr, /outside the user's stacks/)
     assert.equal(await worker.skep('volume', 'ls', '-q'), '')

@@ -452,6 +452,25 @@ describe('a service with a local volume', () => {
       assert.match(warnings?.join() ?? '', /data of db starts empty, because n1 does not have it/)
     })
 
+    it('names the new volumes of a new stack with the defaults in one note', async () => {
+      await haveVolumes({ n1: [], n2: ['other'], n3: [] })
+      const services = Object.entries({ a: 'new', b: 'new', c: 'other', d: 'second' }).map(([name, source]) =>
+        withVolume(`shop_${name}`, { source, on: 'n1' }),
+      )
+      const request = { secrets: [], configs: [], networks: [], removedServices: [], stack: 'shop', defaults: true }
+      const listEmpty = async (): Promise<string[]> => {
+        const { changes, notes = [] } = await control.plan({ ...request, services })
+        const texts = [...changes.flatMap(({ warnings }) => warnings), ...notes]
+        return texts.flatMap((text) => /^.* starts? empty(: .*)?/.exec(text)?.[0] ?? [])
+      }
+      assert.deepEqual(await listEmpty(), [
+        'the volume other of shop_c starts empty',
+        'new volumes start empty: new, second',
+      ])
+      await control.apply({ ...request, services: [serviceSpec('shop_web')] })
+      assert.ok((await listEmpty()).includes('the volume second of shop_d starts empty'))
+    })
+
     it('is a notice if it is new, and a warning if its data may be elsewhere', async () => {
       await haveVolumes({ n1: [], n2: ['other'], n3: [] })
       const create = async (name: string, settings: Settings) => {
