@@ -30,9 +30,13 @@ const publishedProxyPort = listing(function* (spec, context) {
   const ports = httpSettingsIn(context.tx)
   const port = proxyPortAmong(spec.endpoint.ports, ports)
   if (port === undefined) return
-  const routed = httpRoutesOf(spec.labels).length > 0 ? spec : otherRouteOwner(context, 'any', '', () => true)?.spec
+  const hasRoutes = httpRoutesOf(spec.labels).length > 0
+  const routed = hasRoutes ? spec : otherRouteOwner(context, 'any', '', () => true)?.spec
   if (!routed) return
-  yield `port '${port}' is already in use by the proxy for the HTTP routes of ${mention.quotedService(routed.name)}: publish another port, or move the proxy with "skep swarm update ${proxyPortFlag(port, ports)} PORT"`
+  const remedy = hasRoutes
+    ? 'The route takes the place of that port: remove it from the published ports'
+    : 'Give the service a route in place of that port, publish another one'
+  yield `port '${port}' is already in use by the proxy for the HTTP routes of ${mention.quotedService(routed.name)}. ${remedy}, or move the proxy with "skep swarm update ${proxyPortFlag(port, ports)} PORT"`
 })
 
 const unreachableTasks = listing(function* ({ name, labels, mode, task }, { tx }) {

@@ -112,7 +112,11 @@ describe('the control API with HTTP routes', () => {
       await update(serviceSpec('traefik', on(444)))
       const byProxy = "is already in use by the proxy for the HTTP routes of service 'web'"
       await refused('invalid', `'80' ${byProxy}`, control.createService(serviceSpec('other', on(80))))
-      await refused('invalid', `'8443' ${byProxy}`, update({ ...web, ...on(8443) }))
+      await refused(
+        'invalid',
+        `'8443' ${byProxy}. The route takes the place of that port`,
+        update({ ...web, ...on(8443) }),
+      )
       await control.createService(serviceSpec('quic', publishing(8443, { publishMode, protocol: 'udp' })))
       await refused('invalid', "port '444' is already in use by service 'traefik'", configure({ httpPort: 444 }))
       await refused('invalid', 'managers give the ports 30000 to', configure({ httpPort: 30_000 }))

@@ -63,7 +63,7 @@ const cases: Record<string, { says: string; ask(team: Team, actor: Actor): Promi
     ask: planBeside(proxy(published(8080)), specOf(published(8080)), '--port 8080'),
   },
   'a port of the proxy': {
-    says: `in use by the proxy for the HTTP routes of service 'NAME': publish another port, or move the proxy with`,
+    says: `in use by the proxy for the HTTP routes of service 'NAME'. Give the service a route in place of that port`,
     ask: planBeside(proxy(routed('edge.test=80')), specOf(published(80)), '--port 80'),
   },
   'a port that routes need': {
