@@ -1,5 +1,6 @@
 import { anySignal } from '#base/abort.js'
 import { messageOf } from '#base/errors.js'
+import { plainLine } from '#base/plain-line.js'
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
 import { chainOf, hasKind, isAboutTasks, outputOf, taskIdOf, type Failure } from '#model/monitoring/failure.js'
 import { failureOfTaskJson, failureOfUpdateJson } from '#model/monitoring/failure-of-json.js'
@@ -96,7 +97,7 @@ function describeNextStep(service: SwarmService, setback: Setback, failure: Fail
 }
 
 const section = (title: string, lines: readonly string[]): string[] =>
-  lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)]
+  lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${plainLine(line)}`)]
 
 /** Finds the failed task. A completed rollback names none, so the service's last failed task is taken. */
 async function findTask(

@@ -27,7 +27,7 @@ describe('the report on a failed deployment of a stack with the defaults', funct
     const { manager } = swarm.daemon
     const answers = noAnswers()
       .set(questions.taskWrites, () => writes)
-      .set(questions.lastOutput, () => 'No module named missing')
+      .set(questions.lastOutput, () => '\x1b[31mNo module\x1b[0m named missing')
     manager.askNode = (_node, kind, body) => answers.answer(kind, body)
     writes = 'unchanged'
     await manager.store.update((tx) => turnOnDefaults(tx, 'shop'))
