@@ -54,3 +54,15 @@ export function describeFile(stack: string, { services, inactive }: StackFile): 
     ),
   }
 }
+
+/**
+ * With Compose, `entrypoint: []` drops the image's entrypoint. A service's spec cannot tell an empty list from none, so it
+ * gets `[""]`, which Docker's engine takes for the same. That drops the image's command too, so the file must have one.
+ */
+export function withEmptyEntrypoints(file: StackFile): StackFile {
+  const services = Object.entries(file.services).map(([key, service]) => {
+    const isEmptied = service.entrypoint?.length === 0 && Boolean(service.command?.length)
+    return [key, isEmptied ? { ...service, entrypoint: [''] } : service] as const
+  })
+  return { ...file, services: Object.fromEntries(services) }
+}

@@ -80,8 +80,7 @@ export function ignoredOptions(
       : []),
   ])
   if (isBuilt) reasons.delete('pull_policy: build')
-  // It tells the defaults that a service gets requests.
-  if (hasDefaults) reasons.delete('expose')
+  if (hasDefaults) adjustToDefaults(reasons, file)
   // A service that runs a registry's image is built elsewhere.
   const isFromRegistry = (key: string): boolean =>
     deployed.get(key)?.Spec?.TaskTemplate?.ContainerSpec?.Image?.includes('@') === true &&
@@ -106,6 +105,20 @@ export function ignoredOptions(
     explained.length > 0 ? '\n' : '',
     unbuilt.length > 0 ? `Not building ${listSome(unbuilt)}: add --build for that\n` : '',
   ].join('')
+}
+
+/** A stack with the defaults has a file that was written for Compose, so only what makes a difference is named. */
+function adjustToDefaults(reasons: Map<string, string>, { services, localBinds }: StackFile): void {
+  const all = Object.values(services)
+  // It tells the defaults that a service gets requests.
+  reasons.delete('expose')
+  // It is Compose's default, and the network is the same without it.
+  reasons.delete('networks.driver: bridge')
+  // The paths of a project become images and volumes, which need no new label.
+  const relabelled = all.flatMap(({ volumes = [] }) => volumes.filter(({ bind }) => bind?.selinux !== undefined))
+  if (relabelled.every(({ source = '' }) => localBinds.has(source))) reasons.delete('volumes.bind.selinux')
+  if (all.some(({ entrypoint, command }) => entrypoint?.length === 0 && !command?.length))
+    reasons.set('entrypoint: []', "the image's entrypoint still runs, unless the service has a command")
 }
 
 function unusedSettings(service: Service): Ignored[] {

@@ -6,6 +6,7 @@ import type { Context } from '../context.js'
 import { StackBuilds, type BuildOptions } from './builds.js'
 import { withImageNames } from './built-images.js'
 import { confirmPublicPorts, warnOfPendingPorts } from '../options/private-ports.js'
+import { withEmptyEntrypoints } from './defaults.js'
 import { keepEquivalents } from './equivalents.js'
 import { dropIgnoredByDocker } from './ignored-by-docker.js'
 import { ignoredOptions } from './ignored.js'
@@ -68,7 +69,7 @@ export async function prepareStack(
   options: ImageOptions,
   builds = new StackBuilds(context, stack),
 ): Promise<PreparedStack> {
-  const named = withImageNames(written, stack)
+  const named = withImageNames(options.hasDefaults ? withEmptyEntrypoints(written) : written, stack)
   const services = Object.entries(named.services)
   const asWritten = convertFile(named, stack)
   const project = await options.findProject?.()

@@ -265,6 +265,21 @@ describe('the defaults of a stack', () => {
     assert.match(await run('service inspect --pretty shop_web'), /^Defaults:\n start-first, because it gets requests/m)
   })
 
+  it('let an empty entrypoint drop that of the image, as Compose does', async () => {
+    const file = 'worker: {image: app, entrypoint: [], command: work}'
+    const commandOf = (): unknown => service('worker').spec.task.container?.command
+    await deploy(file)
+    assert.deepEqual(commandOf(), [])
+    await turnOn()
+    assert.doesNotMatch(await deploy(file), /Ignoring/)
+    assert.deepEqual(commandOf(), [''])
+    assert.match(
+      await deploy('worker: {image: app, entrypoint: ""}'),
+      /entrypoint: \[\]: the image's entrypoint still runs/,
+    )
+    assert.deepEqual(commandOf(), [])
+  })
+
   it('remove what the file no longer has, but no data and no inactive profile', async () => {
     await turnOn()
     const debug = 'debug: {image: app, profiles: [tools]}'
