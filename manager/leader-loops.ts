@@ -22,6 +22,7 @@ import { volumeLoop } from './data/csi/volume-loop.js'
 import { directoryRecorderLoop } from './data/locations/directory-recorder.js'
 import { locationCheckerLoop } from './data/locations/location-checker.js'
 import { locationRecorderLoop } from './data/locations/location-recorder.js'
+import { pathCheckerLoop } from './data/locations/path-checker.js'
 import { failoverLoop } from './data/moves/failover-loop.js'
 import { moveLoop } from './data/moves/move-loop.js'
 import { restoreLoop } from './data/restore/restore-loop.js'
@@ -143,6 +144,7 @@ export function leaderLoops({
     directoryRecorderLoop(orchestration),
     locationRecorderLoop(orchestration),
     locationCheckerLoop(asking),
+    pathCheckerLoop(asking),
     protectionRecorderLoop(orchestration),
     forgottenCopiesLoop(asking),
     moveLoop({ ...asking, allowImage }),
@@ -154,7 +156,7 @@ export function leaderLoops({
     privateImagesLoop({ ...asking, images: dispatcher.images, loginUses }),
     certificateLoop({ ...deps, log: deps.log.child({ part: 'https' }) }, httpSigner),
     ...(acmeNetwork ? [acmeLoop({ ...acme, network: acmeNetwork })] : []),
-    schedulerLoop({ ...orchestration, holdersOf: (digest) => dispatcher.images.holdersOf(digest) }),
+    schedulerLoop({ ...asking, holdersOf: (digest) => dispatcher.images.holdersOf(digest) }),
     taskReaperLoop(orchestration),
     fileVersionReaperLoop(orchestration),
     eventReaperLoop(orchestration),

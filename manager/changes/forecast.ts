@@ -23,6 +23,7 @@ import { newTask, serviceForEmptySlot, type Place } from '../orchestrator/task-f
 import { rolloutConfigOf } from '../orchestrator/update/order.js'
 import { volumeHomeFilter } from '../scheduler/filters/volume-home.js'
 import { NodeSet } from '../scheduler/node-set.js'
+import { placeOnDrainedNode } from '../scheduler/path-checks.js'
 import { defaultFilters, Pipeline } from '../scheduler/pipeline.js'
 import { confirm, place } from '../scheduler/place.js'
 import { routeDifferences, specDifferences } from '#model/services/spec-differences.js'
@@ -50,7 +51,7 @@ export class Forecast {
 
   /** Removed services first, because they make room, then the others by name. */
   *changes(): Steps<PlannedChange[]> {
-    for (const node of this.before.list('node')) this.nodes.setNode(node)
+    for (const node of this.after.list('node')) this.nodes.setNode(node)
     for (const tasks of this.before.listInParts('task')) {
       for (const task of tasks) this.nodes.setTask(task)
       yield
@@ -172,6 +173,13 @@ export class Forecast {
         ? place([task], this.nodes.all(), defaultFilters, 0, seededRng(1), undefined, undefined, this.homes)[0]
         : confirm(task, this.nodes.get(task.nodeId), defaultFilters)
     if (!decision || decision.nodeId !== undefined) return ''
+    if (
+      placeOnDrainedNode(this.after, task, {
+        nodes: this.nodes,
+        filters: [...defaultFilters, volumeHomeFilter(this.homes)],
+      })
+    )
+      return ''
     this.addresses.removeTask(task)
     return failureMessage(decision.why)
   }

@@ -14,6 +14,7 @@ import type { ReadTx } from '../store/store.js'
 import { prepareDeployment, type Deployment } from './deployment.js'
 import { chooseVolumeNodes } from './filled-volumes.js'
 import { Forecast } from './forecast.js'
+import { forecastPaths } from './path-forecast.js'
 import { writeChanges, type Outcome } from './write-changes.js'
 
 /**
@@ -50,12 +51,18 @@ export async function planDeployment(
   if (hasDefaults(copy.view(), stack) && !hasDefaults(before, stack))
     remarks.notes = [`stack ${stack} gets the defaults, and keeps them: ${stackDefaultsText}`, ...(remarks.notes ?? [])]
   const warningsOf = new Map(applied.map(({ kind, name, warnings }) => [`${kind} ${name}`, warnings]))
+  const written = applied.flatMap(({ kind, name }) => (kind === 'service' ? name : []))
+  const ofPaths = await forecastPaths(deps, before, copy, written)
   const future = new Forecast(before, copy.view(), deps, remarks.rollbackTo !== undefined)
   const forecast = (await runSteps(future.changes(), deps.clock, () => deps.store.nextTurn())).map((change) => ({
     ...change,
     ...(deployment.startingEmpty.includes(change.name) && { startsEmpty: true }),
     ...(Boolean(deployment.remarks.get(change.name)?.warnings?.length) && { risksData: true }),
-    warnings: [...(warningsOf.get(`service ${change.name}`) ?? []), ...change.warnings],
+    warnings: [
+      ...(warningsOf.get(`service ${change.name}`) ?? []),
+      ...change.warnings,
+      ...(ofPaths.get(change.name) ?? []),
+    ],
   }))
   const others = applied
     .flatMap(plannedChangeOf)

@@ -20,7 +20,9 @@ import { watchCluster } from './watch.js'
 import { planRebalance, requestRebalance } from '../activities/balance/requests.js'
 import { createOneOff, renewOneOff } from '../activities/one-offs/requests.js'
 import { holdsSchedules, setScheduleHold } from '../activities/rules/schedule-hold.js'
+import { describeHeldTasks } from '../data/moves/drained-tasks.js'
 import { planDrain } from '../data/moves/plan.js'
+import { refreshPathsOn } from '../data/rules/path-survey.js'
 import { withOutages } from './outages.js'
 import { changeSource, getSource, removeSource, syncSource } from '../sources/requests.js'
 import { describeRevision, describeStack, listStacks } from '../stacks/history.js'
@@ -151,7 +153,7 @@ export function createControl(deps: ControlDeps): Control {
 
     volumeWarnings: async ({ serviceId = '', nodeId, onlyWaits }) => {
       const view = deps.store.view()
-      if (nodeId !== undefined) return waitsForVolumesOn(view, nodeId)
+      if (nodeId !== undefined) return [...waitsForVolumesOn(view, nodeId), ...describeHeldTasks(view, nodeId)]
       const service = resolve(view, 'service', serviceId)
       return [...(onlyWaits ? [] : volumeRisksOf(view, service)), ...volumeWaitsOf(view, service)]
     },
@@ -170,7 +172,11 @@ export function createControl(deps: ControlDeps): Control {
       }),
     recordBackup: (backup) => deps.store.update((tx) => recordBackup(tx, backup, deps.clock.nowMs())),
     recordRestoredVolumes: (restored) => deps.store.update((tx) => recordRestoredVolumes(tx, deps, restored)),
-    planDrain: async (ref) => planDrain(deps.store.view(), nodes.get(ref).id),
+    planDrain: async (ref) => {
+      const { id } = nodes.get(ref)
+      await refreshPathsOn(deps, id)
+      return planDrain(deps.store.view(), id)
+    },
 
     watch: (signal) => watchCluster(deps.store, deps.clock, signal),
     serviceLogs: async function* (selector, options, signal) {

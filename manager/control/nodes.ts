@@ -8,6 +8,7 @@ import { TaskState } from '#model/task-state.js'
 import { lastValidityOf, readmissionMs } from '#pki/certificate-grace.js'
 import type { ControlDeps } from './deps.js'
 import { followAvailability } from '../data/moves/transitions.js'
+import { refreshPathsOn } from '../data/rules/path-survey.js'
 import { validateChoice } from '../specs/annotations-validate.js'
 import { changeBytesMax } from '../stacks/record.js'
 import { checkNodeMayManage } from '../store/releases.js'
@@ -42,6 +43,8 @@ export class NodeControl {
     validateChoice('Role', spec.role, NodeRole)
     validateChoice('Availability', spec.availability, Availability)
     const { store } = this.deps
+    // The orchestrator decides at once which tasks the drain stops.
+    if (spec.availability === Availability.drain) await refreshPathsOn(this.deps, this.get(ref).id)
     for (let tries = 1; ; tries++) {
       const updated = await store.update((tx) => {
         const node = resolve(tx, 'node', ref)

@@ -1,14 +1,23 @@
 import { must } from '#base/assert.js'
 import { conflict, invalid, notFound } from '#base/errors.js'
+import { directoryMovesFeature, directoryMovesSince } from '#model/data/directory-move.js'
+import { volumeNamePattern } from '#model/data/local-volumes.js'
+import { cleanPath, isSystemPath } from '#model/data/task-data.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { byCreation, hasEnded, type MoveRequest, type VolumeMove } from '#model/data/volume-move.js'
 import { NodeState, nodeName, type Node } from '#model/node.js'
 import type { ControlDeps } from './deps.js'
 import { findNodesWithVolume } from './present-volumes.js'
+import { findDirectoryProblem, listUserNames } from '../data/moves/directory-moves.js'
 import { MovePlanner } from '../data/moves/plan.js'
 import { createMove, endMove } from '../data/moves/transitions.js'
+import { refreshPathsOn } from '../data/rules/path-survey.js'
+import { useRelease } from '../store/releases.js'
 import { resolve, resolveLiveNode } from '../store/resolve.js'
 import type { ReadTx } from '../store/store.js'
+
+/** PATH_MAX of Linux. */
+const pathLengthMax = 4096
 
 /** The control API's methods for moves of local volumes. */
 export class VolumeMoveControl {
@@ -22,8 +31,10 @@ export class VolumeMoveControl {
     const { store } = this.deps
     const { volume } = request
     if (volume === '' || volume.includes('/')) throw invalid(`invalid volume name ${JSON.stringify(volume)}`)
+    if (request.directory !== undefined) return this.startFromDirectory(request.target, request.directory, volume)
     const targetId = resolveLiveNode(store.view(), request.target).id
     const sourceRef = request.source || (await this.findSource(volume, targetId))
+    await refreshPathsOn(this.deps, resolve(store.view(), 'node', sourceRef).id)
     const id = await store.update((tx) => {
       const source = resolve(tx, 'node', sourceRef)
       const target = resolve(tx, 'node', targetId)
@@ -35,11 +46,33 @@ export class VolumeMoveControl {
     return this.get(id)
   }
 
+  private async startFromDirectory(nodeRef: string, path: string, volume: string): Promise<VolumeMove> {
+    const directory = cleanPath(path)
+    if (!path.startsWith('/') || path.length > pathLengthMax || path.includes('\0'))
+      throw invalid('name the directory by its absolute path, as in node1:/srv/db')
+    if (directory === '/' || isSystemPath(directory)) throw invalid(`${directory} belongs to the host, and is no data`)
+    if (!volumeNamePattern.test(volume))
+      throw invalid(`invalid volume name ${JSON.stringify(volume)}: use 2 to 255 letters, digits, "_", "." and "-"`)
+    const id = await this.deps.store.update((tx) => {
+      const node = resolveLiveNode(tx, nodeRef)
+      const move = { directory, volume, node }
+      useRelease(tx, directoryMovesSince, directoryMovesFeature)
+      const problem = findUnready([node]) ?? findDirectoryProblem(tx, move)
+      if (problem !== undefined) throw conflict(`cannot turn ${directory} into a volume: ${problem}`)
+      const [name, services] = [nodeName(node), listUserNames(tx, move)]
+      const places = { sourceId: node.id, sourceName: name, targetId: node.id, targetName: name }
+      return createMove(tx, this.deps, { ...places, volumes: [volume], services, directory, problem: '' }, 'user')
+    })
+    return this.get(id)
+  }
+
   async cancel(ref: string): Promise<VolumeMove> {
     const id = await this.deps.store.update((tx) => {
       const [move, second] = ref === '' ? [] : tx.byIdPrefix('volumeMove', ref)
       if (!move || second) throw notFound(`move ${ref} not found`)
-      if (move.phase === 'switched' || move.phase === 'done')
+      const hasSwitched = move.phase === 'switched' || move.phase === 'done'
+      if (hasSwitched && move.directory !== undefined) throw conflict(`${move.directory} has become a volume already`)
+      if (hasSwitched)
         throw conflict(`${move.volumes.join(', ')} is on ${move.targetName} already: move it back instead`)
       if (!hasEnded(move)) endMove(tx, this.deps, move, 'cancelled', 'a user cancelled it')
       return move.id

@@ -1,18 +1,21 @@
 import { atLargestScale } from '#model/services/autoscale.js'
 import { localVolumesOf, slotCountOf, volumeUserOf, type VolumeUser } from '#model/data/local-volumes.js'
 import { dataOf } from '#model/data/task-data.js'
+import { explainGap } from '#model/data/path-gap.js'
 import { hasEnded } from '#model/data/volume-move.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
-import { Availability, NodeState } from '#model/node.js'
+import { Availability, nodeName, NodeState } from '#model/node.js'
 import { isJobMode, UpdateOrder, type Service, type ServiceSpec } from '#model/service.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { countSleepingSlots } from '#model/services/sleep.js'
+import { isPlaced } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { failureMessage } from '#model/monitoring/failure-message.js'
 import { mention } from '#model/access/mention.js'
 import { describeDirectory, directoryHomeOf } from '../data/rules/directory-homes.js'
 import { homeProblem, waitForHome } from '../data/rules/home-advice.js'
 import { movesConcerning } from '../data/rules/moving-volumes.js'
+import { findLackingNode } from '../data/rules/path-holds.js'
 import { warnOfRivals } from '../data/rules/rival-writers.js'
 import { boundVolumes, ownLocation, VolumeHomes, type VolumeHome } from '../data/rules/volume-homes.js'
 import { hasVolumeEach } from '../orchestrator/rules/stop-budget.js'
@@ -99,8 +102,8 @@ function warnOfPlacement(tx: ReadTx, service: Service): string[] {
   const tasks = firstTasks(tx, service)
   const stays = tasks.flatMap((task) => describeStay(task, homes.of(task)))
   const leftBehind = uniqueVolumes(tasks.flatMap((task) => homes.leftBehindBy(task))).map(
-    ({ volume, nodeName }) =>
-      `${spec.name} starts without the data of the volume ${volume}, which is on ${nodeName}. Its constraints exclude that node`,
+    ({ volume, nodeName: holder }) =>
+      `${spec.name} starts without the data of the volume ${volume}, which is on ${holder}. Its constraints exclude that node`,
   )
   return [...stays, ...leftBehind]
 }
@@ -114,7 +117,11 @@ function warnOfDirectories(tx: ReadTx, service: Service): string[] {
     if (!home) return []
     const node = tx.get('node', home.nodeId)
     const isUsable = node?.spec.availability === Availability.active && node.status.state !== NodeState.down
-    if (!home.isRequired && !(isUsable && new VolumeHomes(tx).allows(task, home.nodeId)))
+    const isAllowed = new VolumeHomes(tx).allows(task, home.nodeId)
+    const lacking = isUsable && isAllowed ? undefined : findLackingNode(tx, task, home.nodeId)
+    if (lacking?.gap.cause === 'elsewhere' && (isAllowed || tx.tasksBySlot(service.id, task.slot).some(isPlaced)))
+      return `new tasks of ${name} go to no other node: ${explainGap(name, nodeName(lacking.node), lacking.gap).join('. ')}`
+    if (!home.isRequired && !(isUsable && isAllowed))
       return `new tasks of ${name} start without the data in ${describeDirectory(home)} on ${home.nodeName}, which cannot take them. With --volume-policy stay they wait for that node`
     // A directory is known only once a task has written there.
     const wasSaid = previousSpec?.update?.order === UpdateOrder.startFirst && home.meta.version < previousSpecVersion

@@ -18,6 +18,7 @@ import {
 import { parseSubnet } from '#model/networks/subnet.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
+import { volumeNamePattern } from '#model/data/local-volumes.js'
 import { survivorsMax, type TaskStatusUpdate } from '#wire/services/dispatcher-service.js'
 import { BatchWriter } from './batch-writer.js'
 import { batch } from '../store/batch.js'
@@ -237,8 +238,6 @@ function sanitizeDescription({
     ...(proxyProblem !== undefined && { proxyProblem: proxyProblem.slice(0, proxyProblemLengthMax) }),
   }
 }
-
-const volumeNamePattern = /^[a-zA-Z0-9][\w.-]{1,254}$/
 
 function isCopiedVolume({ name, everyMs }: CopiedVolume): boolean {
   return volumeNamePattern.test(name) && everyMs >= copyEveryMinMs && everyMs <= copyEveryMaxMs

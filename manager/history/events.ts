@@ -87,7 +87,8 @@ function clusterEvent(event: StoreEvent, nowMs: number): ClusterEvent | undefine
       return changed === '' ? undefined : eventOf(event, 'daemon', 'swarm', nowMs, { subject: 'swarm', changed })
     }
     case 'node':
-      if (event.old && isRoutineRenewal(event.old, event.object)) return undefined
+      if (event.old && (isRoutineRenewal(event.old, event.object) || isPathSurvey(event.old, event.object)))
+        return undefined
       return eventOf(
         event,
         event.table,
@@ -284,4 +285,9 @@ function changedFields(old: object, next: object): string[] {
 
 function change(name: string, old: string, next: string): Record<string, string> {
   return old === next ? {} : { [`${name}.old`]: old, [`${name}.new`]: next }
+}
+
+/** Whether the leader has only recorded which paths the node lacks. */
+function isPathSurvey(old: Node, next: Node): boolean {
+  return !deepEqual(old.paths, next.paths) && deepEqual({ ...old, meta: 0, paths: 0 }, { ...next, meta: 0, paths: 0 })
 }

@@ -5,6 +5,7 @@ import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { isUnreachable } from '#model/hosts/unreachable-host.js'
+import { staysForPaths } from './drain-holds.js'
 import { inFlight } from './init-tasks.js'
 import { isMigrating } from './rules/migrations.js'
 import { fitsSameTasks } from './rules/placement.js'
@@ -85,6 +86,8 @@ export class ServiceLoop implements LoopHandler {
   private readonly changedNodes = new Set<string>()
   /** Their tasks may be waiting for room on a node that is still looking for a manager. */
   private readonly unreachableNodes = new Set<string>()
+  /** Their tasks may be waiting for a node with their paths. */
+  private readonly drainedNodes = new Set<string>()
   /** All services of this kind. */
   private readonly services = new Set<ServiceId>()
   /** Plans that take several transactions. Each of these need not compare the service with all of its tasks again. */
@@ -115,12 +118,14 @@ export class ServiceLoop implements LoopHandler {
     this.changedTasks.clear()
     this.changedNodes.clear()
     this.unreachableNodes.clear()
+    this.drainedNodes.clear()
     this.services.clear()
     this.filling.clear()
     this.gate.clear()
   }
 
   *read(tx: ReadTx): Steps {
+    for (const node of tx.list('node')) this.noteDrain(node)
     for (const service of tx.list('service')) {
       if (!this.orchestrates(service)) continue
       this.services.add(service.id)
@@ -224,6 +229,7 @@ export class ServiceLoop implements LoopHandler {
     if (!this.services.has(serviceId)) return
     this.updates.touch(serviceId, task, old)
     if (this.kind.followsTasks || (removed && isWanted(task))) this.dirty.add(serviceId)
+    if (old && !isOver(old) && isOver(task)) this.recheckDrains(this.deps.store.view().get('node', task.nodeId))
     if (removed || !isWanted(task)) return
     // Most changes are steps on the way to running, about which nothing is to decide. Each later one is observed too.
     const view = this.deps.store.view()
@@ -241,13 +247,25 @@ export class ServiceLoop implements LoopHandler {
   private observeNode(node: Node, old: Node | undefined): void {
     if (old && isUnreachable(node)) this.unreachableNodes.add(node.id)
     else this.unreachableNodes.delete(node.id)
+    this.noteDrain(node)
     if (this.services.size === 0) return
+    this.recheckDrains(node.paths ? node : old)
     if (old?.status.state !== node.status.state) this.updates.touchNode(this.deps.store.view(), node.id)
     if (node.status.state === NodeState.ready && old?.status.state !== NodeState.ready)
       for (const id of this.unreachableNodes) this.changedNodes.add(id)
     const staysUp = old && old.status.state !== NodeState.down && node.status.state !== NodeState.down
     if (!staysUp || isUnreachable(node) || !fitsSameTasks(old, node)) this.changedNodes.add(node.id)
     if (this.kind.followsNodes) for (const id of this.services) this.dirty.add(id)
+  }
+
+  private noteDrain({ id, spec }: Node): void {
+    if (spec.availability === Availability.drain) this.drainedNodes.add(id)
+    else this.drainedNodes.delete(id)
+  }
+
+  /** The node may have got the paths or the room that the tasks of a drained node wait for. */
+  private recheckDrains(node: Node | undefined): void {
+    if (node?.paths) for (const id of this.drainedNodes) this.changedNodes.add(id)
   }
 
   /** The work of one transaction. */
@@ -385,17 +403,17 @@ export class ServiceLoop implements LoopHandler {
       restarts: (slot) => this.restarts.history.get(service.id, slot),
       slotWithVolume: (name) => ownLocation(tx, service, name)?.slot,
       hasDirectory: (task) => isAtDirectoryHome(tx, task),
-      staysForMove: (task) => staysForMove(tx, task),
+      staysForMove: (task) => staysForMove(tx, task) || staysForPaths(tx, task),
       isMigrating: (task) => isMigrating(tx, service, task),
     }
   }
 }
 
-/** The task's node. A drain does not count for a task that will leave together with its volume, or for a migration. */
+/** The task's node. A drain does not count for a task that stays with its volume or its paths, or for a migration. */
 function nodeOf(tx: ReadTx, service: Service, task: Task): Node | undefined {
   const node = task.nodeId === '' ? undefined : tx.get('node', task.nodeId)
   if (node?.spec.availability !== Availability.drain) return node
-  if (!staysForMove(tx, task) && !isMigrating(tx, service, task)) return node
+  if (!staysForMove(tx, task) && !staysForPaths(tx, task) && !isMigrating(tx, service, task)) return node
   return { ...node, spec: { ...node.spec, availability: Availability.pause } }
 }
 

@@ -9,6 +9,7 @@ import type { Filter, Refusal } from './filters/filter.js'
 import { hostPortFilter } from './filters/host-port.js'
 import { knownFieldsFilter } from './filters/known-fields.js'
 import { maxReplicasFilter } from './filters/max-replicas.js'
+import { pathsFilter } from './filters/paths.js'
 import { platformFilter } from './filters/platform.js'
 import { pluginFilter } from './filters/plugin.js'
 import { readyFilter } from './filters/ready.js'
@@ -30,6 +31,7 @@ export const defaultFilters: readonly Filter[] = [
   hostPortFilter,
   maxReplicasFilter,
   spaceFilter,
+  pathsFilter,
 ]
 
 /** The filters for one kind of task. */

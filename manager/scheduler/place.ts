@@ -1,5 +1,6 @@
 import { must } from '#base/assert.js'
 import { seededRng, shuffled, type Rng } from '#base/rng.js'
+import { boundPathsOf } from '#model/data/bound-paths.js'
 import type { NodeId } from '#model/ids.js'
 import type { GenericResource } from '#model/services/resources.js'
 import type { Task } from '#model/task.js'
@@ -54,6 +55,7 @@ export function place(
   const placers = new Map<string, GroupPlacer>()
   const decisions: Decision[] = []
   let ranked = 0
+  let hasGaps: boolean | undefined
   let byId: Map<string, NodeInfo> | undefined
   for (const task of tasks) {
     const required = homes?.requiredBy(task) ?? []
@@ -75,7 +77,9 @@ export function place(
       if (chosen.nodeId !== undefined) homes?.notePlaced(task, chosen.nodeId)
       continue
     }
-    const key = task.serviceId === '' ? task.id : `${task.serviceId}@${task.specVersion}`
+    // The slots of a service may lack different paths.
+    const slot = boundPathsOf(task).length > 0 && (hasGaps ??= nodes.some(({ node }) => node.paths)) ? task.slot : ''
+    const key = task.serviceId === '' ? task.id : `${task.serviceId}@${task.specVersion}.${slot}`
     let placer = placers.get(key)
     if (!placer && ranked >= rankedMax) break
     if (!placer) placers.set(key, (placer = new GroupPlacer(task, nodes, filters, nowMs, rng, loads, volumes)))

@@ -1,5 +1,7 @@
+import { boundPathsOf } from '#model/data/bound-paths.js'
 import { dataOf } from '#model/data/task-data.js'
 import { reconnectSpreadMsOf } from '#model/hosts/reconnect-spread.js'
+import type { AskNode } from '#model/questions/question.js'
 import { isAbandoned, mayStart } from '#model/service.js'
 import {
   clusterMounts,
@@ -23,6 +25,7 @@ import { volumesFilter } from './filters/volumes.js'
 import { placeMember } from './members-apart.js'
 import { NodeSet } from './node-set.js'
 import { OneOffWaits } from './one-off-waits.js'
+import { PathChecks, placeOnDrainedNode } from './path-checks.js'
 import { defaultFilters } from './pipeline.js'
 import { confirm, place, type Decision, type PlaceAmong } from './place.js'
 import { ReturningNodes } from './returning-nodes.js'
@@ -35,6 +38,7 @@ import { movesConcerning, waitForMove } from '../data/rules/moving-volumes.js'
 import { waitForRival } from '../data/rules/rival-writers.js'
 import { VolumeHomes } from '../data/rules/volume-homes.js'
 import { MemberHosts } from '../orchestrator/rules/member-hosts.js'
+import { fitsSameTasks } from '../orchestrator/rules/placement.js'
 import { batch } from '../store/batch.js'
 import type { Loop } from '../store/loop-scope.js'
 import type { Steps } from '../store/steps.js'
@@ -45,6 +49,8 @@ import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '..
 interface SchedulerDeps extends LoopDeps {
   /** Without it, a waking service is placed like any other. */
   holdersOf?: ImageHolders
+  /** Without it, no node is asked for the paths that a task binds. */
+  askNode?: AskNode
 }
 
 /** Tasks per transaction. The event loop gets its turn between two of them. */
@@ -71,15 +77,20 @@ export class Scheduler implements LoopHandler {
   /** Counts changes that may make room for tasks that fit on no node. */
   private changes = 0
   private returning: ReturningNodes
+  private readonly paths: PathChecks | undefined
 
   constructor(
     private readonly deps: SchedulerDeps,
     private readonly loop: Loop,
   ) {
     this.returning = this.newReturning()
+    const { askNode } = deps
+    const onChecked = (id: string): void => this.retry(({ serviceId }) => serviceId === id)
+    this.paths = askNode && new PathChecks({ ...deps, askNode }, loop, onChecked)
   }
 
   reset(): void {
+    this.paths?.forgetAll()
     this.returning = this.newReturning()
     this.nodes = new NodeSet()
     this.oneOffs = new OneOffWaits()
@@ -119,6 +130,8 @@ export class Scheduler implements LoopHandler {
         if (change.action === 'remove') set.removeNode(change.object.id)
         else set.setNode(change.object)
       }
+      const { old, object: node } = change
+      if (old?.status.state !== node.status.state || !fitsSameTasks(old, node)) this.paths?.forgetAll()
       this.retry()
     } else if (change.table === 'task') {
       if (change.action === 'remove') this.dropTask(change.object)
@@ -137,7 +150,7 @@ export class Scheduler implements LoopHandler {
       change.table === 'volumeMove' ||
       change.table === 'directoryLocation'
     ) {
-      this.retry(hasData)
+      this.retry((task) => hasData(task) || boundPathsOf(task).length > 0)
     } else if (change.table === 'service' && change.action !== 'create') {
       const { id, spec, specVersion } = change.object
       // Its volume policy or its number of replicas may have changed, also for services that share its volumes.
@@ -166,25 +179,39 @@ export class Scheduler implements LoopHandler {
           ),
         )
       }
-      const free = waiting.filter((task) => task.nodeId === '')
-      for (const part of chunks(inTurns(free, (serviceId) => this.nodes.loads.serviceCount(serviceId)))) {
-        await this.decide(part, (tasks) =>
-          this.succession().place(tasks, (filters) =>
-            place(
-              tasks,
-              this.nodes.all(),
-              filters,
-              this.deps.clock.monotonicMs(),
-              this.deps.rng,
-              this.nodes.loads,
-              this.volumes,
-              new VolumeHomes(this.deps.store.view()),
-              this.chooser(),
-            ),
-          ),
-        )
-      }
+      const free = this.withCheckedPaths(waiting.filter((task) => task.nodeId === ''))
+      for (const part of chunks(inTurns(free, (serviceId) => this.nodes.loads.serviceCount(serviceId))))
+        await this.decide(part, (tasks) => this.succession().place(tasks, (filters) => this.placeFree(tasks, filters)))
     }
+  }
+
+  /** The other tasks come back when the nodes have answered. */
+  private withCheckedPaths(tasks: Task[]): Task[] {
+    const unchecked = this.paths?.holdBack(tasks)
+    if (!unchecked?.size) return tasks
+    for (const task of unchecked) if (!this.queue.has(task.id) && !this.isStale(task)) this.stuck.set(task.id, task)
+    return tasks.filter((task) => !unchecked.has(task))
+  }
+
+  private placeFree(tasks: readonly Task[], filters: readonly Filter[]): Decision[] {
+    const { nodes, volumes } = this
+    const { store, clock, rng } = this.deps
+    const homes = new VolumeHomes(store.view())
+    return place(
+      tasks,
+      nodes.all(),
+      filters,
+      clock.monotonicMs(),
+      rng,
+      nodes.loads,
+      volumes,
+      homes,
+      this.chooser(),
+    ).map(
+      (decision) =>
+        (decision.nodeId === undefined && placeOnDrainedNode(homes.view, decision.task, { nodes, filters, volumes })) ||
+        decision,
+    )
   }
 
   /** Keeps the members of clusters apart, and wakes other services on a node that has their image. */
@@ -217,6 +244,7 @@ export class Scheduler implements LoopHandler {
     // An older change that arrives after the decision must not undo it here.
     if (waits && this.decided.has(task.id)) return
     this.decided.delete(task.id)
+    if (!waits) this.paths?.forget(task.id)
     const freed = this.nodes.setTask(task)
     this.volumes.setTask(task)
     this.queue.delete(task.id)
@@ -229,6 +257,7 @@ export class Scheduler implements LoopHandler {
   }
 
   private dropTask(task: Task): void {
+    this.paths?.forget(task.id)
     this.decided.delete(task.id)
     this.queue.delete(task.id)
     this.stuck.delete(task.id)

@@ -15,6 +15,12 @@ export class VolumeMovesClient {
     return this.client.json('POST', `/skep/v1/volumes/${encodeURIComponent(volume)}/move`, { query: { node, from } })
   }
 
+  /** Makes a new volume from a directory of the node. The daemon must have 0.5.0 or later. */
+  startFromDirectory(node: string, directory: string, volume: string): Promise<VolumeMoveJson> {
+    const query = { node, from: node, directory }
+    return this.client.json('POST', `/skep/v1/volumes/${encodeURIComponent(volume)}/move`, { query })
+  }
+
   /** Says what `promote` would do and lose. Changes nothing. */
   planPromotion(volume: string, from?: string): Promise<PromotionPlanJson> {
     const query = { from, dryRun: true }

@@ -1,3 +1,4 @@
+import { examinePaths } from '#agent/data/path-states.js'
 import { VolumeGuard } from '#agent/data/volume-guard.js'
 import { ContainerDataKeeper } from '#agent/executor/container-data.js'
 import { findTaskWrites, readLastOutput } from '#agent/executor/ended-tasks.js'
@@ -40,6 +41,7 @@ export class TaskDataParts implements Disposable {
         .find(({ status }) => status.container?.containerId === id)
       if (task && mayHaveOnlyCopy(task)) await keeper.keepImageVolumes(await engine.inspect(id, { size: false }))
     }
+    answers.set(questions.pathStates, (paths) => examinePaths({ files: engine.context.files, clock }, paths))
     answers.set(questions.volumeMove, (step) => this.transfers.moves.runStep(step))
     answers.set(questions.volumeStandby, (step) => this.transfers.standbys.runStep(step))
     answers.set(questions.volumeContents, (queries) => this.guard.report(queries))

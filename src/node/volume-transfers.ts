@@ -7,7 +7,7 @@ import type { Peers } from '#wire/peer/peers.js'
 import type { AgentHost, AgentSettings } from './agent-host.js'
 import type { VolumeMoments } from '#engine/volume/volume-moments.js'
 import { CopiedVolumes } from './copied-volumes.js'
-import { findRunningUsers } from './volume-users.js'
+import { findDirectoryWriters, findRunningUsers } from './volume-users.js'
 
 export interface VolumeTransfersDeps {
   parts: AgentHost
@@ -33,6 +33,8 @@ export class VolumeTransfers {
       records: deps.parts.db.bucket('volume-moves'),
       peers: deps.peers,
       runningUsers,
+      directoryWriters: (directory) => findDirectoryWriters(deps.parts, directory, deps.isTask),
+      files: deps.parts.engine.context.files,
       keepMs: deps.config['keep-moved-volumes'] / 1e6,
       environment: process.env,
       clock: deps.clock,

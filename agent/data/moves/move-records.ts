@@ -8,6 +8,7 @@ import type { VolumeStore } from '#engine/volume/volume-store.js'
 import type { ContentHistory } from '#model/data/volume-loss.js'
 import type { Departure } from '#model/data/volume-move-steps.js'
 import type { Peers } from '#wire/peer/peers.js'
+import type { HostPaths } from '../path-states.js'
 
 /**
  * A move's state on one node. A source goes from `held` to `setAside` or `released`. A target goes from `prepared`
@@ -63,6 +64,9 @@ export interface MoveDeps extends CaptureDeps {
   records: Bucket<MoveRecord>
   peers: Peers
   runningUsers(volume: string): RunningUser[]
+  /** The running containers that have a directory of the host, or a path in it, for writing. */
+  directoryWriters(directory: string): RunningUser[]
+  files: HostPaths
   /** How long an old copy is kept. 0 keeps it until it is removed by hand. */
   keepMs: number
 }

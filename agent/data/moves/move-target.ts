@@ -33,39 +33,61 @@ export class MoveTarget {
 
   constructor(private readonly deps: MoveDeps) {}
 
-  async prepare(moveId: string, details: VolumeDetails[]): Promise<void> {
-    const { volumes, records, environment } = this.deps
-    const record = records.get(moveId)
-    if (record?.state === 'copied' || record?.state === 'complete') return
-    if (record && record.state !== 'prepared') throw outOfOrder(moveId, 'prepare', record)
+  /** Throws what `prepare` would, if other moves had taken so much room. */
+  async check(moveId: string, details: readonly VolumeDetails[], takenBytes: number): Promise<void> {
+    const { volumes, environment } = this.deps
     await checkRsync(environment)
     await mkdir(volumes.root, { recursive: true, mode: 0o755 })
     const sum = (key: 'bytes' | 'inodes'): number => details.reduce((total, volume) => total + volume[key], 0)
     if (!existsSync(this.folderOf(moveId)))
-      await checkRoom(volumes.root, { bytes: sum('bytes'), inodes: sum('inodes') })
+      await checkRoom(volumes.root, { bytes: takenBytes + sum('bytes'), inodes: sum('inodes') })
+    for (const { name } of details) await this.checkNameFree(name, moveId)
+  }
+
+  async prepare(moveId: string, details: VolumeDetails[]): Promise<void> {
+    const { volumes, records } = this.deps
+    const record = records.get(moveId)
+    if (record?.state === 'copied' || record?.state === 'complete') return
+    if (record && record.state !== 'prepared') throw outOfOrder(moveId, 'prepare', record)
+    await this.check(moveId, details, 0)
     const names = details.map(({ name }) => name)
     await this.save(moveId, { state: 'prepared', volumes: names, details })
     const reason = 'is being moved to this node: wait until the move has ended'
     for (const name of names) {
-      await this.checkNameFree(name, moveId)
       await volumes.lock(name, { owner: moveId, reason })
       // A container may have come between the check and the lock.
       await this.checkNameFree(name, moveId)
     }
   }
 
-  async copy(moveId: string, step: CopyStep): Promise<void> {
+  copy(moveId: string, step: CopyStep): Promise<void> {
+    return this.runPass(moveId, step.isLast, (details) => this.receiveAll(moveId, details, step))
+  }
+
+  /** A pass in which `fill` writes the directory of each volume. */
+  copyWith(moveId: string, isLast: boolean, fill: (folder: string) => Promise<void>): Promise<void> {
+    return this.runPass(moveId, isLast, async (details) => {
+      await mkdir(this.folderOf(moveId), { recursive: true, mode: 0o700 })
+      for (const { name } of details) await fill(join(this.folderOf(moveId), name, '_data'))
+    })
+  }
+
+  private async runPass(
+    moveId: string,
+    isLast: boolean,
+    run: (details: VolumeDetails[]) => Promise<void>,
+  ): Promise<void> {
     const record = this.deps.records.get(moveId)
-    if (record?.state === 'complete' || (record?.state === 'copied' && !step.isLast)) return
+    if (record?.state === 'complete' || (record?.state === 'copied' && !isLast)) return
     if (record?.state !== 'prepared' && record?.state !== 'copied') throw outOfOrder(moveId, 'copy', record)
     try {
-      await this.receiveAll(moveId, record.details ?? [], step)
+      await run(record.details ?? [])
     } catch (thrown) {
       // Free the disk at once: nothing can be stored on it, not even that the move has failed.
       if (thrown instanceof NoRoomError) await removeCopies(this.folderOf(moveId), this.deps.environment)
       throw thrown
     }
-    await this.save(moveId, { ...record, state: step.isLast ? 'complete' : 'copied' })
+    await this.save(moveId, { ...record, state: isLast ? 'complete' : 'copied' })
   }
 
   async adopt(moveId: string): Promise<void> {

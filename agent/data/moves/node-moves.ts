@@ -7,6 +7,7 @@ import type { ContentHistory } from '#model/data/volume-loss.js'
 import { stepAnswerWithinMs, type MoveStep, type StepReport } from '#model/data/volume-move-steps.js'
 import { complete, count, flag, fraction, listOf, mapOf, shape, text } from '#model/schema/json-check.js'
 import { Departures } from './departures.js'
+import { DirectoryCopies } from './directory-copies.js'
 import { copyService, isOver, type MoveDeps, type VolumeDetails } from './move-records.js'
 import { MoveSource } from './move-source.js'
 import { MoveTarget } from './move-target.js'
@@ -49,6 +50,7 @@ export class NodeMoves {
   readonly departures: Departures
   private readonly source: MoveSource
   private readonly target: MoveTarget
+  private readonly directories: DirectoryCopies
   private readonly jobs = new Map<string, Job>()
   /** The steps of a move run one after another. */
   private readonly turns = new KeyedSequencer()
@@ -61,6 +63,7 @@ export class NodeMoves {
     this.departures = new Departures(deps)
     this.source = new MoveSource(deps)
     this.target = new MoveTarget(deps)
+    this.directories = new DirectoryCopies(deps)
     deps.peers.serve(copyService, (call) => this.source.serve(call))
   }
 
@@ -98,7 +101,7 @@ export class NodeMoves {
     // The id and the names become parts of paths.
     if (!/^\w[\w-]{0,63}$/.test(step.moveId)) throw invalid(`invalid id of a move: ${JSON.stringify(step.moveId)}`)
     for (const name of step.volumes) checkVolumeName(name)
-    const key = JSON.stringify([step.moveId, step.step, step.step === 'copy' && step.pass, step.volumes])
+    const key = JSON.stringify([step.moveId, step.step, 'pass' in step && step.pass, step.volumes])
     const job = this.jobs.get(key) ?? this.startJob(step)
     this.jobs.set(key, job)
     const stillRunning = new Error('the step is still running')
@@ -144,6 +147,17 @@ export class NodeMoves {
       }
       case 'prepare':
         return this.target.prepare(moveId, readDetails(volumes, step.details))
+      case 'check':
+        return this.target.check(moveId, readDetails(volumes, step.details), step.takenBytes)
+      case 'prepareDirectory': {
+        const details = await this.directories.measure(step, signal)
+        report.totalBytes = details.bytes
+        return this.target.prepare(moveId, [details])
+      }
+      case 'copyDirectory':
+        return this.target.copyWith(moveId, step.pass === 'last', (folder) =>
+          this.directories.copy(step, folder, signal),
+        )
       case 'offer':
         return this.source.offer(moveId, volumes, step.targetId)
       case 'copy':

@@ -198,6 +198,12 @@ export async function copyTreeLocally(source: string, pass: Pass): Promise<void>
     : internal(failure)
 }
 
+/** Runs `copyTreeLocally`, and resolves once the copy is on disk. */
+export async function copyTreeToDisk(source: string, pass: Pass): Promise<void> {
+  await copyTreeLocally(source, pass)
+  await syncFileSystem(pass.folder)
+}
+
 /**
  * Leaves each file one name. rsync never splits a hard link, so it would write two files that are no longer linked at
  * the source into one. It links again what still belongs together.

@@ -8,6 +8,7 @@ import { goodCopyOf } from '#model/data/volume-standby.js'
 import { NodeState, nodeName } from '#model/node.js'
 import { ask, canAnswer } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
+import { adviseVolume } from '#model/data/path-gap.js'
 import { reasonLengthMax } from './list-backups.js'
 import type { CopiesDeps } from './list-copies.js'
 import { listServiceData, type ServiceData } from './service-data.js'
@@ -49,7 +50,9 @@ export async function listProtection(deps: CopiesDeps, service?: string): Promis
       NodeName: names.get(nodeId) ?? nodeId,
       ...(otherIds.size > 0 && { OtherMemberHosts: otherIds.size }),
     }
-    if (kind !== 'volume') return { ...row, Details: ['not a named volume, so skep makes no copies'] }
+    const advice =
+      kind === 'directory' && source.startsWith('/') ? [`${adviseVolume(row.NodeName, source)} makes it one`] : []
+    if (kind !== 'volume') return { ...row, Details: ['not a named volume, so skep makes no copies', ...advice] }
     const fallbacks = [...judgeStandby(tx, nodeId, source), ...(await backups.judge(nodeId, source))]
     fallbacks.sort((a, b) => (b.momentMs ?? 0) - (a.momentMs ?? 0))
     const momentMs = fallbacks[0]?.momentMs

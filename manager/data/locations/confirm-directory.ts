@@ -1,6 +1,9 @@
 import { conflict, notFound } from '#base/errors.js'
-import { directoryLocationPrefix, type DirectoryPlace } from '#model/data/directory-location.js'
-import { nodeName } from '#model/node.js'
+import { directoryLocationPrefix, type DirectoryLocation, type DirectoryPlace } from '#model/data/directory-location.js'
+import { slotCountOf } from '#model/data/local-volumes.js'
+import { Availability, nodeName } from '#model/node.js'
+import { isAsleep } from '#model/services/sleep.js'
+import { matchesPlacement } from '../../orchestrator/rules/placement.js'
 import { resolveLiveNode } from '../../store/resolve.js'
 import type { WriteTx } from '../../store/store.js'
 import { directoryRecordsOf } from '../rules/directory-homes.js'
@@ -10,7 +13,7 @@ import { putDirectoryRecord } from './directory-recorder.js'
 /**
  * Takes a user's word that a node's directory has the data that counts. That applies to the services which have started
  * there away from their data, and to those whose host has joined again as that node. Others may bind the same path on
- * nodes of their own.
+ * nodes of their own. A service whose node is drained, or that has no replicas, may go to any node: the user has copied its data.
  */
 export function confirmDirectory(tx: WriteTx, { node: reference, source }: DirectoryPlace): void {
   const node = resolveLiveNode(tx, reference)
@@ -20,8 +23,19 @@ export function confirmDirectory(tx: WriteTx, { node: reference, source }: Direc
     throw notFound(`no service is tied to a directory ${source}: take its path from "skep doctor"`)
   const hasStartedThere = (name: string): boolean =>
     records.some(({ role, serviceName, nodeId }) => role === 'away' && serviceName === name && nodeId === node.id)
-  const moved = homes.filter((home) => hasStartedThere(home.serviceName) || findRejoinedNode(tx, home)?.id === node.id)
-  if (moved.length === 0 && homes.every(({ nodeId }) => nodeId !== node.id))
+  const mayLeave = ({ nodeId, serviceName }: DirectoryLocation): boolean => {
+    const spec = tx.byName('service', serviceName)?.spec
+    if (!spec || nodeId === node.id || !matchesPlacement(spec.task.placement, node)) return false
+    return (
+      tx.get('node', nodeId)?.spec.availability === Availability.drain || (slotCountOf(spec) === 0 && !isAsleep(spec))
+    )
+  }
+  const arrived = homes.filter(
+    (home) => hasStartedThere(home.serviceName) || findRejoinedNode(tx, home)?.id === node.id,
+  )
+  const isHome = homes.some(({ nodeId }) => nodeId === node.id)
+  const moved = arrived.length > 0 || isHome ? arrived : homes.filter(mayLeave)
+  if (moved.length === 0 && !isHome)
     throw conflict(
       `no task with the directory ${source} has started on ${nodeName(node)}, and that is not its former host: take the node from "skep doctor"`,
     )

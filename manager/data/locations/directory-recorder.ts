@@ -1,5 +1,6 @@
 import { groupBy } from '#base/group.js'
 import { directoryLocationPrefix, type DirectoryLocation } from '#model/data/directory-location.js'
+import { hasReplacedDirectory } from '#model/data/directory-move.js'
 import { volumeUserOf } from '#model/data/local-volumes.js'
 import type { TaskData } from '#model/data/task-data.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
@@ -55,6 +56,7 @@ function recordService(tx: WriteTx, service: Service): void {
     .tasksByService(service.id)
     .filter(({ status, desiredState }) => status.container && desiredState !== TaskState.remove)
     .flatMap((task) => singleWriterDataOf(service, task).map((data) => ({ task, data })))
+    .filter(({ data }) => !hasReplacedDirectory(service.spec.task, data.target))
   for (const same of groupBy(uses, ({ data }) => data.source).values()) {
     const tasks = same.map(({ task }) => task)
     const wanted = tasks.filter(({ desiredState }) => desiredState <= TaskState.running)

@@ -1,16 +1,19 @@
 import { groupBy } from '#base/group.js'
 import { isBeforeSwitch } from '#model/data/volume-move.js'
 import type { PlannedTasksJson } from '#model/data/volume-move-json.js'
-import { Availability, type Node } from '#model/node.js'
+import { nodeName, type Node } from '#model/node.js'
 import { conditionAllows } from '#model/services/restart-policy.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { MovePlanner } from './plan.js'
+import { staysForPaths } from '../../orchestrator/drain-holds.js'
 import type { MemberHosts } from '../../orchestrator/rules/member-hosts.js'
-import { isWanted } from '../../orchestrator/slots.js'
+import { isDraining, isWanted } from '../../orchestrator/slots.js'
 import type { ReadTx } from '../../store/store.js'
 import { describeDirectory, directoryHomeOf } from '../rules/directory-homes.js'
+import { staysForMove } from '../rules/moving-volumes.js'
+import { explainHold } from '../rules/path-holds.js'
 
 type Fate = Pick<PlannedTasksJson, 'Outcome' | 'Reason'>
 
@@ -23,7 +26,7 @@ export function planDrainedTasks(tx: ReadTx, nodeId: string): PlannedTasksJson[]
 /** As `planDrainedTasks`, with the nodes that the members of clusters have after the drain. */
 export function foreseeDrain(tx: ReadTx, node: Node): { tasks: PlannedTasksJson[]; hosts: MemberHosts } {
   const nodeId = node.id
-  const planner = new MovePlanner(tx, { ...node, spec: { ...node.spec, availability: Availability.drain } })
+  const planner = MovePlanner.forDrain(tx, node)
   const movesBySlot = new Map(
     planner.groups.flatMap((group) => {
       const move = planner.chooseDrainTarget(group)
@@ -34,12 +37,14 @@ export function foreseeDrain(tx: ReadTx, node: Node): { tasks: PlannedTasksJson[
     const { kind } = service.spec.mode
     if (kind === 'global' || kind === 'globalJob') return { Outcome: 'stop', Reason: 'the service is global' }
     const move = movesBySlot.get(`${service.id}.${task.slot}`)
+    const hold = staysForPaths(tx, task) ? explainHold(tx, task) : undefined
+    if (hold) return { Outcome: 'stay', Reason: hold.join('. ') }
     if (move) {
       const isUnderWay = move.volumes.some((name) =>
         tx.movesOfVolume(name).some((one) => one.sourceId === nodeId && isBeforeSwitch(one)),
       )
       if (move.problem === '' || isUnderWay) return undefined
-      return { Outcome: 'wait', Reason: `${move.volumes.join(', ')} cannot move` }
+      return { Outcome: move.targetId === '' ? 'wait' : 'stay', Reason: `${move.volumes.join(', ')} cannot move` }
     }
     if (!conditionAllows(task, kind === 'replicatedJob'))
       return { Outcome: 'stop', Reason: 'its restart policy allows none' }
@@ -58,4 +63,16 @@ export function foreseeDrain(tx: ReadTx, node: Node): { tasks: PlannedTasksJson[
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .flatMap(([, same]) => (same[0] ? { ...same[0], Count: same.length } : []))
   return { tasks, hosts: planner.hosts }
+}
+
+/** One text for each task that a drain leaves on the node with its paths. A move that has failed speaks for its own tasks. */
+export function describeHeldTasks(tx: ReadTx, nodeId: string): string[] {
+  const node = tx.get('node', nodeId)
+  if (!node || !isDraining(node)) return []
+  return tx.tasksByNode(node.id).flatMap((task) => {
+    const hold = isWanted(task) && !staysForMove(tx, task) && staysForPaths(tx, task) && explainHold(tx, task)
+    return hold
+      ? `${task.serviceAnnotations.name}.${task.slot} keeps running on ${nodeName(node)}: ${hold.join('. ')}`
+      : []
+  })
 }

@@ -10,12 +10,16 @@ import { groupsOn, groupWith, involves, isNameInUse, slotHasTask, type BoundSlot
 import { MemberHosts } from '../../orchestrator/rules/member-hosts.js'
 import { newTask } from '../../orchestrator/task-factory.js'
 import { nodeCount, type Filter, type Refusal } from '../../scheduler/filters/filter.js'
+import { pathsFilter } from '../../scheduler/filters/paths.js'
 import { placeApart } from '../../scheduler/members-apart.js'
 import type { NodeInfo } from '../../scheduler/node-info.js'
 import { NodeSet } from '../../scheduler/node-set.js'
 import { defaultFilters, Pipeline } from '../../scheduler/pipeline.js'
 import { place, type PlaceAmong } from '../../scheduler/place.js'
 import type { ReadTx } from '../../store/store.js'
+
+/** Data may be copied or rescued to a node that lacks the paths of its tasks, so the callers judge those. */
+const filtersWithoutPaths = defaultFilters.filter((filter) => filter !== pathsFilter)
 
 const nameTaken: Refusal = (nodes) => `another volume of that name on ${nodeCount(nodes)}`
 export const notActive: Refusal = (nodes) => `${nodeCount(nodes)} drained or paused`
@@ -82,7 +86,7 @@ export class GroupPlacer {
 
   /** One for each task, because explanations count reasons by identity. */
   private pipelineOf(task: Task): Pipeline {
-    const pipeline = this.pipelines.get(task.id) ?? new Pipeline(task, defaultFilters)
+    const pipeline = this.pipelines.get(task.id) ?? new Pipeline(task, filtersWithoutPaths)
     this.pipelines.set(task.id, pipeline)
     return pipeline
   }

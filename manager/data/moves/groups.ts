@@ -1,6 +1,9 @@
+import { findPathGap } from '#model/data/bound-paths.js'
 import { localVolumeMounts, volumeUserOf } from '#model/data/local-volumes.js'
+import { explainGap } from '#model/data/path-gap.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import type { VolumeMove } from '#model/data/volume-move.js'
+import { nodeName, type Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { isWanted } from '../../orchestrator/slots.js'
@@ -62,6 +65,15 @@ export function isNameInUse(tx: ReadTx, nodeId: string, volumes: readonly string
 /** Whether a task of the slot runs or is about to. */
 export function slotHasTask(tx: ReadTx, serviceId: string, slot: number): boolean {
   return tx.tasksBySlot(serviceId, slot).some((task) => isWanted(task) && task.status.state <= TaskState.running)
+}
+
+/** Why the group's tasks cannot start on the node with their paths, and the remedy. Undefined if they can. */
+export function findPathProblem({ slots }: VolumeGroup, node: Node): string | undefined {
+  for (const { service, slot } of slots) {
+    const gap = findPathGap(node, volumeUserOf(service, slot))
+    if (gap) return explainGap(service.spec.name, nodeName(node), gap).join('. ')
+  }
+  return undefined
 }
 
 export function involves({ sourceId, targetId }: VolumeMove, nodeId: string): boolean {

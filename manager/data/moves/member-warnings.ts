@@ -1,9 +1,10 @@
 import { listSome } from '#base/list-some.js'
-import type { PlannedMove } from '#model/data/volume-move.js'
+import type { VolumeMove } from '#model/data/volume-move.js'
 import type { NodeMembersJson } from '#model/hosts/node-members.js'
 import { nodeName, type Node } from '#model/node.js'
 import { keepInFile } from '#model/stacks/file-advice.js'
-import { foreseeDrain } from './drained-tasks.js'
+import { warnOfParentBinds } from './directory-moves.js'
+import { describeHeldTasks, foreseeDrain } from './drained-tasks.js'
 import { groupsOn, groupWith } from './groups.js'
 import { MemberHosts, slotName, type ServiceSlot } from '../../orchestrator/rules/member-hosts.js'
 import { describeUndrainedMembers, listHostWaits, runningMembersOn } from '../../orchestrator/rules/node-members.js'
@@ -14,16 +15,23 @@ import { tasksUsingVolumes } from '../rules/moving-tasks.js'
 /** Changes nothing. */
 export function describeNodeMembers(tx: ReadTx, nodeId: string): NodeMembersJson {
   const node = tx.get('node', nodeId)
+  const held = describeHeldTasks(tx, nodeId)
   return {
     DrainWarnings: node ? warnOfDrain(tx, node) : [],
     Undrained: node ? describeUndrainedMembers(tx, node) : [],
     HostWaits: listHostWaits(tx, nodeId),
+    ...(held.length > 0 && { Held: held }),
   }
 }
 
-/** Says if the move brings members of a cluster together, or has to wait for one. */
-export function warnOfMove(tx: ReadTx, move: Pick<PlannedMove, 'volumes' | 'sourceId' | 'targetId'>): string[] {
-  const { volumes, sourceId, targetId } = move
+/** Says if the move brings members of a cluster together, has to wait for one, or leaves a service with old files. */
+export function warnOfMove(
+  tx: ReadTx,
+  move: Pick<VolumeMove, 'volumes' | 'sourceId' | 'targetId' | 'directory'>,
+): string[] {
+  const { volumes, sourceId, targetId, directory } = move
+  const node = tx.get('node', sourceId)
+  if (directory !== undefined) return node ? warnOfParentBinds(tx, { directory, node }) : []
   const hosts = new MemberHosts(tx)
   const { slots } = groupWith(groupsOn(tx, sourceId), volumes)
   const wait = findStopWait(tx, tasksUsingVolumes(tx, sourceId, volumes), 'move')

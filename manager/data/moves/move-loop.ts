@@ -44,6 +44,7 @@ class MoveLoop implements LoopHandler {
   private isDue = false
   /** The members that a move waits for may have no volumes. */
   private awaitsMembers = false
+  private movesDirectory = false
 
   constructor(
     private readonly deps: MoveLoopDeps,
@@ -64,7 +65,7 @@ class MoveLoop implements LoopHandler {
   observe(change: StoreChange): void {
     if (change.table !== 'task' || this.awaitsMembers) this.isDue = true
     else if (!this.isDue && change.object.spec.container?.mounts.length)
-      this.isDue = localVolumeMounts(change.object.spec).length > 0
+      this.isDue = this.movesDirectory || localVolumeMounts(change.object.spec).length > 0
   }
 
   async run(): Promise<void> {
@@ -75,6 +76,7 @@ class MoveLoop implements LoopHandler {
     const moves = store.view().list('volumeMove')
     moves.sort((a, b) => a.meta.createdAtMs - b.meta.createdAtMs)
     this.awaitsMembers = moves.some(awaitsMembers)
+    this.movesDirectory = moves.some((move) => move.directory !== undefined && !hasEnded(move))
     await batch(store, moves, (tx, { id }) => {
       const move = tx.get('volumeMove', id)
       if (!move) return

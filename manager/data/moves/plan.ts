@@ -5,7 +5,7 @@ import { isOpenProblem, problemId } from '#model/monitoring/problem.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { GroupPlacer, notActive } from './group-placer.js'
-import { groupsOn, groupWith, involves, type VolumeGroup } from './groups.js'
+import { findPathProblem, groupsOn, groupWith, involves, type VolumeGroup } from './groups.js'
 import { MemberHosts } from '../../orchestrator/rules/member-hosts.js'
 import { isWanted } from '../../orchestrator/slots.js'
 import { nodeCount, type Refusal } from '../../scheduler/filters/filter.js'
@@ -19,7 +19,7 @@ import { VolumeHomes } from '../rules/volume-homes.js'
 export function planDrain(tx: ReadTx, nodeId: string): PlannedMove[] {
   const node = tx.get('node', nodeId)
   if (!node) return []
-  const planner = new MovePlanner(tx, { ...node, spec: { ...node.spec, availability: Availability.drain } })
+  const planner = MovePlanner.forDrain(tx, node)
   const isLeaving = (name: string): boolean =>
     tx.movesOfVolume(name).some((move) => move.sourceId === nodeId && isBeforeSwitch(move))
   return planner.groups
@@ -32,6 +32,7 @@ type Exclusion = (node: Node) => Refusal | undefined
 
 const tried: Refusal = (nodes) => `${nodeCount(nodes)} tried before`
 const withoutRsync: Refusal = (nodes) => `rsync is not installed on ${nodeCount(nodes)}`
+const withoutPaths: Refusal = (nodes) => `${nodeCount(nodes)} without the paths that it binds`
 const noTargetRemedy = 'Change the service or a node'
 
 /** Whether the node has reported that. A move also asks its nodes, which covers those that report nothing. */
@@ -57,6 +58,11 @@ export class MovePlanner {
     this.placer = new GroupPlacer(tx, moveId, hosts)
   }
 
+  /** Plans as if the node were drained. */
+  static forDrain(tx: ReadTx, node: Node): MovePlanner {
+    return new MovePlanner(tx, { ...node, spec: { ...node.spec, availability: Availability.drain } })
+  }
+
   /** The slot with all that has to move along. It may have no volumes. */
   groupOf(service: Service, slot: number): VolumeGroup {
     const found = this.groups.find(({ slots }) =>
@@ -80,15 +86,21 @@ export class MovePlanner {
     const hasVolumes = group.volumes.length > 0
     const problem = hasVolumes ? this.sourceProblem(group) : undefined
     if (problem !== undefined) return this.describe(group, undefined, problem)
-    const target = this.placer.chooseNode(
+    const refuse: Exclusion = (node) =>
+      exclude(node) ?? (hasVolumes && lacksRsync(this.tx, node.id) ? withoutRsync : undefined)
+    let target = this.placer.chooseNode(
       group,
-      (node) => exclude(node) ?? (hasVolumes && lacksRsync(this.tx, node.id) ? withoutRsync : undefined),
+      (node) => refuse(node) ?? (findPathProblem(group, node) === undefined ? undefined : withoutPaths),
     )
+    if (typeof target === 'string' && purpose) target = this.placer.chooseNode(group, refuse)
     if (typeof target === 'string') {
       const remedy =
         purpose === 'copy' ? noTargetRemedy : `${noTargetRemedy}, then run "skep volume move ${group.volumes[0]} NODE"`
       return this.describe(group, undefined, hasVolumes ? `${target}. ${remedy}` : target)
     }
+    // A move that fails with a target leaves its tasks running. A standby copy is worth having on any node.
+    const ofPaths = purpose === 'drain' ? this.pathProblem(group, target) : undefined
+    if (ofPaths !== undefined) return this.describe(group, target, ofPaths)
     if (purpose === 'drain' && this.staysAway(group, target))
       return {
         ...this.describe(group, undefined, 'every node that could take it has another member of its cluster'),
@@ -147,7 +159,13 @@ export class MovePlanner {
     if (target.status.state === NodeState.down) return `${name} is down. Bring it back, or choose another node`
     const ready = { ...target, status: { ...target.status, state: NodeState.ready } }
     const refusal = this.placer.findRefusal(group, ready)
-    return refusal && `${name} cannot take it (${refusal(1)}). Change the service or that node, or choose another node`
+    if (!refusal) return this.pathProblem(group, target)
+    return `${name} cannot take it (${refusal(1)}). Change the service or that node, or choose another node`
+  }
+
+  /** The data on a failed disk is rescued in any case. */
+  private pathProblem(group: VolumeGroup, target: Node): string | undefined {
+    return hasFailedDisk(this.source) ? undefined : findPathProblem(group, target)
   }
 
   private describe({ volumes, slots }: VolumeGroup, target: Node | undefined, problem: string): PlannedMove {

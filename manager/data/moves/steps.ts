@@ -1,17 +1,18 @@
 import { delay } from '#base/clock.js'
 import { errorCodeOf, kindOf, messageOf, StatusError, withMessage } from '#base/errors.js'
 import { asideName, type KeptVolume } from '#model/data/kept-volume.js'
-import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
 import type { Takeover, VolumeMove } from '#model/data/volume-move.js'
 import type { Departure, MoveStep, StepReport } from '#model/data/volume-move-steps.js'
 import type { StandbyStep } from '#model/data/volume-standby-steps.js'
 import { NodeState } from '#model/node.js'
 import { ask, type AskDeps, type Question } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
+import { describeNewVolume, directoryMoveOf, type DirectoryMove } from './directory-moves.js'
 import { groupsOn, groupWith } from './groups.js'
 import { sendImages } from './images.js'
+import { checkShares } from './node-checks.js'
 import type { Store } from '../../store/store.js'
-import { ownLocation } from '../rules/volume-homes.js'
+import { refreshPathsOn } from '../rules/path-survey.js'
 import { listCopyStamps } from '../rules/copy-stamps.js'
 
 export interface StepDeps extends AskDeps {
@@ -62,7 +63,7 @@ export class MoveSteps {
   /** Has one node clean up after the move's end. */
   async cleanUp(nodeId: string): Promise<void> {
     const { sourceId, phase } = this.move
-    if (nodeId !== sourceId) await this.runStep(nodeId, { step: 'discard' })
+    if (nodeId !== sourceId || this.move.directory !== undefined) await this.runStep(nodeId, { step: 'discard' })
     else if (phase === 'done') await this.setAside()
     else await this.runStep(nodeId, { step: 'release' })
   }
@@ -103,42 +104,40 @@ export class MoveSteps {
 
   private async runPhaseOnce(): Promise<void> {
     const { sourceId, targetId, phase, takeover } = this.move
+    const ofDirectory = directoryMoveOf(this.deps.store.view(), this.move)
     if (takeover) {
       await this.adoptStandbyCopy(takeover.standbyId)
+    } else if (ofDirectory && phase !== 'switched') {
+      await this.runDirectoryPhase(ofDirectory)
     } else if (phase === 'checking') {
       const stamps = listCopyStamps(this.deps.store.view(), sourceId, this.move.volumes)
       const { totalBytes: measured, details } = await this.runStep(sourceId, { step: 'measure', stamps })
       const totalBytes = byteCount(measured)
       await this.noteProgress({ totalBytes })
       await this.runStep(targetId, { step: 'prepare', sourceId, totalBytes, details })
-      await this.checkShares()
+      await checkShares(this.deps.store.view(), this.move, (names) => this.ask(targetId, questions.volumeKinds, names))
       await this.sendImages()
+      await refreshPathsOn(this.deps, sourceId)
     } else if (phase === 'switched') {
       await this.runStep(targetId, { step: 'adopt' })
     } else {
       if (phase === 'finishing') await this.runStep(sourceId, { step: 'hold' })
       await this.runStep(sourceId, { step: 'offer', targetId })
       await this.runStep(targetId, { step: 'copy', sourceId, pass: phase === 'finishing' ? 'last' : 'first' })
+      // The first pass may have taken hours, and the tasks stop next.
+      if (phase === 'copying') await refreshPathsOn(this.deps, sourceId)
     }
   }
 
-  /** Of a share that was created on the source and that the service only names, the target would make an empty volume. */
-  private async checkShares(): Promise<void> {
-    const { sourceId, targetId, targetName, volumes } = this.move
-    const view = this.deps.store.view()
-    const names = groupWith(groupsOn(view, sourceId), volumes).slots.flatMap(({ service, slot }) =>
-      localVolumesOf(volumeUserOf(service, slot)).flatMap(({ name }) =>
-        ownLocation(view, service, name)?.kind === 'mounted' ? name : [],
-      ),
-    )
-    if (names.length === 0) return
-    const kinds = await this.ask(targetId, questions.volumeKinds, names)
-    const lacking = names.find((_name, at) => kinds[at] !== 'mounted')
-    if (lacking !== undefined)
-      throw new StatusError(
-        'conflict',
-        `its tasks also use the share ${lacking}, which ${targetName} lacks. Create it there with the same options`,
-      )
+  private async runDirectoryPhase(move: DirectoryMove): Promise<void> {
+    const { phase } = this.move
+    const { directory, node } = move
+    if (phase === 'checking') {
+      const volume = describeNewVolume(this.deps.store.view(), move)
+      const { totalBytes } = await this.runStep(node.id, { step: 'prepareDirectory', directory, ...volume })
+      await this.noteProgress({ totalBytes: byteCount(totalBytes) })
+    } else
+      await this.runStep(node.id, { step: 'copyDirectory', directory, pass: phase === 'copying' ? 'first' : 'last' })
   }
 
   /** A task that cannot get its image on the target must not be stopped on the source. */

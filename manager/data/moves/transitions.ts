@@ -1,16 +1,24 @@
 import type { Clock } from '#base/clock.js'
 import type { IdSource } from '#base/id.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
-import { awaitsMembers, hasEnded, isBeforeSwitch, type PlannedMove, type VolumeMove } from '#model/data/volume-move.js'
+import {
+  awaitsMembers,
+  drainAttemptsMax,
+  hasEnded,
+  isBeforeSwitch,
+  type PlannedMove,
+  type VolumeMove,
+} from '#model/data/volume-move.js'
 import type { NodeId, ServiceId } from '#model/ids.js'
 import { Availability, NodeState, type Node } from '#model/node.js'
+import { directoryMoveOf, findDirectoryProblem, listUserNames, switchToVolume } from './directory-moves.js'
 import { involves, groupsOn, groupWith } from './groups.js'
 import { outlastsOutage } from './interrupted-failovers.js'
 import { MovePlanner, planDrain } from './plan.js'
 import { awaitsWriters, followRejoinedSource } from './takeovers.js'
 import { nodeReference } from '../../store/resolve.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
-import { findMoveWait, tasksUsingVolumes } from '../rules/moving-tasks.js'
+import { findMoveWait, tasksOfMove } from '../rules/moving-tasks.js'
 import { ownLocation } from '../rules/volume-homes.js'
 
 /* Every change of a move's phase. Each is one transaction, and decides by the store alone. */
@@ -22,14 +30,12 @@ export interface MoveDeps {
 
 /** More copies at once would share the disk and the network, and make each pause longer. */
 const movesPerNodeMax = 2
-/** How often a drain tries to move the same volumes. */
-const drainAttemptsMax = 3
 
 /** Stores a planned move, an impossible one as `failed`, and one that a drain does without as `cancelled`. Returns its id. */
 export function createMove(
   tx: WriteTx,
   { clock, ids }: MoveDeps,
-  { problem, keepsMembersApart, ...planned }: PlannedMove,
+  { problem, keepsMembersApart, ...planned }: PlannedMove & Pick<VolumeMove, 'directory'>,
   cause: VolumeMove['cause'],
   triedNodeIds: NodeId[] = [],
 ): string {
@@ -70,7 +76,7 @@ export function endMove(
   phase: 'failed' | 'cancelled',
   error: string,
 ): void {
-  const uncleanNodeIds = move.phase === 'queued' ? [] : [move.sourceId, move.targetId as NodeId]
+  const uncleanNodeIds = move.phase === 'queued' ? [] : [...new Set([move.sourceId, move.targetId as NodeId])]
   tx.update('volumeMove', { ...move, phase, error, uncleanNodeIds, endedAtMs: clock.nowMs() })
 }
 
@@ -106,7 +112,7 @@ export function reconcileMove(tx: WriteTx, deps: MoveDeps, move: VolumeMove): vo
   if (problem !== undefined) failMove(tx, deps, move, problem)
   else if (awaitsMembers(move)) completeWait(tx, deps, move)
   else if (starts) tx.update('volumeMove', { ...move, phase: 'checking' })
-  else if (move.phase === 'stopping' && tasksUsingVolumes(tx, move.sourceId, move.volumes).length === 0)
+  else if (move.phase === 'stopping' && tasksOfMove(tx, move).length === 0)
     tx.update('volumeMove', { ...move, phase: 'finishing', copiedBytes: 0 })
 }
 
@@ -114,6 +120,7 @@ export function reconcileMove(tx: WriteTx, deps: MoveDeps, move: VolumeMove): vo
 export function completePhase(tx: WriteTx, deps: MoveDeps, move: VolumeMove): void {
   const nowMs = deps.clock.nowMs()
   if (move.takeover) forgetPromotedCopy(tx, move.takeover.standbyId)
+  if (move.phase === 'switched' && move.directory !== undefined) return completeDirectoryMove(tx, deps, move)
   if (move.phase === 'switched')
     return tx.update('volumeMove', {
       ...move,
@@ -130,6 +137,14 @@ export function completePhase(tx: WriteTx, deps: MoveDeps, move: VolumeMove): vo
     const next = error === '' && ({ phase: 'stopping', pausedAtMs: nowMs } as const)
     tx.update('volumeMove', { ...move, ...next, error, copiedBytes: move.totalBytes })
   } else if (move.phase === 'finishing') switchToTarget(tx, move)
+}
+
+/** The directory stays as it is, so nothing is left to clean up. A drain that it has held up goes on with the volume. */
+function completeDirectoryMove(tx: WriteTx, deps: MoveDeps, move: VolumeMove): void {
+  tx.update('volumeMove', { ...move, phase: 'done', error: '', endedAtMs: deps.clock.nowMs() })
+  if (tx.get('node', move.sourceId)?.spec.availability !== Availability.drain) return
+  for (const planned of planDrain(tx, move.sourceId))
+    if (planned.volumes.some((name) => move.volumes.includes(name))) createMove(tx, deps, planned, 'drain')
 }
 
 function completeWait(tx: WriteTx, deps: MoveDeps, move: VolumeMove): void {
@@ -151,8 +166,11 @@ function forgetPromotedCopy(tx: WriteTx, standbyId: string): void {
 
 /** The one transaction after which the target counts. It relies on nothing but a complete copy there. */
 function switchToTarget(tx: WriteTx, move: VolumeMove): void {
-  relocateVolumes(tx, move)
-  tx.update('volumeMove', { ...move, phase: 'switched', copiedBytes: move.totalBytes })
+  const ofDirectory = directoryMoveOf(tx, move)
+  const services = ofDirectory ? listUserNames(tx, ofDirectory) : move.services
+  if (ofDirectory) switchToVolume(tx, ofDirectory)
+  else relocateVolumes(tx, move)
+  tx.update('volumeMove', { ...move, services, phase: 'switched', copiedBytes: move.totalBytes })
 }
 
 /** Makes all that uses the volumes on the source use them on the target. */
@@ -190,7 +208,8 @@ function awaitTarget(tx: WriteTx, deps: MoveDeps, move: VolumeMove): void {
   const target = tx.get('node', move.targetId)
   const remedy = move.takeover ? `Bring ${sourceName} back, or restore a backup` : 'Move the volume to another node'
   if (!target) return undoSwitch(tx, deps, move, `${name} was removed from the swarm. ${remedy}`)
-  const error = `${name} is down. Bring it back, or go on with the data on ${sourceName} by "skep node rm ${nodeReference(tx, target.id, name)}"`
+  const wayOn = `, or go on with the data on ${sourceName} by "skep node rm ${nodeReference(tx, target.id, name)}"`
+  const error = `${name} is down. Bring it back${move.directory === undefined ? wayOn : ''}`
   const ofWriters = `a task on ${sourceName} has yet to stop. If it does not, turn that host off`
   const otherwise = awaitsWriters(tx, move) ? ofWriters : move.error === ofWriters ? '' : move.error
   const current = target.status.state === NodeState.down ? error : otherwise
@@ -246,6 +265,8 @@ function findProblem(tx: ReadTx, move: VolumeMove): string | undefined {
   const target = tx.get('node', move.targetId)
   const lost = findLostNode(tx, move)
   if (lost !== undefined || !source || !target) return lost
+  const ofDirectory = directoryMoveOf(tx, move)
+  if (ofDirectory) return findDirectoryProblem(tx, ofDirectory)
   const { problem, volumes } = new MovePlanner(tx, source, move.id).planTo(move.volumes, target)
   if (problem !== '') return problem
   const added = volumes.filter((name) => !move.volumes.includes(name))

@@ -6,6 +6,9 @@ import { volumePolicyOf } from '#model/data/volume-policy.js'
 import { oneOffServiceId } from '#model/jobs/one-off.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
+import { boundPathOfMount } from '#model/data/bound-paths.js'
+import { adviseVolume } from '#model/data/path-gap.js'
+import { nodeReference } from '../../store/resolve.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** Limits the work for each task if very many services bind one directory. */
@@ -65,6 +68,12 @@ export function describeDirectory({ source, target }: DirectoryLocation): string
 export function findDirectoryObstacle(tx: ReadTx, service: Service, slot: number, nodeId: string): string | undefined {
   const home = directoryHomeOf(tx, volumeUserOf(service, slot))
   if (!home?.isRequired || home.nodeId !== nodeId) return undefined
-  const { name } = service.spec
-  return `${name} stays with ${describeDirectory(home)}, which skep does not move. Copy it yourself, and run "skep service update --label-rm skep.volume-policy ${name}"`
+  const way = adviseVolumeFor(volumeUserOf(service, slot), nodeReference(tx, nodeId, home.nodeName), home.source)
+  return `${service.spec.name} stays with ${describeDirectory(home)}, which cannot move. Turn it into a volume with ${way}`
+}
+
+/** The command that makes a volume of a task's directory. `source` is its path, or the name of a volume with `o=bind`. */
+export function adviseVolumeFor({ spec }: VolumeUser, node: string, source: string): string {
+  const mount = spec.container?.mounts.find((one) => one.source === source)
+  return adviseVolume(node, (mount && boundPathOfMount(mount)) ?? (source.startsWith('/') ? source : '/PATH'))
 }

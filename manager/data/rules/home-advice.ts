@@ -2,6 +2,7 @@ import { joinWords } from '#base/words.js'
 import { localVolumesOf, type VolumeUser } from '#model/data/local-volumes.js'
 import type { Failure } from '#model/monitoring/failure.js'
 import { Availability, hasFailedDisk, NodeState, nodeName, type Node } from '#model/node.js'
+import { adviseVolumeFor } from './directory-homes.js'
 import { listCopyWays } from './promotion-hint.js'
 import type { VolumeHome } from './volume-homes.js'
 import { budgetOf, membersIn } from '../../orchestrator/rules/stop-budget.js'
@@ -9,7 +10,7 @@ import type { ReadTx } from '../../store/store.js'
 
 /*
  * The advice for a task that waits for the node with its data. The way that loses nothing comes first. A way that
- * loses data says so, and is offered only if the data may be gone for good, or if skep cannot move it.
+ * loses data says so, and is offered only if the data may be gone for good.
  */
 
 /** A volume and its node, which may have been removed. */
@@ -144,7 +145,10 @@ function listWaysWithCopies(tx: ReadTx, task: VolumeUser, home: Place): string[]
 function listWaysToLeave(tx: ReadTx, task: VolumeUser, home: Place): string[] {
   if (isNamedVolume(task, home)) return [`Or move the volume with "skep volume move ${home.volume} NODE"`]
   const isIntact = tx.get('node', home.nodeId)?.status.state === NodeState.ready
-  return isIntact && hasWorkingPeer(tx, task) ? [] : [describeGivingUp(task, home)]
+  if (!isIntact) return [describeGivingUp(task, home)]
+  return [
+    `Or turn the directory into a volume, which can move, with ${adviseVolumeFor(task, home.nodeName, home.volume)}`,
+  ]
 }
 
 function describeGivingUp(task: VolumeUser, home: Place): string {

@@ -1,3 +1,4 @@
+import { listBoundParts } from '#model/data/directory-move.js'
 import { localVolumesOf } from '#model/data/local-volumes.js'
 import type { VolumeMove } from '#model/data/volume-move.js'
 import { hasFailedDisk } from '#model/node.js'
@@ -12,10 +13,16 @@ export function tasksUsingVolumes(tx: ReadTx, nodeId: string, volumes: readonly 
     .filter((task) => isPlaced(task) && localVolumesOf(task).some(({ name }) => volumes.includes(name)))
 }
 
+/** The tasks that have to stop for the move, and have not ended. */
+export function tasksOfMove(tx: ReadTx, { sourceId, volumes, directory }: VolumeMove): Task[] {
+  if (directory === undefined) return tasksUsingVolumes(tx, sourceId, volumes)
+  return tx.tasksByNode(sourceId).filter((task) => isPlaced(task) && listBoundParts(task.spec, directory).length > 0)
+}
+
 /** For whom the tasks of a move have to wait before they stop. Undefined if they may. */
-export function findMoveWait(tx: ReadTx, { cause, sourceId, volumes }: VolumeMove): ReturnType<typeof findStopWait> {
+export function findMoveWait(tx: ReadTx, move: VolumeMove): ReturnType<typeof findStopWait> {
+  const { cause, sourceId } = move
   // A member that cannot write is away already, and only this move brings it back.
   if (cause === 'failover' && hasFailedDisk(tx.get('node', sourceId))) return undefined
-  const tasks = tasksUsingVolumes(tx, sourceId, volumes)
-  return findStopWait(tx, tasks, cause === 'drain' || cause === 'rebalance' ? cause : 'move')
+  return findStopWait(tx, tasksOfMove(tx, move), cause === 'drain' || cause === 'rebalance' ? cause : 'move')
 }

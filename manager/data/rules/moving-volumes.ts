@@ -1,3 +1,5 @@
+import { boundPathOfMount } from '#model/data/bound-paths.js'
+import { listBoundParts } from '#model/data/directory-move.js'
 import { localVolumesOf, type VolumeUser } from '#model/data/local-volumes.js'
 import { awaitsSource, hasEnded, type VolumeMove } from '#model/data/volume-move.js'
 import { NodeState } from '#model/node.js'
@@ -7,10 +9,17 @@ import type { ReadTx } from '../../store/store.js'
 
 /* What moves of volumes mean for tasks. The orchestrator and the scheduler ask for every task, so the usual case is cheap. */
 
-/** The moves of volumes that have the names of the task's volumes, on any node. */
+/** The moves of volumes that have the names of the task's volumes, and of directories that it binds, on any node. */
 export function movesConcerning(tx: ReadTx, task: VolumeUser): VolumeMove[] {
   if (!task.spec.container?.mounts.length || tx.count('volumeMove') === 0) return []
-  return localVolumesOf(task).flatMap(({ name }) => tx.movesOfVolume(name))
+  return [...localVolumesOf(task).flatMap(({ name }) => tx.movesOfVolume(name)), ...directoryMovesOf(tx, task)]
+}
+
+function directoryMovesOf(tx: ReadTx, { spec }: VolumeUser): VolumeMove[] {
+  if (!spec.container?.mounts.some((mount) => boundPathOfMount(mount) !== undefined)) return []
+  return tx
+    .list('volumeMove')
+    .filter(({ directory }) => directory !== undefined && listBoundParts(spec, directory).length > 0)
 }
 
 /** Whether no task may use the volumes on the source. */
@@ -43,6 +52,8 @@ function movesFromNodeOf(tx: ReadTx, task: Task): VolumeMove[] {
 export function waitForMove(tx: ReadTx, task: VolumeUser): string | undefined {
   const moves = movesConcerning(tx, task).filter((move) => holdsBackTasks(tx, move))
   if (moves.length === 0) return undefined
+  const ofDirectory = moves.find(({ directory }) => directory !== undefined)
+  if (ofDirectory) return `waits until ${ofDirectory.directory} has become a volume`
   for (const { volume, nodeId } of new VolumeHomes(tx).of(task)) {
     const move = moves.find(
       (one) => one.volumes.includes(volume) && nodeId === (one.phase === 'switched' ? one.targetId : one.sourceId),
@@ -58,7 +69,8 @@ export function waitForMove(tx: ReadTx, task: VolumeUser): string | undefined {
 }
 
 function holdsBackTasks(tx: ReadTx, move: VolumeMove): boolean {
-  if (isPausing(move)) return true
+  // A directory is never locked, so its tasks need not wait for the node to clean up.
+  if (isPausing(move) || move.directory !== undefined) return isPausing(move)
   const source = tx.get('node', move.sourceId)
   // A source that is not ready gets no task anyway, and the usual reason for that has the better remedy.
   const mayHold = move.phase !== 'done' && move.pausedAtMs !== undefined && move.uncleanNodeIds.includes(move.sourceId)

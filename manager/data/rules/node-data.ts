@@ -1,3 +1,4 @@
+import { hasReplacedDirectory } from '#model/data/directory-move.js'
 import { dataOf, isOnNode, isSystemPath, type TaskData } from '#model/data/task-data.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { isPlaced, type Task } from '#model/task.js'
@@ -28,7 +29,9 @@ function dataLeftBy(tx: ReadTx, task: Task): NodeData[] {
   const { container } = task.status
   if (!container) return []
   const service = task.serviceAnnotations.name
+  const current = tx.get('service', task.serviceId)?.spec.task
   const isHere = (data: TaskData): boolean => {
+    if (data.kind === 'directory' && current && hasReplacedDirectory(current, data.target)) return false
     // A node of an older release does not say whether a path is on its disk.
     if (data.kind === 'path') return !container.data && !isSystemPath(data.source)
     const record = data.kind === 'volume' ? tx.get('volumeLocation', volumeLocationId(data.source, service)) : undefined

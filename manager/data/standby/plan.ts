@@ -101,7 +101,7 @@ export function chooseStandby(
   wanted: WantedStandby,
   excludedIds: readonly string[],
 ): Node | string {
-  const planner = new MovePlanner(tx, { ...primary, spec: { ...primary.spec, availability: Availability.drain } })
+  const planner = MovePlanner.forDrain(tx, primary)
   const { group } = wanted
   if (group.slots.length > 0) {
     const { targetId, problem } = planner.chooseCopyTarget(

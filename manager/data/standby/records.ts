@@ -5,6 +5,7 @@ import { deepEqual } from '#model/schema/equality.js'
 import { NodeState, nodeName } from '#model/node.js'
 import { chooseStandby, mayStay, type WantedStandby } from './plan.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
+import { findPathProblem } from '../moves/groups.js'
 
 /* The changes of records that need no node. */
 
@@ -97,6 +98,11 @@ function decideTarget(
   const isMoving = record.volumes.some((name) => !tx.movesOfVolume(name).every(hasEnded))
   let target = usable.find(({ id }) => !avoidedIds.includes(id))
   if (!target && isMoving) return usable.length > 0 ? {} : none
+  if (target && !isMoving && findPathProblem(wanted.group, target) !== undefined) {
+    // A copy is better kept where its tasks can start.
+    const other = chooseStandby(tx, primary, wanted, avoidedIds)
+    if (typeof other !== 'string' && findPathProblem(wanted.group, other) === undefined) target = other
+  }
   const chosen = target ?? chooseStandby(tx, primary, wanted, avoidedIds)
   target = typeof chosen === 'string' ? usable[0] : chosen
   if (!target) return { ...none, error: `no node can take the copy: ${chosen as string}` }

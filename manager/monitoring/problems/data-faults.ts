@@ -4,10 +4,14 @@ import type { DirectoryLocation } from '#model/data/directory-location.js'
 import { slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { describeUncoveredVolume, imageVolumePathsOf, keepsData, uncoveredVolumeRemedy } from '#model/data/task-data.js'
 import { serviceSubject, type Fault } from '#model/monitoring/problem.js'
+import { Availability, nodeName } from '#model/node.js'
 import type { Service } from '#model/service.js'
-import { isPlaced, type Task } from '#model/task.js'
+import { isPlaced, isWanted, type Task } from '#model/task.js'
 import { describeDirectory, directoryRecordsOf, singleWriterDataOf } from '../../data/rules/directory-homes.js'
 import { findRejoinedNode, suggestRejoinedDirectory } from '../../data/rules/home-advice.js'
+import { staysForMove } from '../../data/rules/moving-volumes.js'
+import { explainHold } from '../../data/rules/path-holds.js'
+import { wantedBeside } from '../../orchestrator/rules/slot-tasks.js'
 import { nodeReference } from '../../store/resolve.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -43,6 +47,22 @@ function describeWaysOn(tx: ReadTx, home: DirectoryLocation, away: DirectoryLoca
     ? `Once ${home.nodeName} is available and has the named volumes, move it back with "skep service update --force ${home.serviceName}". What it wrote on ${away.nodeName} stays there`
     : `If the removed host ${home.nodeName} still has the data, let it join the swarm again`
   return `${rejoined ?? wayBack}. To go on with what ${away.nodeName} has, run "skep volume confirm ${place}".`
+}
+
+/** The tasks that a drain has left running. One that has a successor is leaving. */
+export function heldTaskFaults(tx: ReadTx): Fault[] {
+  const drained = tx.list('node').filter(({ spec }) => spec.availability === Availability.drain)
+  return drained.flatMap((node) =>
+    tx.tasksByNode(node.id).flatMap((task): Fault[] => {
+      const service = task.slot > 0 && isWanted(task) && isPlaced(task) && tx.get('service', task.serviceId)
+      if (!service || staysForMove(tx, task) || wantedBeside(tx, task).some(isPlaced)) return []
+      const [reason, remedy] = explainHold(tx, task) ?? []
+      if (reason === undefined) return []
+      const message = `${service.spec.name}.${task.slot} still runs on the drained node ${nodeName(node)}. ${reason}.`
+      const subject = serviceSubject(service)
+      return [{ code: 'drain-held', subject, key: String(task.slot), level: 'problem', message, remedy: `${remedy}.` }]
+    }),
+  )
 }
 
 /** Warns of a single replica that keeps data in a `VOLUME` of its image. */

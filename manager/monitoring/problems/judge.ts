@@ -3,7 +3,7 @@ import type { Node } from '#model/node.js'
 import { isOpenProblem, problemId, serviceSubject, type Fault } from '#model/monitoring/problem.js'
 import type { Service } from '#model/service.js'
 import { failureOfStartOrder } from '#model/monitoring/failure-of.js'
-import { directoryFaults, imageVolumeFaults } from './data-faults.js'
+import { directoryFaults, heldTaskFaults, imageVolumeFaults } from './data-faults.js'
 import { listPrimaryPeers } from '../../orchestrator/rules/primary-peers.js'
 import { managerReleaseMin } from '../../store/releases.js'
 import type { Steps } from '../../store/steps.js'
@@ -47,6 +47,7 @@ const storeChecks: readonly ((tx: ReadTx, nowMs: number) => Fault[])[] = [
   deploymentFaults,
   sourceFaults,
   directoryFaults,
+  heldTaskFaults,
   moveFaults,
   backupFaults,
   standbyFaults,

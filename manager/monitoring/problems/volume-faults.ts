@@ -16,6 +16,7 @@ import { diskObstacleOf, NodeState } from '#model/node.js'
 import { swarmSubject, type Fault } from '#model/monitoring/problem.js'
 import { problemCodes } from '#model/monitoring/problem-codes.js'
 import { receivedErrorCode } from '#model/monitoring/stored-text.js'
+import { adviseVolume } from '#model/data/path-gap.js'
 import { holdsSchedules, scheduleHoldText } from '../../activities/rules/schedule-hold.js'
 import { listBackupStatuses } from '../../data/rules/backup-statuses.js'
 import { findRejoinedNode, suggestForLostVolume } from '../../data/rules/home-advice.js'
@@ -107,6 +108,8 @@ function moveRemedy(tx: ReadTx, move: VolumeMoveJson): string {
     return `Risk the quorum with "skep service proceed ${Services[0] ?? ''}", or run "skep volume move --cancel ${volume}".`
   if (Phase === 'done') return formerSourceRemedy(tx, move)
   if (Takeover) return 'See "skep volume moves".'
+  if (Phase === 'failed' && move.Directory !== undefined)
+    return `Fix the cause, then run ${adviseVolume(TargetName, move.Directory)}.`
   if (Phase === 'failed')
     return `Fix the cause, then run "skep volume move ${volume} ${TargetName === '' ? 'NODE' : TargetName}".`
   return `Wait for it, or cancel it with "skep volume move --cancel ${volume}".`

@@ -2,7 +2,7 @@ import type { Actor } from '#model/access/actor.js'
 import type { ClusterSpec } from '#model/cluster.js'
 import type { Control } from '#model/control.js'
 import type { LeftDataJson } from '#model/data/node-data-json.js'
-import type { VolumeMove } from '#model/data/volume-move.js'
+import type { MeasuredMove, PlannedMove, VolumeMove } from '#model/data/volume-move.js'
 import type { PlannedTasksJson } from '#model/data/volume-move-json.js'
 import type { SwarmInfo } from '#model/engine-api/swarm.js'
 import type { SwarmChanges } from '#model/engine-api/swarm-changes.js'
@@ -72,6 +72,8 @@ export interface SwarmBackend {
   usageWeek(query: WeekQuery): Promise<WeekJson>
   /** The fate of a node's tasks in a drain, by this manager's copy of the store. Throws as `control` does. */
   planDrainedTasks(nodeId: string): PlannedTasksJson[]
+  /** Has the nodes check the planned moves of a drain. Throws as `control` does. */
+  checkDrainMoves(moves: readonly PlannedMove[], signal: AbortSignal): Promise<MeasuredMove[]>
   /** What the members of clusters mean for the work on a node, by this manager's copy of the store. Throws as `control` does. */
   describeNodeMembers(nodeId: string): NodeMembersJson
   /** Says if a move brings members of a cluster together, or waits for one. Throws as `control` does. */

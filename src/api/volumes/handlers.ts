@@ -27,8 +27,8 @@ import type { SwarmBackend } from '../swarm/backend.js'
 import { atLeast } from '../versions.js'
 import { volumeCopyRoutes } from './copies.js'
 
-export function volumeRoutes(deps: Pick<ApiDeps, 'volumes' | 'standbys' | 'clock'> & StackCopiesDeps): Route[] {
-  const { volumes, swarm, backups, standbys, clock } = deps
+export function volumeRoutes(deps: Pick<ApiDeps, 'volumes' | 'standbys'> & StackCopiesDeps): Route[] {
+  const { volumes, swarm, backups, standbys } = deps
   const handlers = volumeHandlers(volumes, swarm, backups.schedules, standbys)
   const remove: Handler = (exchange) =>
     exchange.scope ? removeDeployersVolume(deps, exchange, exchange.scope) : handlers.remove(exchange)
@@ -40,7 +40,7 @@ export function volumeRoutes(deps: Pick<ApiDeps, 'volumes' | 'standbys' | 'clock
     { method: 'PUT', path: '/volumes/:name', handle: handlers.update },
     { method: 'DELETE', path: '/volumes/:name', handle: remove },
     { method: 'POST', path: '/skep/v1/volumes/:name/confirm', handle: handlers.confirm },
-    ...volumeMoveRoutes({ swarm, clock }),
+    ...volumeMoveRoutes({ swarm }),
     ...volumeCopyRoutes(deps),
     volumeStatusRoute({ backups, standbys }),
   ]

@@ -1,6 +1,7 @@
 import { rfc3339 } from '#base/clock.js'
-import { invalid, notFound } from '#base/errors.js'
+import { conflict, invalid, notFound } from '#base/errors.js'
 import type { Control } from '#model/control.js'
+import { directoryMovesFeature, directoryMovesSince } from '#model/data/directory-move.js'
 import { localVolumesOf } from '#model/data/local-volumes.js'
 import { byCreation, type VolumeMove } from '#model/data/volume-move.js'
 import {
@@ -12,6 +13,8 @@ import {
   type VolumeMoveDetails,
   type VolumeMoveJson,
 } from '#model/data/volume-move-json.js'
+import { nodeName } from '#model/node.js'
+import { runsAtLeast } from '#model/release.js'
 import type { Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
 import { filterMoves } from '../access/filters/resources.js'
@@ -20,12 +23,14 @@ import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
 
 /** Not in Docker's API: moves of local volumes between nodes. */
-export function volumeMoveRoutes({ swarm, clock }: Pick<ApiDeps, 'swarm' | 'clock'>): Route[] {
+export function volumeMoveRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
   const start: Handler = async (exchange) => {
     const [target, source] = [exchange.query.text('node'), exchange.query.text('from')]
     if (target === undefined) throw invalid('name the node that is to get the volume in the query parameter "node"')
-    const request = { volume: exchange.param('name'), target, ...(source !== undefined && { source }) }
-    const move = await swarm.control().moveVolume(request)
+    const directory = exchange.query.text('directory')
+    if (directory !== undefined) await checkManagersMoveDirectories(swarm.control())
+    const from = directory === undefined ? source !== undefined && { source } : { source: target, directory }
+    const move = await swarm.control().moveVolume({ volume: exchange.param('name'), target, ...from })
     const warnings = swarm
       .describeDataBeside(move.sourceId, move.volumes)
       .map((data) => `${data} does not move, so the task starts on ${move.targetName} without that data`)
@@ -58,7 +63,7 @@ export function volumeMoveRoutes({ swarm, clock }: Pick<ApiDeps, 'swarm' | 'cloc
   }
 
   const plan: Handler = async (exchange) => {
-    exchange.json(200, await planDrain({ swarm, clock }, exchange.param('id'), exchange.signal))
+    exchange.json(200, await planDrain(swarm, exchange.param('id'), exchange.signal))
   }
 
   const routes: Route[] = [
@@ -70,6 +75,17 @@ export function volumeMoveRoutes({ swarm, clock }: Pick<ApiDeps, 'swarm' | 'cloc
     { method: 'GET', path: '/skep/v1/nodes/:id/drain-plan', handle: plan },
   ]
   return routes.map((route) => ({ ...route, handle: route.handle }))
+}
+
+/** An older leader would ignore the directory. It refuses all the same, because the source is the target, but not clearly. */
+async function checkManagersMoveDirectories(control: Control): Promise<void> {
+  const older = (await control.listNodes()).filter(
+    (node) => node.managerStatus && !runsAtLeast(node, directoryMovesSince),
+  )
+  if (older.length > 0)
+    throw conflict(
+      `${directoryMovesFeature} needs skep ${directoryMovesSince} on all managers: first upgrade ${older.map(nodeName).join(', ')}`,
+    )
 }
 
 /**

@@ -6,6 +6,7 @@ import { asideName, keptAsideLabel, keptUntilLabel } from '#model/data/kept-volu
 import {
   copiedShare,
   describeMove,
+  describeUnmovedData,
   latestMoves,
   moveActivity,
   moveAwaitsMembers,
@@ -54,7 +55,7 @@ export async function followMoves(
   const outcomes = new Map<string, MoveOutcome>()
   const doneSinceMs = new Map<string, number>()
 
-  const outcomeOf = async (move: VolumeMoveJson): Promise<MoveOutcome | undefined> => {
+  const outcomeOf = async (move: VolumeMoveJson, isLatest: boolean): Promise<MoveOutcome | undefined> => {
     if (move.Phase !== 'done') {
       showProgress(lines, move, out?.isTTY === true)
       return moveHasEnded(move) ? { move, succeeded: false, text: describeBreak(move) } : undefined
@@ -62,7 +63,9 @@ export async function followMoves(
     const details = await api.volumes.moves.inspect(move.ID)
     const sinceMs = doneSinceMs.get(move.ID) ?? clock.monotonicMs()
     doneSinceMs.set(move.ID, sinceMs)
-    const outcome = outcomeOfDone(details, clock.monotonicMs() - sinceMs)
+    // The tasks of a new volume that leaves a drained node at once may never run there.
+    const isLeaving = move.Directory !== undefined && !isLatest
+    const outcome = outcomeOfDone(isLeaving ? { ...details, Tasks: [] } : details, clock.monotonicMs() - sinceMs)
     const isStarting = !outcome && details.Tasks.length > 0
     const text = isStarting ? `starting ${move.Services.join(', ')} on ${move.TargetName}` : moveActivity(move)
     lines.show({ id: move.Volumes.join(', '), text })
@@ -86,7 +89,7 @@ export async function followMoves(
     const moves = (await api.volumes.moves.list()).filter(isSelected)
     const latest = new Set(latestMoves(moves))
     for (const move of moves.filter(({ ID }) => !outcomes.has(ID))) {
-      const outcome = await outcomeOf(move)
+      const outcome = await outcomeOf(move, latest.has(move))
       if (!outcome) continue
       outcomes.set(move.ID, outcome)
       // A drain tries another node.
@@ -131,7 +134,7 @@ function showProgress(lines: ProgressLines, move: VolumeMoveJson, isTerminal: bo
 
 function describeBreak(move: VolumeMoveJson): string {
   if (move.Phase === 'failed') return describeMove(move)
-  return `${moveName(move)} was cancelled, and the data stays on ${move.SourceName}`
+  return `${moveName(move)} was cancelled, and ${describeUnmovedData(move)}`
 }
 
 /** Undefined while it is worth waiting for the tasks, or for the old copy to be set aside. */
@@ -139,7 +142,7 @@ function outcomeOfDone(move: VolumeMoveDetails, waitedMs: number): MoveOutcome |
   const { Takeover: takeover } = move
   const moved = takeover
     ? `Promoted ${move.Volumes.join(', ')} on ${move.TargetName}, as of ${takeover.AsOf}, with up to ${durationAtMost(takeover.LostSeconds)} of writes lost`
-    : `Moved ${move.Volumes.join(', ')} from ${move.SourceName} to ${move.TargetName}`
+    : describeMoved(move)
   const tasks = [...new Map(move.Tasks.map((task) => [task.Name, task])).values()]
   const stopped = tasks.find(({ State }) => State !== 'running')
   if (stopped) {
@@ -156,6 +159,11 @@ function outcomeOfDone(move: VolumeMoveDetails, waitedMs: number): MoveOutcome |
   return { move, succeeded: true, text: `${moved}.${describePause(move, tasks)}` }
 }
 
+function describeMoved({ Volumes, SourceName, TargetName, Directory }: VolumeMoveJson): string {
+  if (Directory === undefined) return `Moved ${Volumes.join(', ')} from ${SourceName} to ${TargetName}`
+  return `Copied ${Directory} into the volume ${Volumes.join(', ')} on ${TargetName}`
+}
+
 /** From the order to stop until the last task runs again, which includes its health check. */
 function describePause({ PausedAt, Services }: VolumeMoveJson, tasks: VolumeMoveDetails['Tasks']): string {
   if (PausedAt === undefined || tasks.length === 0) return ''
@@ -166,6 +174,8 @@ function describePause({ PausedAt, Services }: VolumeMoveJson, tasks: VolumeMove
 /** Only the source knows how long it keeps old copies. */
 async function describeOldCopies({ api, clock }: Context, move: VolumeMoveJson): Promise<string> {
   const { SourceName: source } = move
+  if (move.Directory !== undefined)
+    return `The directory ${move.Directory} on ${source} is untouched, and gets no more writes. Remove it once you no longer need it.`
   if (move.Takeover && move.CleanedUp)
     return `"skep volume copies ${move.Volumes[0]}" lists the old copies on ${source}.`
   if (move.Takeover)

@@ -8,6 +8,7 @@ import { unavailable } from '#base/errors.js'
 import { planDrainedTasks } from '#manager/data/moves/drained-tasks.js'
 import { describeDataBeside, findLeftData } from '#manager/data/moves/left-data.js'
 import { describeNodeMembers, warnOfMove } from '#manager/data/moves/member-warnings.js'
+import { checkDrainMoves } from '#manager/data/moves/node-checks.js'
 import type { Manager } from '#manager/manager.js'
 import { managerUnlockKey, parseUnlockKey, printUnlockKey } from '#manager/trust/keys/unlock-key.js'
 import { defaults } from '#model/defaults.js'
@@ -43,6 +44,8 @@ export function swarmBackend(node: SwarmNode, needs: SwarmBackend['needs'], cloc
     usage: async (query) => requireManager().usage.describe(query),
     usageWeek: async (query) => requireManager().usage.describeWeek(query),
     planDrainedTasks: (nodeId) => planDrainedTasks(requireManager().store.view(), nodeId),
+    checkDrainMoves: (moves, signal) =>
+      checkDrainMoves({ askNode: node.control().askNode, clock }, requireManager().store.view(), moves, signal),
     describeNodeMembers: (nodeId) => describeNodeMembers(requireManager().store.view(), nodeId),
     warnOfMove: (move) => warnOfMove(requireManager().store.view(), move),
     findLeftData: (nodeId) =>

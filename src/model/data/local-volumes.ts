@@ -5,6 +5,8 @@ import type { Service, ServiceSpec, TaskSpec } from '../service.js'
 import type { Task } from '../task.js'
 import { fillIn, taskTemplateValues } from '../services/task-template-values.js'
 
+export const volumeNamePattern = /^[a-zA-Z0-9][\w.-]{1,254}$/
+
 /** The parts of a task that the names of its volumes depend on. */
 export type VolumeUser = Pick<Task, 'spec' | 'serviceId' | 'serviceAnnotations' | 'slot'>
 

@@ -22,6 +22,8 @@ export interface VolumeMoveJson {
   SourceName: string
   TargetID: string
   TargetName: string
+  /** Set if the volume is made from this directory of the node. */
+  Directory?: string
   Cause: VolumeMove['cause']
   Phase: MovePhase
   Error: string
@@ -74,8 +76,11 @@ export interface DrainPlanJson {
 export interface PlannedTasksJson {
   Service: string
   Count: number
-  /** All stop on the node. Then their successors run elsewhere (`move`), find no node (`wait`), or there are none (`stop`). */
-  Outcome: 'move' | 'wait' | 'stop'
+  /**
+   * With `stay`, they keep running there. Otherwise they stop, and their successors run elsewhere (`move`), find no node
+   * (`wait`), or there are none (`stop`).
+   */
+  Outcome: 'move' | 'wait' | 'stop' | 'stay'
   /** Empty for `move`. */
   Reason: string
 }
@@ -104,6 +109,7 @@ export function encodeVolumeMove(move: VolumeMove): VolumeMoveJson {
     SourceName: move.sourceName,
     TargetID: move.targetId,
     TargetName: move.targetName,
+    ...(move.directory !== undefined && { Directory: move.directory }),
     Cause: move.cause,
     Phase: move.phase,
     Error: move.error,
@@ -153,6 +159,7 @@ export function describePlannedMove(move: PlannedMoveJson): string {
 export function describePlannedTasks({ Service, Count, Outcome, Reason }: PlannedTasksJson): string {
   const tasks = Count === 1 ? '1 task' : `${Count} tasks`
   if (Outcome === 'move') return `${Service}: moves ${tasks} to ${Count === 1 ? 'another node' : 'other nodes'}`
+  if (Outcome === 'stay') return `${Service}: leaves ${tasks} running on the node: ${Reason}`
   return `${Service}: stops ${tasks}, ${Outcome === 'wait' ? 'which cannot be scheduled elsewhere' : 'without a replacement'}: ${Reason}`
 }
 
@@ -180,9 +187,15 @@ export function latestMoves(moves: readonly VolumeMoveJson[]): VolumeMoveJson[] 
 }
 
 /** `the move of pgdata from h2 to h3`. */
-export function moveName({ Volumes, SourceName, TargetName, Cause }: VolumeMoveJson): string {
+export function moveName({ Volumes, SourceName, TargetName, Cause, Directory }: VolumeMoveJson): string {
+  if (Directory !== undefined) return `the move of ${SourceName}:${Directory} into the volume ${Volumes.join(', ')}`
   const kind = Cause === 'restore' ? 'restore' : Cause === 'promote' || Cause === 'auto-promote' ? 'promotion' : 'move'
   return `the ${kind} of ${Volumes.join(', ')} from ${SourceName}${TargetName === '' ? '' : ` to ${TargetName}`}`
+}
+
+/** What holds if the move breaks off. */
+export function describeUnmovedData({ Directory, SourceName }: VolumeMoveJson): string {
+  return `the data stays ${Directory === undefined ? `on ${SourceName}` : 'in the directory'}`
 }
 
 /** A sentence about a move that has failed or is under way, or about a takeover whose source is not cleaned up. */
@@ -195,8 +208,7 @@ export function describeMoveInParts(move: VolumeMoveJson): string[] {
     const text = `${moveName(move)} has lost up to ${durationAtMost(LostSeconds)} of writes, those after ${AsOf}. ${move.SourceName} has not yet turned its data into an old copy`
     return move.Error === '' ? [text] : [text, move.Error]
   }
-  if (move.Phase === 'failed')
-    return [`${moveName(move)} has failed, and the data stays on ${move.SourceName}`, move.Error]
+  if (move.Phase === 'failed') return [`${moveName(move)} has failed, and ${describeUnmovedData(move)}`, move.Error]
   if (moveAwaitsMembers(move)) return [`${moveName(move)} ${move.Error}`]
   const counts = moveCounts(move)
   return [`${moveName(move)} is under way`, `${moveActivity(move)}${counts === '' ? '' : ` (${counts})`}`]
@@ -206,22 +218,24 @@ export function describeMoveInParts(move: VolumeMoveJson): string[] {
 export function moveActivity(move: VolumeMoveJson): string {
   if (moveAwaitsMembers(move)) return move.Error
   const services = move.Services.join(', ')
+  const target = move.Directory === undefined ? move.TargetName : 'the volume'
   const activities: Record<MovePhase, string> = {
     queued: 'queued',
     checking: 'checking the nodes',
-    copying: `copying ${humanSize(move.TotalBytes, 3)} to ${move.TargetName}`,
+    copying: `copying ${humanSize(move.TotalBytes, 3)} to ${target}`,
     stopping: services === '' ? 'holding the volume' : `stopping ${services}`,
     finishing: 'copying what has changed',
-    switched: `switching to ${move.TargetName}`,
-    done: move.Takeover ? `taken over by ${move.TargetName}` : `moved to ${move.TargetName}`,
+    switched: `switching to ${target}`,
+    done: move.Takeover ? `taken over by ${move.TargetName}` : `moved to ${target}`,
     failed: 'failed',
     cancelled: 'cancelled',
   }
   return `${activities[move.Phase]}${move.Error === '' || moveHasEnded(move) ? '' : `: ${move.Error}`}`
 }
 
-/** How much of the first pass is done, from 0 to 1. Undefined in other phases. The volume may grow meanwhile. */
-export function copiedShare({ Phase, Error, CopiedBytes, TotalBytes }: VolumeMoveJson): number | undefined {
+/** How much of the first pass is done, from 0 to 1. Undefined in other phases, and for a directory. The volume may grow meanwhile. */
+export function copiedShare({ Phase, Error, CopiedBytes, TotalBytes, Directory }: VolumeMoveJson): number | undefined {
+  if (Directory !== undefined) return undefined
   return Phase === 'copying' && Error === '' && TotalBytes > 0 ? Math.min(1, CopiedBytes / TotalBytes) : undefined
 }
 

@@ -5,6 +5,9 @@ import type { CopyStamp } from './volume-stamp.js'
 /** A node answers when the step is done, or after this time with its progress. The leader then asks again. */
 export const stepAnswerWithinMs = 1_000
 
+/** The first release whose nodes know the steps `check`, `prepareDirectory` and `copyDirectory`. */
+export const newStepsSince = '0.5.0'
+
 /**
  * One step of a move on one node. Each can be repeated, by any leader and after a restart of the node: asking starts the
  * work unless it is running or done. A step that fails throws an error with the remedy, and asking again starts it anew.
@@ -24,6 +27,22 @@ export type MoveStep = { moveId: string; volumes: string[] } & (
       sourceId: string
       totalBytes: number
       details: unknown
+    }
+  | /** Target of a plan: the checks of `prepare`, with `takenBytes` less room. Changes nothing. */ {
+      step: 'check'
+      details: unknown
+      takenBytes: number
+    }
+  | /** Instead of `measure` and `prepare`, if the volume is made from a directory. `parts` must be found in that. */ {
+      step: 'prepareDirectory'
+      directory: string
+      parts: string[]
+      labels: Record<string, string>
+    }
+  | /** Instead of `copy`. The last pass fails if a container can write to the directory. */ {
+      step: 'copyDirectory'
+      directory: string
+      pass: 'first' | 'last'
     }
   | /** Source: lets the target read the volumes, until the move ends. */ { step: 'offer'; targetId: string }
   | /** Target: one pass. The last one compares contents, and is done once the copy is safe on disk. */ {

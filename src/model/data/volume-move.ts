@@ -97,6 +97,15 @@ export interface PlannedMove
   keepsMembersApart?: boolean
 }
 
+/** A planned move that its nodes have checked. */
+export interface MeasuredMove extends PlannedMove {
+  /** Absent if it has a problem. */
+  totalBytes?: number
+}
+
+/** How often a drain tries to move the same volumes. */
+export const drainAttemptsMax = 3
+
 /** A user's request to move a volume. Nodes are references. */
 export interface MoveRequest {
   volume: string
@@ -142,5 +151,7 @@ export function lostSecondsOf({ meta, takeover, pausedAtMs, endedAtMs }: VolumeM
 
 /** Sorts the oldest first. A drain may make its next attempt in the same millisecond. */
 export function byCreation(a: VolumeMove, b: VolumeMove): number {
-  return a.meta.createdAtMs - b.meta.createdAtMs || a.triedNodeIds.length - b.triedNodeIds.length
+  // A drain may go on with a volume in the millisecond in which that was made from a directory.
+  const byKind = Number(b.directory !== undefined) - Number(a.directory !== undefined)
+  return a.meta.createdAtMs - b.meta.createdAtMs || byKind || a.triedNodeIds.length - b.triedNodeIds.length
 }

@@ -6,6 +6,8 @@ export interface NodeMembersJson {
   Undrained: string[]
   /** Why the host may not go down now. */
   HostWaits: HostWaitJson[]
+  /** One text for each task, of any service, that a drain leaves running with its paths. Absent if there are none. */
+  Held?: string[]
 }
 
 export interface HostWaitJson {

@@ -235,6 +235,12 @@ export const problemCodes = {
     meaning: 'A single replica has started on another node than the one with its bound directory.',
     remedy: 'Move it back to that node, or accept the new one with "skep volume confirm NODE:/PATH".',
   },
+  'drain-held': {
+    section: 'services',
+    check: 'data',
+    meaning: 'A task runs on a drained node, because no other has its bound paths.',
+    remedy: 'Copy them to another node, or turn a directory into a volume.',
+  },
   'volume-uncovered': {
     section: 'services',
     check: 'data',

@@ -99,6 +99,9 @@ const departure = maybe(
 export const moveStep = variants<MoveStep, 'step'>('step', {
   measure: { ...ofMove, stamps },
   prepare: { ...ofMove, sourceId: text, totalBytes: count, details: unread },
+  check: { ...ofMove, details: unread, takenBytes: count },
+  prepareDirectory: { ...ofMove, directory: text, parts: texts, labels: options },
+  copyDirectory: { ...ofMove, directory: text, pass: oneOf('first', 'last') },
   offer: { ...ofMove, targetId: text },
   copy: { ...ofMove, sourceId: text, pass: oneOf('first', 'last') },
   hold: ofMove,

@@ -1,4 +1,5 @@
 import { complete, count, flag, fraction, listOf, maybe, oneOf, orNull, text } from '../schema/json-check.js'
+import { pathAnswerWithinMs } from '../data/path-gap.js'
 import { taskWritesSince, writesSearchMaxMs, type EndedWriter } from '../data/task-writes.js'
 import type { PortClaim } from '../hosts/port-holder.js'
 import type { DigestComparison, ImageQuery, TagReading } from '../images/followed-image.js'
@@ -231,6 +232,14 @@ export const questions = {
     timeoutMs: 2_000,
     body: json(listOf(data.dataWriter)),
     answer: json(listOf(listOf(text)), 512 * 1024),
+  }),
+  /** What the node has at these paths, in the same order. */
+  pathStates: question({
+    kind: 'path-states',
+    since: '0.5.0',
+    timeoutMs: pathAnswerWithinMs + 1_000,
+    body: json(listOf(text)),
+    answer: json(listOf(oneOf('missing', 'empty', 'file', 'directory', 'share', 'unknown')), 8192),
   }),
   /** What the volumes with these names are on the node, in the same order. */
   volumeKinds: question({

@@ -430,6 +430,7 @@ export class FakeSwarm implements SwarmBackend {
   describeDataBeside: SwarmBackend['describeDataBeside'] = () => []
   describeNodeMembers: SwarmBackend['describeNodeMembers'] = () => ({ DrainWarnings: [], Undrained: [], HostWaits: [] })
   warnOfMove: SwarmBackend['warnOfMove'] = () => []
+  checkDrainMoves: SwarmBackend['checkDrainMoves'] = async (moves) => [...moves]
   planDrainedTasks: SwarmBackend['planDrainedTasks'] = () => []
   watch: SwarmBackend['watch'] = () => {
     throw managerNeeded.worker()

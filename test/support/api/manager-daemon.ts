@@ -3,6 +3,7 @@ import { accessBackend } from '#daemon/backends/access.js'
 import { watchSwarm } from '#daemon/backends/swarm-watch.js'
 import { planDrainedTasks } from '#manager/data/moves/drained-tasks.js'
 import { describeNodeMembers } from '#manager/data/moves/member-warnings.js'
+import { checkDrainMoves } from '#manager/data/moves/node-checks.js'
 import type { Control } from '#model/control.js'
 import { currentRelease } from '#model/release.js'
 import { systemClock } from '#sys/system-clock.js'
@@ -55,6 +56,8 @@ export async function serveManager(
   const member = { manager: { store, raft: { confirmRead: async () => undefined } }, identity: { nodeId: '' } }
   deps.access = accessBackend({ control: () => reached, membership: member as never }, systemClock)
   deps.swarm.planDrainedTasks = (nodeId) => planDrainedTasks(store.view(), nodeId)
+  deps.swarm.checkDrainMoves = (moves, signal) =>
+    checkDrainMoves({ askNode: reached.askNode, clock: systemClock }, store.view(), moves, signal)
   deps.swarm.describeNodeMembers = (nodeId) => describeNodeMembers(store.view(), nodeId)
   // In real time, because the reader is a client that cannot move the manual clock.
   deps.swarm.watch = (signal) => watchSwarm({ store, hasLeader: () => true, clock: systemClock }, signal)

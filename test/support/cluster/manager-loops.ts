@@ -1,5 +1,6 @@
 import { unlessAborted } from '#base/abort.js'
 import { assert } from '#base/assert.js'
+import { unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
@@ -13,6 +14,7 @@ import { recordDeployments } from '#manager/stacks/record-reports.js'
 import type { MemoryStore } from '#manager/store/memory-store.js'
 import type { Node } from '#model/node.js'
 import type { AskNode } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
@@ -32,8 +34,11 @@ export class TestManager implements AsyncDisposable {
   agent: FakeAgent
   /** The nodes that have an image, by its digest. */
   readonly imageHolders = new Map<string, string[]>()
-  /** By default, no node answers. */
-  askNode: AskNode = (_nodeId, _kind, _body, signal) => unlessAborted(new Promise(() => undefined), signal)
+  /** By default, no node answers. The scheduler waits for the question about paths, so that one fails at once. */
+  askNode: AskNode = (_nodeId, kind, _body, signal) =>
+    kind === questions.pathStates.kind
+      ? Promise.reject(unavailable('it has no session'))
+      : unlessAborted(new Promise(() => undefined), signal)
   /** Every manager has it, whether it leads or not. */
   private readonly released: ReleasedAddresses
   private loops: LeaderLoop[] = []

@@ -8,6 +8,7 @@ import { idSource } from '#base/id.js'
 import { WriteRefusedError, type Bucket, type KeyValueStore } from '#base/key-value.js'
 import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
+import { userFilesHere } from '#engine/containers/files/user-files.js'
 import { VolumeMoments } from '#engine/volume/volume-moments.js'
 import type { RunningUser } from '#engine/volume/volume-record.js'
 import { VolumeStore } from '#engine/volume/volume-store.js'
@@ -75,7 +76,7 @@ export class MortalStore implements KeyValueStore {
 /** The parts of a node that take part in a move or a standby copy, with real volumes and the real rsync. */
 export class MoveNode {
   readonly store = new MortalStore()
-  /** The containers that run, by volume. */
+  /** The containers that run, by volume or directory. */
   readonly running = new Map<string, RunningUser[]>()
   /** These two apply from the next start. */
   environment = process.env
@@ -131,6 +132,8 @@ export class MoveNode {
       clock,
       log,
       records: store.bucket('volume-moves'),
+      files: userFilesHere,
+      directoryWriters: (directory) => this.running.get(directory) ?? [],
       runningUsers: (volume) => this.running.get(volume) ?? [],
     })
     this.moves.begin()

@@ -6,6 +6,9 @@ import type { Control } from '#model/control.js'
 import type { VolumeMove } from '#model/data/volume-move.js'
 import type { MoveStep } from '#model/data/volume-move-steps.js'
 import type { NodeId } from '#model/ids.js'
+import { checkDrainMoves } from '#manager/data/moves/node-checks.js'
+import { systemClock } from '#sys/system-clock.js'
+import { createTestStore } from '#test/support/cluster/memory-cluster.js'
 import { FakeDaemon } from '../../support/api/fake-backends.js'
 import { containerSpec, service, task, taskSpec } from '../../support/cluster/objects.js'
 
@@ -74,6 +77,13 @@ describe('moves of volumes in the API', () => {
   it("are planned with the source's sizes, or with its reason for a refusal", async () => {
     daemon.deps.swarm.theControl.addNode('h2')
     let questions = 0
+    daemon.deps.swarm.checkDrainMoves = (moves, signal) =>
+      checkDrainMoves(
+        { askNode: daemon.deps.swarm.control().askNode, clock: systemClock },
+        createTestStore().store.view(),
+        moves,
+        signal,
+      )
     answerWith({
       planDrain: async () => ['pgdata', 'busy'].map((name) => ({ ...moveOf({ volumes: [name] }), problem: '' })),
       askNode: async (_node, _kind, body) => {

@@ -102,6 +102,7 @@ const released: Record<keyof typeof questions, [kind: string, body: string, answ
     '[{"image":"db","service":"blog/db","mounts":[{"place":"","target":"/data","volume":"blog_db"}]}]',
     '[["a warning"]]',
   ],
+  pathStates: ['path-states', '["/a","/b"]', '["directory","missing"]'],
   volumeKinds: ['volume-kinds', '["a","b"]', '["local","missing"]'],
   volumeMove: [
     'volume-move',

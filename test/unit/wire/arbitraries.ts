@@ -30,6 +30,7 @@ import {
 } from '#model/volume.js'
 import { anyOf } from '#test/support/api/arbitrary-fields.js'
 import { failureKinds, type Failure } from '#model/monitoring/failure.js'
+import type { PathFinding, PathGap } from '#model/data/path-gap.js'
 
 // Any objects of the model, typed by the model itself, so that a field which is missing in proto/ fails the round trip.
 
@@ -429,6 +430,19 @@ export const anyNode = record<Node>(
     spec: declared(nodeSchema.nodeSpec),
     specChangedAfter: count,
     httpAddress: text,
+    paths: record<NonNullable<Node['paths']>>({
+      findings: list(
+        record<PathFinding>({
+          serviceId: text,
+          gaps: list(
+            record<PathGap>(
+              { path: text, cause: fc.constantFrom('missing', 'empty'), holder: text, slots: list(small) },
+              'holder',
+            ),
+          ),
+        }),
+      ),
+    }),
     description: record<NonNullable<Node['description']>>(
       {
         hostname: text,
@@ -534,6 +548,7 @@ export const anyNode = record<Node>(
   'managerStatus',
   'httpAddress',
   'outages',
+  'paths',
   'specChangedAfter',
 )
 

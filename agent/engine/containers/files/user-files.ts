@@ -5,6 +5,7 @@ import { mountMapped } from '../../kernel/mapped-mount.js'
 import { diskUsage } from '../../snapshot/disk-usage.js'
 import { resolveBelow } from '../../snapshot/held-folder.js'
 import { textOf } from '../../snapshot/paths.js'
+import { volumeFilesHere, type VolumeFiles } from '../../volume/volume-files.js'
 import { parseCdiSpec, type CdiSpec } from '../cdi/spec-file.js'
 import { findDiskOfDirectory, isDirectoryOnOwnDisk, readSpaceOf, type Disk, type Space } from './own-disk.js'
 import { readInRoot } from './rootfs-path.js'
@@ -16,7 +17,7 @@ const never = new AbortController().signal
  * File operations on paths that users give. If a path is on a disk or file server that does not answer, they throw
  * `deadline` after a while, and nothing else is blocked.
  */
-export interface UserFiles extends TreeFiles {
+export interface UserFiles extends TreeFiles, Pick<VolumeFiles, 'inspectFolder'> {
   /** The file at a path of the host. Undefined if there is none. */
   find(path: string): Promise<{ isFolder: boolean; uid: number } | undefined>
   /** Whether the path is a directory on a disk of this host, and not on a share or in memory. */
@@ -83,6 +84,7 @@ export const userFilesHere: UserFiles = {
     if (stat?.isDirectory()) touch(path)
     return Promise.resolve(stat && { isFolder: stat.isDirectory(), uid: stat.uid })
   },
+  inspectFolder: (path) => volumeFilesHere.inspectFolder(path),
   isOnOwnDisk: async (path) => isDirectoryOnOwnDisk(path),
   findDisk: async (path) => findDiskOfDirectory(path),
   readSpace: async (path) => readSpaceOf(path),

@@ -16,16 +16,16 @@ import { escapeInLines } from '../../terminal-text.js'
 
 const pollMs = 1_000
 
-/** Prints the volumes that a drain would move, the tasks that would wait and the data that would stay. Returns 1 if a volume cannot move. */
+/** Prints the volumes that a drain would move, the tasks that would wait and the data that would stay. Returns 1 if a volume or a task cannot move. */
 export async function printDrainPlan({ api, stdout }: Context, ref: string): Promise<number> {
   const { ID: id = ref } = await api.nodes.inspect(ref)
   const { Moves: moves, Tasks: tasks, Left: left, Warnings: warnings = [] } = await api.volumes.moves.planDrain(id)
   const lines = moves.length > 0 ? moves.map(describePlannedMove) : [`A drain of ${ref} moves no volume.`]
-  lines.push(...tasks.filter(({ Outcome }) => Outcome === 'wait').map(describePlannedTasks))
+  lines.push(...tasks.filter(({ Outcome }) => Outcome === 'wait' || Outcome === 'stay').map(describePlannedTasks))
   if (left) lines.push(...describeLeftData(left, ref))
   lines.push(...warnings.map((warning) => `WARNING: ${warning}`))
   stdout.write(escapeInLines(`${lines.join('\n')}\n`))
-  return moves.some(isImpossibleMove) ? 1 : 0
+  return moves.some(isImpossibleMove) || tasks.some(({ Outcome }) => Outcome === 'stay') ? 1 : 0
 }
 
 /** Says, before the drain begins, which members of clusters will be away, share a host or wait. */
@@ -46,8 +46,8 @@ export async function listEndedMoves({ api }: Context): Promise<Set<string> | un
 
 /**
  * Follows the moves away from a drained node, on standard error, because scripts read the node's name from standard
- * output. Returns the exit code: 1 if a move broke off, or a member of a cluster still runs there. A volume that no node can
- * take is only a warning.
+ * output. Returns the exit code: 1 if a move broke off, or a member of a cluster or a task with its paths still runs
+ * there. A volume that no node can take is only a warning.
  */
 export async function followDrain(context: Context, nodeId: string, endedBefore: ReadonlySet<string>): Promise<number> {
   const outcomes = await followMoves(
@@ -56,6 +56,8 @@ export async function followDrain(context: Context, nodeId: string, endedBefore:
     context.stderr,
   )
   for (const { text } of outcomes) context.stderr.write(escapeInLines(`${text}\n`))
+  // The node's warnings name these tasks.
+  if ((await readNodeMembers(context.api, nodeId)).Held) return 1
   const haveMoved = outcomes.every(({ succeeded }) => succeeded)
   return (await followMembers(context, nodeId, haveMoved ? memberWaitMaxMs : 0)) && haveMoved ? 0 : 1
 }

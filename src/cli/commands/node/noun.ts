@@ -49,7 +49,7 @@ const update = verb({
   name: 'update',
   summary: 'Update a node',
   details:
-    'Draining a node moves the local volumes of services to other nodes. The command waits for the moves and for members of clusters, and exits with 1 if one of these stays.',
+    'Draining a node moves the local volumes of services to other nodes. The command waits for the moves and for members of clusters, and exits with 1 if one of these stays, or a task whose bound paths no other node has.',
   usage: 'NODE',
   minArgs: 1,
   flags: {
@@ -97,7 +97,7 @@ const update = verb({
 /** The change of the node has been made, so a daemon that cannot tell is no reason to fail. */
 async function warnOfWaitingTasks({ api, stderr }: Context, id: string): Promise<string[]> {
   const warnings = await api.nodes.warnings(id).catch(() => [])
-  for (const warning of warnings) stderr.write(`WARNING: ${warning}\n`)
+  for (const warning of warnings) stderr.write(escapeInLines(`WARNING: ${warning}\n`))
   return warnings
 }
 

@@ -1,8 +1,18 @@
 import { humanSize } from '#base/byte-size.js'
 import { invalid, notFound } from '#base/errors.js'
 import { flag, UsageError } from '#base/flags.js'
+import { capitalize } from '#base/sentence.js'
 import { shortId } from '#base/short-id.js'
-import { moveActivity, moveCounts, moveHasEnded, moveName, type VolumeMoveJson } from '#model/data/volume-move-json.js'
+import { parseDirectoryPlace } from '#model/data/directory-location.js'
+import {
+  describeUnmovedData,
+  moveActivity,
+  moveCounts,
+  moveHasEnded,
+  moveName,
+  type VolumeMoveJson,
+} from '#model/data/volume-move-json.js'
+import { moveDirectory } from './move-directory.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { ExitError } from '../../errors.js'
@@ -13,13 +23,15 @@ import { ago } from '../../units.js'
 
 export const move = verb({
   name: 'move',
-  summary: 'Move a local volume, and the tasks that use it, to another node',
+  summary: 'Move a local volume, and the tasks that use it, to another node, or a directory into a volume',
   details: [
     'Copies the data while the tasks run, stops them, copies the last changes, and starts them on NODE.',
     'The other volumes of these tasks move too. The old copy is kept.',
     'Exits with 0 once the tasks run there. Ctrl-C does not cancel the move.',
+    'With NODE:/PATH VOLUME, it copies a bound directory into a new volume of that node in the same way.',
+    'All services that bind it, or a path in it, switch together. The directory stays untouched, and Ctrl-C cancels.',
   ].join('\n'),
-  usage: 'VOLUME [NODE]',
+  usage: 'VOLUME [NODE] | NODE:/PATH VOLUME',
   minArgs: 1,
   maxArgs: 2,
   flags: {
@@ -32,6 +44,13 @@ export const move = verb({
     if (flags.cancel) {
       if (node !== undefined) throw new UsageError('--cancel takes only the volume')
       return cancelMove(context, volume, flags.from)
+    }
+    const place = parseDirectoryPlace(volume)
+    if (place) {
+      if (node === undefined) throw new UsageError(`name the new volume for ${place.source}`)
+      if (flags.from !== undefined)
+        throw new UsageError('--from is for volumes: a directory has its node before the colon')
+      return moveDirectory(context, place, node, flags)
     }
     if (node === undefined) throw new UsageError(`name the node to move ${volume} to`)
     const { ID: id, Warnings: warnings = [] } = await context.api.volumes.moves.start(volume, node, flags.from)
@@ -47,8 +66,10 @@ export const move = verb({
 
 async function cancelMove({ api, stdout }: Context, volume: string, from: string | undefined): Promise<void> {
   const sourceId = from === undefined ? undefined : (await api.nodes.inspect(from)).ID
+  const isMeant = ({ Volumes, SourceName, Directory }: VolumeMoveJson): boolean =>
+    Volumes.includes(volume) || volume === `${SourceName}:${Directory}`
   const running = (await api.volumes.moves.list()).filter(
-    (one) => !moveHasEnded(one) && one.Volumes.includes(volume) && one.SourceID === (sourceId ?? one.SourceID),
+    (one) => !moveHasEnded(one) && isMeant(one) && one.SourceID === (sourceId ?? one.SourceID),
   )
   const [only, second] = running
   if (!only) throw notFound(`no move of ${volume} is under way: "skep volume moves" lists them`)
@@ -57,7 +78,7 @@ async function cancelMove({ api, stdout }: Context, volume: string, from: string
       `${volume} is moving from ${running.map((one) => one.SourceName).join(' and ')}: choose one with --from`,
     )
   await api.volumes.moves.cancel(only.ID)
-  stdout.write(escapeInLines(`Cancelled ${moveName(only)}. The data stays on ${only.SourceName}.\n`))
+  stdout.write(escapeInLines(`Cancelled ${moveName(only)}. ${capitalize(describeUnmovedData(only))}.\n`))
 }
 
 const moveListing = (nowMs: number): Listing<VolumeMoveJson> => ({
@@ -65,7 +86,10 @@ const moveListing = (nowMs: number): Listing<VolumeMoveJson> => ({
     ID: { header: 'ID', value: ({ ID }) => ID, cell: ({ ID }) => shortId(ID) },
     Volumes: { header: 'VOLUMES', value: ({ Volumes }) => Volumes.join(',') },
     Services: { header: 'SERVICES', value: ({ Services }) => Services.join(',') },
-    From: { header: 'FROM', value: ({ SourceName }) => SourceName },
+    From: {
+      header: 'FROM',
+      value: ({ SourceName, Directory }) => (Directory === undefined ? SourceName : `${SourceName}:${Directory}`),
+    },
     To: { header: 'TO', value: ({ TargetName }) => TargetName },
     Size: { header: 'SIZE', value: ({ TotalBytes }) => (TotalBytes > 0 ? humanSize(TotalBytes, 3) : '') },
     Started: { header: 'STARTED', value: ({ CreatedAt }) => ago(CreatedAt, nowMs) },

@@ -37,7 +37,7 @@ export function describeDrain({ Moves, Tasks, Left, Warnings = [] }: DrainPlanJs
     ...Moves.map((move): Step => ({ tone: isImpossibleMove(move) ? 'bad' : 'busy', text: describePlannedMove(move) })),
     ...Tasks.map(
       (tasks): Step => ({
-        tone: tasks.Outcome === 'wait' ? 'bad' : tasks.Outcome === 'move' ? 'busy' : 'idle',
+        tone: ['wait', 'stay'].includes(tasks.Outcome) ? 'bad' : tasks.Outcome === 'move' ? 'busy' : 'idle',
         text: describePlannedTasks(tasks),
       }),
     ),

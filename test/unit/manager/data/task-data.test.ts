@@ -162,16 +162,14 @@ describe("a task's data", () => {
     it('is named by a move of the volume beside it, which an explicit policy forbids', async () => {
       await start(policy('stay'), [bind, volume])
       assert.deepEqual(describeDataBeside(manager.store.view(), 'n1', ['orders']), ['the directory /srv/db of db'])
-      const findProblem = async (): Promise<string> => (await control.planDrain('n1'))[0]?.problem ?? ''
-      const problem = await findProblem()
-      assert.match(problem, /^db stays with the directory \/srv\/db/)
-      await followAdvice(terminalOf(manager, control), problem, 'directory-homes.ts: service update --label-rm', detach)
-      assert.equal(await findProblem(), '')
+      const problem = (await control.planDrain('n1'))[0]?.problem ?? ''
+      assert.match(problem, /^db stays with the directory \/srv\/db.*"skep volume move n1:\/srv\/db VOLUME"/)
     })
 
     it('is given up by the command that the waiting task names, but not in silence', async () => {
       await start(policy('stay'))
-      await setAvailability('drain')
+      await manager.setNode('n1', (node) => ({ ...node, status: { ...node.status, state: 'down' } }))
+      await settle()
       const terminal = terminalOf(manager, control)
       await followAdvice(terminal, waitOf('db'), 'home-advice.ts: service update --label-rm', detach)
       await settle()

@@ -4,6 +4,7 @@ import type { SwarmService } from '#model/engine-api/extensions.js'
 import { passingObstacles, TaskMoveDecision } from '#model/services/rebalance.js'
 import type { Context } from '../../../context.js'
 import type { NodeHost } from '../../../hosts/node-hosts.js'
+import { readNodeMembers } from '../../../hosts/node-members.js'
 import { report, waitForHost } from '../../../hosts/one-at-a-time.js'
 import { followMoves } from '../../swarm/rebalance.js'
 import { followDrain, listEndedMoves, warnOfMembers } from '../drain.js'
@@ -34,8 +35,9 @@ export async function moveVolumes(context: Context, { id }: NodeHost): Promise<v
   const ended = (await listEndedMoves(context)) ?? new Set()
   await warnOfMembers(context, id)
   await changeNode(context.api, id, (spec) => beginTurn(spec, 'drain'))
-  if ((await followDrain(context, id, ended)) !== 0)
-    throw unavailable('a volume or a member of a cluster did not leave')
+  if ((await followDrain(context, id, ended)) === 0) return
+  const { Held: held } = await readNodeMembers(context.api, id)
+  throw unavailable(held?.join('. ') ?? 'a volume or a member of a cluster did not leave')
 }
 
 /** Lists the volume moves and the stopping tasks that a reboot would interrupt. */

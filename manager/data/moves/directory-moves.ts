@@ -1,0 +1,152 @@
+import { listSome } from '#base/list-some.js'
+import { boundPathOfMount, boundPathsOf } from '#model/data/bound-paths.js'
+import { listBoundParts, partOfMount, partWithin, withVolumeForDirectory } from '#model/data/directory-move.js'
+import { slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
+import { volumeLocationId } from '#model/data/volume-location.js'
+import { hasEnded, type VolumeMove } from '#model/data/volume-move.js'
+import { newStepsSince } from '#model/data/volume-move-steps.js'
+import { isHelperJob } from '#model/jobs/helper-job.js'
+import { nodeName, type Node } from '#model/node.js'
+import { runsAtLeast } from '#model/release.js'
+import type { Service } from '#model/service.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import { isPlaced, isWanted } from '#model/task.js'
+import { matchesPlacement } from '../../orchestrator/rules/placement.js'
+import { replaceTaskSpecs } from '../../specs/rules/replace-task-specs.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
+import { directoryHomeOf } from '../rules/directory-homes.js'
+import { movesConcerning } from '../rules/moving-volumes.js'
+import { lastStarted } from '../rules/volume-homes.js'
+
+/* What the store says about turning a directory of a node into a volume. */
+
+export interface DirectoryMove {
+  directory: string
+  volume: string
+  node: Node
+  /** A stored move that is checked again, and so is not in its own way. */
+  id?: string
+}
+
+/** Undefined for the move of a volume, and if the node is gone. */
+export function directoryMoveOf(
+  tx: ReadTx,
+  { id, directory, volumes, sourceId }: VolumeMove,
+): DirectoryMove | undefined {
+  const node = tx.get('node', sourceId)
+  return directory === undefined || !node ? undefined : { id, directory, volume: volumes[0] ?? '', node }
+}
+
+/** The services that bind the directory or a path in it. Those that have their own on another node are left out. */
+export function listDirectoryUsers(tx: ReadTx, { directory, node }: DirectoryMove): Service[] {
+  return tx.list('service').filter((service) => {
+    const tasks = tx.tasksByService(service.id).filter(({ spec }) => listBoundParts(spec, directory).length > 0)
+    if (tasks.some((task) => isPlaced(task) && task.nodeId === node.id)) return true
+    if (listBoundParts(service.spec.task, directory).length === 0) return false
+    const home = directoryHomeOf(tx, volumeUserOf(service, 1))
+    if (home) return home.nodeId === node.id
+    // A job works on the data of others, wherever it has run last.
+    const last = service.spec.mode.kind === 'replicated' && !service.runs ? lastStarted(tasks) : undefined
+    return last ? last.nodeId === node.id : matchesPlacement(service.spec.task.placement, node)
+  })
+}
+
+export function listUserNames(tx: ReadTx, move: DirectoryMove): string[] {
+  return listDirectoryUsers(tx, move)
+    .flatMap(({ spec }) => (isHelperJob(spec) ? [] : spec.name))
+    .sort()
+}
+
+/** What the node has to find in the directory, and the labels of the new volume. */
+export function describeNewVolume(
+  tx: ReadTx,
+  move: DirectoryMove,
+): { parts: string[]; labels: Record<string, string> } {
+  const users = listDirectoryUsers(tx, move)
+  const parts = new Set(users.flatMap(({ spec }) => listBoundParts(spec.task, move.directory)))
+  const [stack, other] = new Set(users.flatMap(({ spec }) => spec.labels[stackLabel] ?? []))
+  return {
+    parts: [...parts].filter((part) => part !== ''),
+    labels: stack === undefined || other !== undefined ? {} : { [stackLabel]: stack },
+  }
+}
+
+/** Why the directory cannot become this volume, with the remedy. Undefined if it can. */
+export function findDirectoryProblem(tx: ReadTx, move: DirectoryMove): string | undefined {
+  const { directory, volume, node } = move
+  const name = nodeName(node)
+  if (!runsAtLeast(node, newStepsSince)) return `${name} runs an older skepd. Upgrade it first`
+  const users = listDirectoryUsers(tx, move)
+  if (users.length === 0) return `no service binds it on ${name}. Take its path from "skep volume copies"`
+  const overlaps = (other: string): boolean =>
+    partWithin(other, directory) !== undefined || partWithin(directory, other) !== undefined
+  const other = [
+    ...users.flatMap((service) => movesConcerning(tx, volumeUserOf(service, 1))),
+    ...tx.movesOfVolume(volume),
+    ...tx.list('volumeMove').filter((one) => one.directory !== undefined && overlaps(one.directory)),
+  ].find((one) => one.id !== move.id && !hasEnded(one))
+  if (other) return `${other.directory ?? other.volumes.join(', ')} is moving already. Wait for that move, or cancel it`
+  const isMounted = ({ spec }: Service): boolean =>
+    spec.task.container?.mounts.some(({ source }) => source === volume) ?? false
+  if (tx.list('service').some(isMounted) || tx.byIdPrefix('volumeLocation', volumeLocationId(volume), 1).length > 0)
+    return `the swarm has a volume ${volume} already. Choose another name`
+  const { labels } = describeNewVolume(tx, move)
+  return users.flatMap((service) => findUserProblem(tx, service, move, labels[stackLabel]) ?? [])[0]
+}
+
+function findUserProblem(tx: ReadTx, service: Service, move: DirectoryMove, owner?: string): string | undefined {
+  const { spec, confinement } = service
+  const mounts = (spec.task.container?.mounts ?? []).filter((mount) => partOfMount(move.directory, mount) !== undefined)
+  if (mounts.some((mount) => boundPathOfMount(mount)?.includes('{{')))
+    return `${spec.name} binds a path in it by a template. Write that path out first`
+  const slotCount = slotCountOf(spec)
+  if (slotCount === undefined)
+    return `${spec.name} is global, so it would get an empty volume on other nodes. Remove its mount first`
+  const isConstrained =
+    Boolean(spec.task.placement?.constraints.length) &&
+    tx.list('node').every((node) => node.id === move.node.id || !matchesPlacement(spec.task.placement, node))
+  if (slotCount > 1 && !isConstrained)
+    return `${spec.name} has ${slotCount} replicas, which would get empty volumes on other nodes. Scale it to 1, or constrain it to ${nodeName(move.node)}`
+  if (tx.tasksByService(service.id).some((task) => isWanted(task) && isPlaced(task) && task.nodeId !== move.node.id))
+    return `${spec.name} also runs on another node, with the directory of that node. Scale it to 1 first`
+  if (!confinement) return undefined
+  if (owner !== confinement.stack)
+    return `a deployer's stack, ${confinement.stack}, shares it with another, and may mount only its own volumes. Remove the mount from one of them first`
+  if (!move.volume.startsWith(`${owner}_`))
+    return `the deployers of ${owner} may mount only volumes whose names begin with ${owner}_. Choose such a name`
+  return undefined
+}
+
+/** Names the services that bind a parent of the directory, and so go on seeing the old files. */
+export function warnOfParentBinds(tx: ReadTx, { directory, node }: Omit<DirectoryMove, 'volume'>): string[] {
+  const bindsParent = (service: Service): boolean =>
+    boundPathsOf(volumeUserOf(service, 1)).some(({ path }) => Boolean(partWithin(path, directory)))
+  const names = tx
+    .list('service')
+    .filter((service) => bindsParent(service) && matchesPlacement(service.spec.task.placement, node))
+    .map(({ spec }) => spec.name)
+  if (names.length === 0) return []
+  return [`a parent of ${directory} stays bound by ${listSome(names)}, where it will show the old files`]
+}
+
+/**
+ * The one transaction after which the volume counts. It starts no update: the tasks have stopped, and their successors get
+ * the volume at once. Through an update, one might start on the directory again.
+ */
+export function switchToVolume(tx: WriteTx, move: DirectoryMove): void {
+  const { directory, volume, node } = move
+  for (const service of listDirectoryUsers(tx, move)) {
+    const { id: serviceId, spec } = service
+    replaceTaskSpecs(tx, service, (task) => withVolumeForDirectory(task, spec.labels, move))
+    if (isHelperJob(spec)) continue
+    const place = { nodeId: node.id, nodeName: nodeName(node), kind: 'local' as const }
+    const id = volumeLocationId(volume, spec.name)
+    const slot = tx.tasksByService(serviceId).find(isWanted)?.slot ?? 1
+    tx.create('volumeLocation', { ...place, id, volume, serviceId, serviceName: spec.name, slot })
+    const targets = boundPathsOf(volumeUserOf(service, 1)).flatMap(({ path, target }) =>
+      partWithin(directory, path) === undefined ? [] : target,
+    )
+    for (const record of tx.list('directoryLocation'))
+      if (record.serviceName === spec.name && targets.includes(record.target)) tx.remove('directoryLocation', record.id)
+  }
+}

@@ -1,0 +1,172 @@
+import { getOrCreate } from '#base/get-or-create.js'
+import { groupBy } from '#base/group.js'
+import { boundPathsOf, findingOf, type BoundPath } from '#model/data/bound-paths.js'
+import { mayHoldState } from '#model/data/data-writer.js'
+import { slotCountOf, volumeUserOf, type VolumeUser } from '#model/data/local-volumes.js'
+import { askedPathsMax, type PathGap, type PathState } from '#model/data/path-gap.js'
+import { isSystemPath } from '#model/data/task-data.js'
+import { volumePolicyOf } from '#model/data/volume-policy.js'
+import { isRebooting } from '#model/hosts/reboot.js'
+import { hasFailedDisk, NodeState, type Node } from '#model/node.js'
+import type { Service } from '#model/service.js'
+import { isWanted, type Task } from '#model/task.js'
+import { TaskState } from '#model/task-state.js'
+import { findDirectoryHome, singleWriterDataOf } from './directory-homes.js'
+import { lastStarted } from './volume-homes.js'
+import { matchesPlacement } from '../../orchestrator/rules/placement.js'
+import { nodeReference } from '../../store/resolve.js'
+import type { ReadTx } from '../../store/store.js'
+
+/** By node and path. A node that is not ready has no entry, and one of an older release has `old`. */
+export type PathAnswers = ReadonlyMap<string, ReadonlyMap<string, PathState | 'old'>>
+
+/** A path of a service, with a task that binds it. */
+export interface PathUse extends BoundPath {
+  user: VolumeUser
+}
+
+/** The paths of the service's spec and of its tasks. A global service has none, because its tasks never change nodes. */
+export function listPathUses(tx: ReadTx, service: Service): PathUse[] {
+  const slotCount = slotCountOf(service.spec)
+  if (slotCount === undefined) return []
+  const first = volumeUserOf(service, 1)
+  const plannedCount = boundPathsOf(first).some(({ isPerSlot }) => isPerSlot) ? Math.min(slotCount, askedPathsMax) : 1
+  const planned = Array.from({ length: Math.max(1, plannedCount) }, (_, at) => volumeUserOf(service, at + 1))
+  const uses = new Map<string, PathUse>()
+  for (const user of [...planned, ...tx.tasksByService(service.id).filter(isWanted)])
+    for (const bound of boundPathsOf(user)) getOrCreate(uses, bound.path, () => ({ ...bound, user }))
+  return [...uses.values()].slice(0, askedPathsMax)
+}
+
+/** The nodes that the service's constraints allow, and those that run it. */
+export function listConcernedNodes(tx: ReadTx, { id, spec }: Service): Node[] {
+  const usedIds = new Set(tx.tasksByService(id).flatMap((task) => (isWanted(task) ? task.nodeId : [])))
+  return tx.list('node').filter((node) => usedIds.has(node.id) || matchesPlacement(spec.task.placement, node))
+}
+
+/** The gaps of the service on each node about which something is known. */
+export function judgePaths(tx: ReadTx, service: Service, answers: PathAnswers): Map<string, PathGap[]> {
+  const nodes = listConcernedNodes(tx, service)
+  const judges = listPathUses(tx, service).map((use) => new PathJudge(tx, service, use, nodes, answers))
+  return new Map(
+    nodes.flatMap((node) => {
+      const gaps = judges.flatMap((judge) => judge.findGap(node) ?? [])
+      return gaps.length > 0 || answers.has(node.id) || findingOf(node, service.id) ? [[node.id, gaps]] : []
+    }),
+  )
+}
+
+/** Compares what each node has at one path with what the service has used so far. */
+class PathJudge {
+  private readonly runningIds: ReadonlySet<string>
+  private readonly startedIds: ReadonlySet<string>
+  /** By slot, the node of its last task with this path. */
+  private readonly lastIds = new Map<number, string>()
+  /** The node on which a single writer has to stay. */
+  private readonly homeId: string | undefined
+  /** The nodes with what the service has used. Before its first task, all that have answered. */
+  private readonly modelIds: string[]
+
+  constructor(
+    private readonly tx: ReadTx,
+    private readonly service: Service,
+    private readonly use: PathUse,
+    nodes: readonly Node[],
+    private readonly answers: PathAnswers,
+  ) {
+    const bindsIt = (task: Task): boolean => boundPathsOf(task).some(({ path }) => path === use.path)
+    const tasks = tx.tasksByService(service.id).filter(bindsIt)
+    const running = tasks.filter((task) => isWanted(task) && task.status.state === TaskState.running)
+    const usableIds = new Set<string>(nodes.filter(keepsItsFiles).map(({ id }) => id))
+    this.runningIds = new Set(running.map(({ nodeId }) => nodeId).filter((id) => usableIds.has(id)))
+    this.startedIds = new Set(tasks.filter((task) => lastStarted([task])).map(({ nodeId }) => nodeId))
+    for (const [slot, ofSlot] of groupBy(tasks, (task) => task.slot)) {
+      const { nodeId = '' } = lastStarted(ofSlot) ?? {}
+      if (usableIds.has(nodeId)) this.lastIds.set(slot, nodeId)
+    }
+    this.homeId = this.findHomeId(usableIds)
+    const answeredIds = nodes.map(({ id }) => id).filter((id) => this.isAnswered(id))
+    const usedIds = this.homeId === undefined ? [...new Set(this.lastIds.values())] : [this.homeId]
+    this.modelIds = usedIds.length > 0 ? usedIds : answeredIds
+  }
+
+  findGap(node: Node): PathGap | undefined {
+    const { path, isCreated } = this.use
+    const state = this.stateOn(node.id)
+    const isUsedThere = node.id === this.homeId || this.runningIds.has(node.id)
+    // The home may export the directory, which the node then mounts at the same path.
+    if (this.homeId !== undefined && !isUsedThere && (state !== 'share' || this.isToldToStay))
+      return { path, cause: 'elsewhere', holder: nodeReference(this.tx, this.homeId, ''), slots: [] }
+    if (!this.answers.has(node.id))
+      return findingOf(node, this.service.id)?.gaps.find((gap) => gap.path === path && gap.cause !== 'elsewhere')
+    // If nothing runs and no node has the path, the task's node rejects it in Docker's words.
+    if (this.runningIds.size === 0 && this.modelIds.every((id) => this.stateOn(id) === 'missing')) return undefined
+    if (state === 'missing' && !isCreated) return this.describe('missing', [])
+    if (isUsedThere) return undefined
+    const slots = this.findSlotsWithContents()
+    if (state === 'missing' || state === 'empty') return slots && this.describe(state, slots)
+    if ((state !== 'unknown' && state !== 'old') || isSystemPath(path) || (isCreated && !slots)) return undefined
+    if (state === 'unknown') return this.describe('silent', [])
+    return this.startedIds.has(node.id) || this.hasModel('share') ? undefined : this.describe('old', [])
+  }
+
+  private get isToldToStay(): boolean {
+    return volumePolicyOf(this.service.spec) === 'stay'
+  }
+
+  /** False for caches, logs and sockets, which a task may begin anew. */
+  private get needsContents(): boolean {
+    const { path: place, target } = this.use
+    return volumePolicyOf(this.service.spec) !== 'fresh' && mayHoldState({ place, target })
+  }
+
+  private findHomeId(usableIds: ReadonlySet<string>): string | undefined {
+    const { tx, service, use } = this
+    const data = singleWriterDataOf(service, use.user).find(({ target }) => target === use.target)
+    const { nodeId } = (data && findDirectoryHome(tx, service, data)) ?? {}
+    if (nodeId === undefined || !usableIds.has(nodeId)) return undefined
+    const hasData = this.stateOn(nodeId) === 'directory' || !this.isAnswered(nodeId)
+    return this.isToldToStay || (this.needsContents && hasData) ? nodeId : undefined
+  }
+
+  /** The slots for which an empty directory is a loss, as in `PathGap`. Undefined if it is none for any. */
+  private findSlotsWithContents(): number[] | undefined {
+    if (this.hasModel('file')) return []
+    // A node that does not answer may have contents.
+    const filledIds = this.modelIds.filter((id) => !['missing', 'empty'].includes(this.stateOn(id)))
+    if (!this.needsContents || filledIds.length === 0) return undefined
+    const { readOnly, isPerSlot } = this.use
+    if (readOnly || isPerSlot || this.isSingle || this.hasModel('share')) return []
+    // Replicas that write to their nodes' disks may each have data of their own, so a new one may begin empty.
+    const slots = [...this.lastIds].flatMap(([slot, nodeId]) => (filledIds.includes(nodeId) ? slot : []))
+    return slots.length > 0 ? slots.sort((a, b) => a - b) : undefined
+  }
+
+  private get isSingle(): boolean {
+    return (slotCountOf(this.service.spec) ?? 0) <= 1
+  }
+
+  private describe(cause: PathGap['cause'], slots: number[]): PathGap {
+    const [lastId] = this.lastIds.values()
+    const mayBecomeVolume = this.isSingle && lastId !== undefined && this.stateOn(lastId) === 'directory'
+    const holder = mayBecomeVolume && { holder: nodeReference(this.tx, lastId, '') }
+    return { path: this.use.path, cause, ...holder, slots }
+  }
+
+  private hasModel(state: PathState): boolean {
+    return this.modelIds.some((id) => this.stateOn(id) === state)
+  }
+
+  private isAnswered(nodeId: string): boolean {
+    return !['unknown', 'old'].includes(this.stateOn(nodeId))
+  }
+
+  private stateOn(nodeId: string): PathState | 'old' {
+    return this.answers.get(nodeId)?.get(this.use.path) ?? 'unknown'
+  }
+}
+
+/** The files of a node that is lost hold no task back: its service would be down. */
+function keepsItsFiles(node: Node): boolean {
+  return (node.status.state !== NodeState.down || isRebooting(node)) && !hasFailedDisk(node)
+}

@@ -1,0 +1,77 @@
+import { boundPathsOf, findingOf } from '#model/data/bound-paths.js'
+import { Availability, NodeState } from '#model/node.js'
+import type { Task } from '#model/task.js'
+import type { Filter } from './filters/filter.js'
+import { readyFilter } from './filters/ready.js'
+import type { NodeSet } from './node-set.js'
+import { confirm, type Decision } from './place.js'
+import type { VolumeSet } from './volume-set.js'
+import { findLackingNode } from '../data/rules/path-holds.js'
+import { findSurveyed, refreshPaths, type SurveyDeps } from '../data/rules/path-survey.js'
+import { lastStarted } from '../data/rules/volume-homes.js'
+import type { Jobs } from '../store/loop-jobs.js'
+import type { Loop } from '../store/loop-scope.js'
+import type { LoopDeps } from '../store/store-loop.js'
+import type { ReadTx } from '../store/store.js'
+
+/** Has the nodes asked about a task's paths just before it is placed, because files come and go without notice. */
+export class PathChecks {
+  private checkedIds = new Set<string>()
+  private readonly jobs: Jobs<string>
+
+  /** `onChecked` is called when the tasks of a service should be tried again. */
+  constructor(
+    private readonly deps: SurveyDeps & LoopDeps,
+    loop: Loop,
+    onChecked: (serviceId: string) => void,
+  ) {
+    this.jobs = loop.jobs({
+      run: (serviceId) => this.check(serviceId),
+      onFailure: (service, err) => deps.log.warn('cannot record the paths that nodes lack', { service, err }),
+      pauseMs: () => 1_000,
+      onEnd: onChecked,
+    })
+  }
+
+  /** The tasks that have to wait for answers. Their questions are under way afterwards. */
+  holdBack(tasks: readonly Task[]): Set<Task> {
+    const view = this.deps.store.view()
+    const unchecked = tasks.filter(
+      (task) => task.nodeId === '' && !this.checkedIds.has(task.id) && boundPathsOf(task).length > 0,
+    )
+    const serviceIds = [...new Set(unchecked.map(({ serviceId }) => serviceId))].filter((id) => findSurveyed(view, id))
+    for (const id of serviceIds) this.jobs.start(id, id)
+    return new Set(unchecked.filter(({ serviceId }) => serviceIds.includes(serviceId)))
+  }
+
+  forget(taskId: string): void {
+    this.checkedIds.delete(taskId)
+  }
+
+  /** A node may have become a choice that was not asked. The answers that are under way do not count either. */
+  forgetAll(): void {
+    this.checkedIds = new Set()
+  }
+
+  private async check(serviceId: string): Promise<void> {
+    const { checkedIds, deps } = this
+    const tasks = deps.store.view().tasksByService(serviceId)
+    await refreshPaths(deps, [serviceId])
+    for (const { id, nodeId } of tasks) if (nodeId === '') checkedIds.add(id)
+  }
+}
+
+/** A drain leaves a task with its paths, so its successor gets that node too if it finds no other. */
+export function placeOnDrainedNode(
+  tx: ReadTx,
+  task: Task,
+  { nodes, filters, volumes }: { nodes: NodeSet; filters: readonly Filter[]; volumes?: VolumeSet },
+): Decision | undefined {
+  const last = boundPathsOf(task).length > 0 ? lastStarted(tx.tasksBySlot(task.serviceId, task.slot)) : undefined
+  const info = last && nodes.get(last.nodeId)
+  if (!info || !findingOf(info.node, task.serviceId) || !findLackingNode(tx, task, info.node.id)) return undefined
+  if (info.node.spec.availability !== Availability.drain || info.node.status.state !== NodeState.ready) return undefined
+  const others = filters.filter((filter) => filter !== readyFilter)
+  const decision = confirm(task, info, others, volumes)
+  return decision.nodeId === undefined ? undefined : decision
+}
