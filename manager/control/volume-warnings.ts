@@ -1,4 +1,6 @@
 import { atLargestScale } from '#model/services/autoscale.js'
+import { boundPathsOf } from '#model/data/bound-paths.js'
+import { listBoundParts } from '#model/data/directory-move.js'
 import { localVolumesOf, slotCountOf, volumeUserOf, type VolumeUser } from '#model/data/local-volumes.js'
 import { dataOf } from '#model/data/task-data.js'
 import { explainGap } from '#model/data/path-gap.js'
@@ -8,6 +10,7 @@ import { Availability, nodeName, NodeState } from '#model/node.js'
 import { isJobMode, UpdateOrder, type Service, type ServiceSpec } from '#model/service.js'
 import { clusterOf } from '#model/services/service-cluster.js'
 import { countSleepingSlots } from '#model/services/sleep.js'
+import { replacedPathLabel } from '#model/stacks/project-paths.js'
 import { isPlaced } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { failureMessage } from '#model/monitoring/failure-message.js'
@@ -34,6 +37,7 @@ export function volumeRisksOf(tx: ReadTx, service: Service): string[] {
     ...warnOfSharedUse(tx, service),
     ...warnOfPlacement(tx, service),
     ...warnOfDirectories(tx, service),
+    ...warnOfReplacedDirectories(tx, service),
     ...warnOfStrayJobs(tx, service),
     ...suggestCluster(service),
   ]
@@ -128,6 +132,23 @@ function warnOfDirectories(tx: ReadTx, service: Service): string[] {
     if (findStartFirst(spec) !== 'update' || wasSaid) return []
     return `with start-first, two tasks of ${name} will have ${describeDirectory(home)} open at the same time. If it holds a database, use --update-order stop-first`
   })
+}
+
+/** Warns of a new bind of a directory whose data has gone into a volume, as when a removed stack is deployed again. */
+function warnOfReplacedDirectories(tx: ReadTx, service: Service): string[] {
+  const { spec, previousSpec } = service
+  const user = volumeUserOf(service, 1)
+  if (boundPathsOf(user).length === 0) return []
+  const binds = (one: ServiceSpec | undefined, directory: string): boolean =>
+    one !== undefined && listBoundParts(one.task, directory).length > 0
+  return tx
+    .list('directoryLocation')
+    .filter(({ role, source }) => role === 'replaced' && binds(spec, source) && !binds(previousSpec, source))
+    .filter(({ nodeId }) => new VolumeHomes(tx).allows(user, nodeId))
+    .map(
+      ({ source, nodeName: holder }) =>
+        `${spec.name} binds ${source}, which has had no writes on ${holder} since it was turned into a volume. Mount that volume instead: it has the label ${replacedPathLabel}`,
+    )
 }
 
 function warnOfStrayJobs(tx: ReadTx, service: Service): string[] {

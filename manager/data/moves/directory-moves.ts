@@ -1,5 +1,6 @@
 import { listSome } from '#base/list-some.js'
 import { boundPathOfMount, boundPathsOf } from '#model/data/bound-paths.js'
+import { directoryLocationPrefix } from '#model/data/directory-location.js'
 import { listBoundParts, partOfMount, partWithin, withVolumeForDirectory } from '#model/data/directory-move.js'
 import { slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
@@ -9,11 +10,13 @@ import { isHelperJob } from '#model/jobs/helper-job.js'
 import { nodeName, type Node } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
 import type { Service } from '#model/service.js'
+import { replacedPathLabel } from '#model/stacks/project-paths.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { isPlaced, isWanted } from '#model/task.js'
 import { matchesPlacement } from '../../orchestrator/rules/placement.js'
 import { replaceTaskSpecs } from '../../specs/rules/replace-task-specs.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
+import { putDirectoryRecord } from '../locations/directory-recorder.js'
 import { directoryHomeOf } from '../rules/directory-homes.js'
 import { movesConcerning } from '../rules/moving-volumes.js'
 import { lastStarted } from '../rules/volume-homes.js'
@@ -67,7 +70,10 @@ export function describeNewVolume(
   const [stack, other] = new Set(users.flatMap(({ spec }) => spec.labels[stackLabel] ?? []))
   return {
     parts: [...parts].filter((part) => part !== ''),
-    labels: stack === undefined || other !== undefined ? {} : { [stackLabel]: stack },
+    labels: {
+      [replacedPathLabel]: move.directory,
+      ...(stack !== undefined && other === undefined && { [stackLabel]: stack }),
+    },
   }
 }
 
@@ -135,14 +141,16 @@ export function warnOfParentBinds(tx: ReadTx, { directory, node }: Omit<Director
  */
 export function switchToVolume(tx: WriteTx, move: DirectoryMove): void {
   const { directory, volume, node } = move
+  const place = { nodeId: node.id, nodeName: nodeName(node) }
+  const mark = { ...place, source: directory, target: '', serviceName: '', role: 'replaced' as const }
+  putDirectoryRecord(tx, { ...mark, id: directoryLocationPrefix(directory, '') + node.id })
   for (const service of listDirectoryUsers(tx, move)) {
     const { id: serviceId, spec } = service
     replaceTaskSpecs(tx, service, (task) => withVolumeForDirectory(task, spec.labels, move))
     if (isHelperJob(spec)) continue
-    const place = { nodeId: node.id, nodeName: nodeName(node), kind: 'local' as const }
     const id = volumeLocationId(volume, spec.name)
     const slot = tx.tasksByService(serviceId).find(isWanted)?.slot ?? 1
-    tx.create('volumeLocation', { ...place, id, volume, serviceId, serviceName: spec.name, slot })
+    tx.create('volumeLocation', { ...place, kind: 'local', id, volume, serviceId, serviceName: spec.name, slot })
     const targets = boundPathsOf(volumeUserOf(service, 1)).flatMap(({ path, target }) =>
       partWithin(directory, path) === undefined ? [] : target,
     )

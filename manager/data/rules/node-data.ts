@@ -18,7 +18,7 @@ export function dataOnNode(tx: ReadTx, nodeId: string): NodeData[] {
     .map(({ volume, serviceName }): NodeData => ({ kind: 'volume', source: volume, target: '', service: serviceName }))
   const directories = tx
     .list('directoryLocation')
-    .filter((record) => record.nodeId === nodeId)
+    .filter((record) => record.nodeId === nodeId && record.role !== 'replaced')
     .map(({ source, target, serviceName }): NodeData => ({ kind: 'directory', source, target, service: serviceName }))
   const all = [...tx.tasksByNode(nodeId).flatMap((task) => dataLeftBy(tx, task)), ...volumes, ...directories]
   const byKey = new Map(all.map((data) => [`${data.service} ${data.source || `:${data.target}`}`, data]))

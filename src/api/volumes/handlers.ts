@@ -27,7 +27,7 @@ import type { SwarmBackend } from '../swarm/backend.js'
 import { atLeast } from '../versions.js'
 import { volumeCopyRoutes } from './copies.js'
 
-export function volumeRoutes(deps: Pick<ApiDeps, 'volumes' | 'standbys'> & StackCopiesDeps): Route[] {
+export function volumeRoutes(deps: Pick<ApiDeps, 'volumes' | 'standbys' | 'clock'> & StackCopiesDeps): Route[] {
   const { volumes, swarm, backups, standbys } = deps
   const handlers = volumeHandlers(volumes, swarm, backups.schedules, standbys)
   const remove: Handler = (exchange) =>

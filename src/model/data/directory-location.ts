@@ -18,8 +18,11 @@ export interface DirectoryLocation {
   nodeId: NodeId
   /** For messages after the node was removed. */
   nodeName: string
-  /** The service's data is at `home`. Its last task has started `away` from it. A `former` place has older writes. */
-  role: 'home' | 'away' | 'former'
+  /**
+   * The service's data is at `home`. Its last task has started `away` from it. A `former` place has older writes. So has
+   * one that was `replaced` by a volume, whose record names no service and no target.
+   */
+  role: 'home' | 'away' | 'former' | 'replaced'
 }
 
 /** The start of the ids of a directory's records: those of one service, or without it of all. */

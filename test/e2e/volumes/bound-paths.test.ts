@@ -77,6 +77,15 @@ describe('a stack that binds paths of one host', function () {
     assert.equal(readFileSync(join(project, 'db/rows'), 'utf8'), 'one\ntwo\n')
   })
 
+  it('keeps the volume and its tasks when the unchanged file is deployed, and in a rollback', async () => {
+    const { length } = await tasks(first, 'shop_db')
+    await deploy()
+    await first.skep('service', 'update', '--detach', '--label-add', 'step=2', 'shop_db')
+    await first.skep('stack', 'rollback', '--to', '1', 'shop')
+    assert.equal(await inService('shop_db', 'cat /data/rows'), 'one\ntwo\nthree')
+    assert.equal((await tasks(first, 'shop_db')).length, length)
+  })
+
   it('moves with that volume once the other host has its file', async () => {
     const move = ['volume', 'move', '--quiet', 'shop_rows', 'h2']
     assert.match((await first.trySkep(...move)).stderr, /shop_db binds \S+\/db.ini, which h2 lacks. Copy it to h2/)

@@ -105,6 +105,18 @@ describe('turning a directory into a volume', () => {
     assert.deepEqual(sourcesOf(swarm.service('other').spec.task), ['/srv/db'])
   })
 
+  it('is remembered for a service that binds the directory later', async () => {
+    await start()
+    await swarm.settle()
+    await swarm.control.removeService('export')
+    await swarm.put('export', [dumps])
+    const warnings = await swarm.control.volumeWarnings({ serviceId: 'export' })
+    assert.match(
+      String(warnings),
+      /export binds \/srv\/db, which has had no writes on n1 since it was turned into a volume/,
+    )
+  })
+
   it('is refused with a remedy before anything happens', async () => {
     await swarm.put('cache', [volumeMount('taken')])
     await assert.rejects(start('srv/db'), /absolute path/)
