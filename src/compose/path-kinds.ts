@@ -26,6 +26,7 @@ export const pathKindsByPath: Shape<unknown> = {
   omits: () => false,
   schema: () => ({
     description: `What the project's paths become in a stack. ${pathKinds.map((kind) => `${kind}: ${pathKindHelp[kind]}.`).join(' ')}`,
+    type: ['object', 'array', 'string', 'number', 'boolean', 'null'],
     patternProperties: { '^[.~/]': oneOf(...pathKinds).schema() },
   }),
   read(node, at) {

@@ -104,7 +104,7 @@ async function deployWith(
     return deployWith(context, stack, file, options, new StackBuilds(context, stack))
   let made: ChangePlanJson | undefined
   const amend = (plan: ChangePlanJson): ChangePlanJson =>
-    (made = withShippingNotes(paths.amend(takeover?.amend(plan) ?? plan), prepared.shipment?.notes))
+    (made = withShippingNotes(paths.amend(takeover?.amend(plan) ?? plan, options), prepared.shipment?.notes))
   const review = () => reviewChanges(context, planned, withProject(options, prepared), scopedName(stack, ''), amend)
   const isReviewed =
     showsPlan(context, options) || (needsApproval && builds.awaitApproval) || takeover || paths.needsPlan
@@ -112,7 +112,7 @@ async function deployWith(
   if (options.plan && made?.Changes.length && made.Errors.length === 0) await builds.keepForPlan(made.Id)
   if (typeof shown === 'number') return shown
   if (!showsPlan(context, options))
-    for (const note of [...paths.notes, ...(prepared.shipment?.notes ?? [])])
+    for (const note of [...paths.listNotes(), ...(prepared.shipment?.notes ?? [])])
       context.stderr.write(escapeInLines(`note: ${note}\n`))
   await prepared.shipment?.upload()
   const filled = await paths.copyData(shown, options)

@@ -153,9 +153,13 @@ describe("the data in a project's directories", function () {
     })
   })
 
-  it('is not overwritten after the removal of the stack', async () => {
+  it('is not overwritten after the removal of the stack, or while its node is away', async () => {
     await manager.skep('stack', 'rm', '--detach=false', 'shop')
     assert.equal(await copyStaleData(), 409)
+    await worker.stop()
+    const { stdout } = await deployAs('owner', '--plan')
+    assert.match(stdout, /\.\/db is the volume shop_db .*The contents on this machine are not used/)
+    await worker.startDaemon()
     assert.doesNotMatch(await deploy(), /Copying/)
     assert.equal(await inTask('shop_db', 'cat /db/rows'), 'two')
   })

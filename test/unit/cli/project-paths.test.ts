@@ -1,6 +1,16 @@
 import { strict as assert } from 'node:assert'
 import { execFileSync } from 'node:child_process'
-import { closeSync, mkdirSync, mkdtempSync, openSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  closeSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { PassThrough, type Readable } from 'node:stream'
@@ -239,11 +249,24 @@ describe("the paths of a stack's project", () => {
       assert.deepEqual(await mounts({ renamed: ['./html:/c', './data:/d'] }), ['ship', 'shop_data'])
       const { plan } = await place(['./data:/b'], { more: { 'x-paths': { data: 'ship' } } })
       assert.match(
-        plan.notes.join(),
+        plan.listNotes().join(),
         /^\.\/data is shipped, read-only \(x-paths\)\. It takes the place of the volume shop_data/,
       )
       rmSync(at('html'), { recursive: true })
       await assert.rejects(place(['./html:/a']), /html, which is shipped \(as deployed before\), but is missing here/)
+    })
+
+    it('are not named again by a deployment that changes nothing', async () => {
+      track('a/a', 'b/a')
+      const { plan } = await place(['./a:/a', './b:/b', './db:/c'])
+      const notesOf = (isPlan: boolean) => plan.amend({ Id: '', Changes: [], Errors: [] }, { plan: isPlan }).Notes
+      assert.deepEqual(notesOf(false), [])
+      assert.deepEqual(notesOf(true), [
+        './a is shipped, read-only (in git)',
+        './b is shipped, read-only (in git)',
+        './db is the volume shop_db (it is missing here)',
+        'A write to a shipped path fails. If one of them is data, set "x-paths: {./PATH: volume}"',
+      ])
     })
 
     it('keep the volume of a directory that gets a mounted parent', async () => {
@@ -300,7 +323,7 @@ describe("the paths of a stack's project", () => {
       const { mounts: found, plan } = await place(['./a:/a', './b:/b', './c:/c'])
       assert.deepEqual([found, plan.needsPlan], [['shop_a', 'shop_b', '/srv/c'], false])
       assert.equal(
-        plan.notes[1],
+        plan.listNotes()[1],
         './b is the volume shop_b (as deployed before). The contents on this machine are not used',
       )
     })
@@ -311,7 +334,7 @@ describe("the paths of a stack's project", () => {
     const review = { plan: false, ifPlan: undefined, yes: false }
     const planOf = async (answer?: string): Promise<PathPlan> =>
       (await place(['./db:/var/lib/mysql'], answer === undefined ? {} : { answer })).plan
-    const errorsOf = async (plan = made): Promise<string> => (await planOf()).amend(plan).Errors.join('\n')
+    const errorsOf = async (plan = made): Promise<string> => (await planOf()).amend(plan, review).Errors.join('\n')
     beforeEach(() => write('db/rows'))
 
     it('copies only with consent, and again over the copy of an unfinished deployment', async () => {
@@ -338,6 +361,19 @@ describe("the paths of a stack's project", () => {
         const fd = openSync(at('db/rows'), flags)
         assert.match(await errorsOf().finally(() => closeSync(fd)), error)
       }
+    })
+
+    it('names a directory that the user may not read', async () => {
+      const isRoot = process.geteuid?.() === 0
+      write('db/closed/a')
+      await planOf()
+      chmodSync(top, 0o755)
+      chmodSync(at('compose.yml'), 0o666)
+      chmodSync(at('db/closed'), 0)
+      if (isRoot) process.seteuid?.(65_534)
+      const errors = await errorsOf().finally(() => isRoot && process.seteuid?.(0))
+      chmodSync(at('db/closed'), 0o700)
+      assert.match(errors, /you may not read \.\/db\/closed\. Deploy once as root/)
     })
 
     it('breaks off the archive if a file changes during the copy', async () => {

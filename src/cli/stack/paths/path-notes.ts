@@ -4,23 +4,27 @@ import { describeAmount, type FirstCopy } from './copy-in.js'
 import { settingText } from './path-setting.js'
 import { hasData, writersOf, type ProjectPath } from './project-path.js'
 
-/** The plan's line about a path. `copy` is the one that fills its volume. */
-export function describePath(path: ProjectPath, copy: FirstCopy | undefined, data: StackDataJson): string {
-  const { written, reason, former } = path
+/**
+ * The plan's line about a path. `copy` is the one that fills its volume. The line has news if it says more than what the path
+ * is.
+ */
+export function describePath(
+  path: ProjectPath,
+  copy: FirstCopy | undefined,
+  data: StackDataJson,
+): { line: string; hasNews: boolean } {
+  const { written, reason, former, kind } = path
+  const shipped = [`is shipped${writersOf(path).length > 0 ? ', read-only' : ''}`]
   const [what, ...more] =
-    path.kind === 'ship'
-      ? describeShipped(path)
-      : path.kind === 'host'
-        ? describeBind(path, data)
-        : describeVolume(path, copy, data)
-  const left = former === undefined ? [] : [`It takes the place of ${former}, whose contents stay`]
-  return [`${written} ${what} (${reason})`, ...left, ...more].join('. ')
+    kind === 'ship' ? shipped : kind === 'host' ? describeBind(path, data) : describeVolume(path, copy, data)
+  const news = [...(former === undefined ? [] : [`It takes the place of ${former}, whose contents stay`]), ...more]
+  return { line: [`${written} ${what} (${reason})`, ...news].join('. '), hasNews: news.length > 0 }
 }
 
-function describeShipped(path: ProjectPath): string[] {
-  const writers = writersOf(path).join(' or ')
-  if (writers === '') return ['is shipped']
-  return ['is shipped, read-only', `If ${writers} writes to it, set "${settingText(path.written, 'volume')}"`]
+/** One sentence for all shipped paths without `:ro`. As a volume, settings would never change again, so it names no path. */
+export function describeWrites(paths: readonly ProjectPath[]): string[] {
+  if (!paths.some((path) => path.kind === 'ship' && writersOf(path).length > 0)) return []
+  return [`A write to a shipped path fails. If one of them is data, set "${settingText('./PATH', 'volume')}"`]
 }
 
 function describeBind(path: ProjectPath, { Directories: directories }: StackDataJson): string[] {

@@ -8,7 +8,7 @@ import type { ReviewOptions } from '../review.js'
 import { copyIn, describeAmount, type FirstCopy } from './copy-in.js'
 import type { DecidedPaths } from './decide.js'
 import { surveyData } from './local-data.js'
-import { describePath } from './path-notes.js'
+import { describePath, describeWrites } from './path-notes.js'
 import { hasData, type ProjectPath } from './project-path.js'
 
 /** What a deployment says about its project's paths, and the data that it copies into new volumes first. */
@@ -47,17 +47,17 @@ export class PathPlan {
     return this.copies.length > 0 || this.errors.length > 0
   }
 
-  get notes(): string[] {
+  /** `onlyNews` leaves out the lines that only say what a path is. */
+  listNotes({ onlyNews = false } = {}): string[] {
     const { paths, data } = this.decided
-    const lines = paths.map((path) =>
-      describePath(
-        path,
-        this.copies.find(({ volume }) => volume.name === path.volume?.name),
-        data,
-      ),
-    )
+    const copyOf = ({ volume }: ProjectPath) => this.copies.find((copy) => copy.volume.name === volume?.name)
+    const described = paths.map((path) => describePath(path, copyOf(path), data))
     const isUnsure = this.copies.length > 0 && data.Unasked.length > 0
-    return [...lines, ...(isUnsure ? [`The stack's volumes were not looked for on ${listSome(data.Unasked)}`] : [])]
+    return [
+      ...described.flatMap(({ line, hasNews }) => (hasNews || !onlyNews ? line : [])),
+      ...(onlyNews ? [] : describeWrites(paths)),
+      ...(isUnsure ? [`The stack's volumes were not looked for on ${listSome(data.Unasked)}`] : []),
+    ]
   }
 
   /** Asks the plan for the nodes of the new volumes. */
@@ -67,7 +67,7 @@ export class PathPlan {
       : { FilledVolumes: Object.fromEntries(this.copies.map(({ volume }) => [volume.name, ''])) }
   }
 
-  amend(plan: ChangePlanJson): ChangePlanJson {
+  amend(plan: ChangePlanJson, options: Pick<ReviewOptions, 'plan'>): ChangePlanJson {
     const homeless = plan.Errors.length > 0 ? [] : this.copies.filter(({ volume }) => !plan.VolumeNodes?.[volume.name])
     const errors = homeless.map(
       ({ path, volume }) =>
@@ -76,7 +76,7 @@ export class PathPlan {
     return {
       ...plan,
       Errors: [...plan.Errors, ...this.errors, ...errors],
-      Notes: [...(plan.Notes ?? []), ...this.notes],
+      Notes: [...(plan.Notes ?? []), ...this.listNotes({ onlyNews: plan.Changes.length === 0 && !options.plan })],
     }
   }
 
