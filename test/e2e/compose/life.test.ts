@@ -4,15 +4,16 @@ import { basename, join } from 'node:path'
 import { must } from '#base/assert.js'
 import { checkRows, checkUploads, checkVersions } from './life/judge.js'
 import { defineRow } from './life/row.js'
+import { checkRouteState, checkStatus } from './life/status-judge.js'
 
 /** In its order, versions are deployed before and after the drain and the power cut. */
-const fixedSeed = '6177'
+const fixedSeed = '195469'
 
 /**
- * examples/shop and examples/wordpress live through a row of steps, each under a visitor and a writer. After each step,
- * every process must report the right version, every acknowledged row and upload must be there, no request may have
- * failed unless the step accounts for it, doctor must agree, and a scan must find the ports that it lists. Each commit of
- * the shop is deployed in two ways, which must agree too (life/ways.ts). life/known-faults.ts lists what skep still gets wrong.
+ * examples/shop and examples/wordpress live through a row of steps, each under a visitor and a writer. Their owner runs
+ * `skep deploy` on a laptop whose files no host can see. After each step, every process must report the right version, every
+ * acknowledged row and upload must be there, no request may have failed unless the step accounts for it, status and doctor
+ * must agree, and a scan must find the listed ports. Each commit of the shop is deployed in two ways, which must agree too.
  */
 describe('the life of a Django shop and a WordPress blog', function () {
   const lived = defineRow(this, 'ordinary', { seed: fixedSeed })
@@ -32,7 +33,7 @@ describe('the life of a Django shop and a WordPress blog', function () {
       const traffic = life.trafficOf(life.shop)
       const row = must(traffic.rows[0], 'there is a row')
       const sql = `DELETE FROM shop_order WHERE item = '${row}'`
-      await servers.skep('service', 'exec', 'shop_db', 'psql', '-U', 'shop', '-c', sql)
+      await servers.laptop.skep('service', 'exec', 'shop_db', 'psql', '-U', 'shop', '-c', sql)
       await assert.rejects(checkRows(life.shop, traffic), { actual: [row] })
     })
 
@@ -42,9 +43,18 @@ describe('the life of a Django shop and a WordPress blog', function () {
       const old = shop.expectedReport()
       shop.serving = { ...shop.serving, number: shop.serving.number + 1 }
       shop.writeFiles(shop.serving)
-      await servers.skep('build', '--quiet', '--tag', 'shop-app:web-only', shop.directory)
-      await servers.skep('service', 'update', '--quiet', '--image', 'shop-app:web-only', 'shop_web')
+      await servers.laptop.skep('build', '--quiet', '--tag', 'shop-app:web-only', shop.directory)
+      await servers.laptop.skep('service', 'update', '--quiet', '--image', 'shop-app:web-only', 'shop_web')
       await assert.rejects(checkVersions(shop), { actual: { ...old, web: shop.serving.number } })
+    })
+
+    it('finds a site that answers with errors, as skep status does', async () => {
+      const { life, servers } = lived
+      const sql = 'ALTER TABLE shop_order RENAME TO misplaced'
+      await servers.laptop.skep('service', 'exec', 'pushed_db', 'psql', '-U', 'shop', '-c', sql)
+      await life.pushed.browser.expect(500, '/')
+      await checkRouteState(servers, life.pushed, 'fails')
+      await assert.rejects(checkStatus(servers, [life.pushed]), /disagrees with the visitors of pushed/)
     })
   })
 })

@@ -49,7 +49,7 @@ async function switchOff(life: Life, days: number, bringBack: () => Promise<void
   const { servers } = life
   await servers.addSecondHost()
   const names = servers.hosts.map(({ name }) => name)
-  for (const name of names) await servers.skep('node', 'update', '--label-add', `off=${days}`, name)
+  for (const name of names) await servers.laptop.skep('node', 'update', '--label-add', `off=${days}`, name)
   const readNodes = (): Promise<string> =>
     servers.first.skep('node', 'inspect', '--format', '{{.ID}} {{json .Spec}}', ...names)
   const before = await readNodes()

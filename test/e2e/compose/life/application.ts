@@ -15,6 +15,8 @@ export interface Version {
   usesPreStart?: boolean
   /** The shop has one more service with its image. */
   hasReports?: boolean
+  /** The limit in the blog's uploads.ini, if it is not the example's. */
+  uploadMegabytes?: number
 }
 
 /** How a version differs from the usual next one. */
@@ -34,6 +36,14 @@ export abstract class Application {
   serving: Version = { number: 1, schema: 0 }
   /** Where a rollback should lead. Undefined if the last change was no good deployment or rollback. */
   previous: Version | undefined
+  /** Doctor reports that until the next version is deployed. */
+  hasFailedDeployment = false
+  /** The version that visitors got while `skep status` named a revision. */
+  readonly revisions = new Map<number, Version>()
+  /** The keys of the stack's volumes, sorted. */
+  abstract readonly volumes: string[]
+  /** The keys of the services to which a request needs a connection. */
+  abstract readonly databases: string[]
   readonly directory: string
   private newest: Version = this.serving
   private openedBrowser: LabClient | undefined
@@ -44,7 +54,7 @@ export abstract class Application {
     readonly name: string,
     private readonly example: string,
   ) {
-    this.directory = join(servers.projects, name)
+    this.directory = join(servers.laptop.projects, name)
     cpSync(this.examplePath('.'), this.directory, { recursive: true })
   }
 
@@ -80,24 +90,22 @@ export abstract class Application {
   /** Notes a good deployment or rollback. */
   switchTo(version: Version): void {
     ;[this.previous, this.serving] = [this.serving, version]
+    this.hasFailedDeployment = false
+  }
+
+  /** Notes a deployment that has failed, and was rolled back. */
+  noteFailure(): void {
+    this.previous = undefined
+    this.hasFailedDeployment = true
   }
 
   servesNewest(): boolean {
     return this.serving === this.newest
   }
 
-  async isDown(): Promise<boolean> {
-    return (await this.browser.send('/')).status === 503
-  }
-
-  /** Deploys the files as they are, and waits for the verdict. */
-  deploy(): Promise<Outcome> {
-    const files = this.composeFiles().flatMap((file) => ['-c', join(this.directory, file)])
-    return this.servers.trySkep('stack', 'deploy', '--build', '--prune', '--detach=false', ...files, this.name)
-  }
-
-  protected composeFiles(): string[] {
-    return ['compose.yml']
+  /** Deploys the files as they are. No deployment of this life puts data at stake, so none gets `--yes`. */
+  deploy(signal?: AbortSignal): Promise<Outcome> {
+    return this.servers.laptop.run(['deploy'], { directory: this.directory, ...(signal && { signal }) })
   }
 
   /** Writes a file of the project. `edit` gets the example's text. */

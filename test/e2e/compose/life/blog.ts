@@ -7,6 +7,7 @@ import type { Servers } from './servers.js'
 const password = 'correct-horse-battery'
 const overrideFile = 'compose.override.yml'
 const postsPerPage = 100
+const exampleMegabytes = 64
 
 const form = (fields: Record<string, string>): LabRequest => ({
   method: 'POST',
@@ -16,8 +17,8 @@ const form = (fields: Record<string, string>): LabRequest => ({
 
 /** examples/wordpress. A version is a change of its configuration, which also makes PHP name the version in a header. */
 export class Blog extends Application {
-  /** The limit in uploads.ini. */
-  private uploadMegabytes = 64
+  readonly volumes = ['db', 'html']
+  readonly databases = ['db']
   private nonce = ''
 
   constructor(servers: Servers) {
@@ -25,22 +26,14 @@ export class Blog extends Application {
     this.writeFiles(this.serving)
   }
 
-  writeFiles({ number, flaw }: Version): void {
+  writeFiles({ number, flaw, uploadMegabytes = exampleMegabytes }: Version): void {
     const php = `header('X-Version: ${number}'); header('X-Upload-Limit: ' . ini_get('upload_max_filesize'));`
     const wordpress = {
       environment: { WORDPRESS_CONFIG_EXTRA: php },
       ...(flaw === 'crashes' && { command: ['apache2-foreground', '-c', 'Include /missing.conf'] }),
     }
     writeFileSync(join(this.directory, overrideFile), JSON.stringify({ services: { wordpress } }))
-  }
-
-  protected override composeFiles(): string[] {
-    return [...super.composeFiles(), overrideFile]
-  }
-
-  raiseUploadLimit(): void {
-    this.uploadMegabytes++
-    this.editFile('uploads.ini', (text) => text.replaceAll('64M', `${this.uploadMegabytes}M`))
+    this.editFile('uploads.ini', (text) => text.replaceAll(`${exampleMegabytes}M`, `${uploadMegabytes}M`))
   }
 
   /** Installs WordPress, and logs in. */
@@ -84,7 +77,7 @@ export class Blog extends Application {
   }
 
   expectedReport(): Record<string, unknown> {
-    return { wordpress: this.serving.number, uploadLimit: `${this.uploadMegabytes}M` }
+    return { wordpress: this.serving.number, uploadLimit: `${this.serving.uploadMegabytes ?? exampleMegabytes}M` }
   }
 
   /** Calls WordPress's REST API. */

@@ -1,15 +1,21 @@
-/** The checks after a step. Those of versions, data and requests ask only the sites, as their visitors could. */
+/** The checks after a step. They ask only the sites, as their visitors could. */
 import { strict as assert } from 'node:assert'
-import type { DoctorReport, Finding } from '#model/monitoring/doctor-report.js'
-import type { ProblemCode } from '#model/monitoring/problem-codes.js'
 import type { Outcome } from '../../../lab/lab-host.js'
 import { eventually } from '../../../support/eventually.js'
 import type { Application } from './application.js'
-import type { Servers } from './servers.js'
 import type { Traffic } from './traffic.js'
 
 export function assertExit({ code, stdout, stderr }: Outcome, expected: number): void {
   assert.equal(code, expected, `the exit code is ${code}, not ${expected}:\n${stdout}${stderr}`)
+}
+
+/** The command must show the cause, and say that the whole stack has gone back, with the service that visitors reach. */
+export function assertWentBack(outcome: Outcome, service: string, cause: RegExp): void {
+  assertExit(outcome, 1)
+  assert.match(outcome.stderr, cause)
+  assert.match(outcome.stderr, /was rolled back to revision \d+/)
+  assert.match(outcome.stderr, new RegExp(`^  ${service} runs the earlier version\\.$`, 'm'))
+  assert.doesNotMatch(outcome.stderr, /the new version|both versions|is down/)
 }
 
 /** The first answer counts: a command that has ended must not leave old code running for a while. */
@@ -39,35 +45,9 @@ export async function checkUploads(application: Application, traffic: Traffic): 
 
 export async function checkRequests(application: Application, traffic: Traffic): Promise<void> {
   const failures = await traffic.takeFailures()
-  assert.deepEqual(failures, [], `${application.name} has failed these requests:\n${failures.join('\n')}`)
-}
-
-/** These describe the machine, which the lab shares with other tests. */
-const ofTheMachine: readonly (ProblemCode | undefined)[] = ['disk-filling', 'data-disk-filling', 'host-busy']
-
-/** Doctor must name a problem of each of the `troubled` applications, and no other problem. */
-export async function checkDoctor(servers: Servers, troubled: readonly Application[]): Promise<void> {
-  const isAbout = ({ Subject }: Finding, { name }: Application): boolean => Subject?.Name.split(/[_.]/)[0] === name
-  // WireGuard keeps the machine's clock, so the first handshake that a daemon reads on a later date looks old.
-  const isArtefact = ({ Code }: Finding): boolean =>
-    ofTheMachine.includes(Code) || (Code === 'tunnel-down' && servers.isAged)
-  const agrees = async (): Promise<true> => {
-    const { code, stdout } = await servers.first.trySkep('doctor', '--format', 'json')
-    const { Hosts, Between, Services = [] } = JSON.parse(stdout) as DoctorReport
-    const all = [...Hosts.flatMap(({ Findings }) => Findings), ...Between, ...Services]
-    const problems = all.filter(({ Level }) => Level === 'problem')
-    assert.equal(code, problems.length > 0 ? 1 : 0)
-    const unfounded = problems.filter(
-      (problem) => !isArtefact(problem) && !troubled.some((one) => isAbout(problem, one)),
-    )
-    assert.ok(unfounded.length === 0, `it reports ${JSON.stringify(unfounded)}`)
-    for (const one of troubled)
-      assert.ok(
-        problems.some((problem) => isAbout(problem, one)),
-        `it has no problem of ${one.name}: ${JSON.stringify(Services)}`,
-      )
-    return true
-  }
-  // A problem may take 45 s to begin, and a crash loop ends only after 30 s without a crash.
-  await eventually('doctor agrees with the visitors', agrees, { timeoutMs: 90_000, everyMs: 3_000 })
+  assert.deepEqual(
+    failures,
+    [],
+    `${application.name} has failed these requests: ${JSON.stringify(failures, undefined, 1)}`,
+  )
 }

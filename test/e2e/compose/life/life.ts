@@ -1,10 +1,11 @@
 import { must } from '#base/assert.js'
 import type { Application } from './application.js'
 import { Blog } from './blog.js'
-import { checkDoctor, checkRequests, checkRows, checkUploads, checkVersions } from './judge.js'
+import { checkRequests, checkRows, checkUploads, checkVersions } from './judge.js'
 import { PortJudge } from './port-judge.js'
 import type { Servers } from './servers.js'
 import { Shop } from './shop.js'
+import { checkDoctor, checkStatus } from './status-judge.js'
 import { Traffic } from './traffic.js'
 import { Ways } from './ways.js'
 
@@ -40,10 +41,11 @@ export class Life {
 
   /** A request costs WordPress ten times as much CPU time as the shop. */
   startTraffic(): void {
-    this.traffic.set(this.shop, new Traffic(this.shop, { visitEveryMs: 250, writeEveryMs: 500 }))
+    const { wallClock } = this.servers.first
+    this.traffic.set(this.shop, new Traffic(this.shop, wallClock, { visitEveryMs: 250, writeEveryMs: 500 }))
     if (this.isShort) return
-    this.traffic.set(this.pushed, new Traffic(this.pushed, { visitEveryMs: 1_000, writeEveryMs: 1_500 }))
-    this.traffic.set(this.blog, new Traffic(this.blog, { visitEveryMs: 1_500, writeEveryMs: 2_000 }))
+    this.traffic.set(this.pushed, new Traffic(this.pushed, wallClock, { visitEveryMs: 1_000, writeEveryMs: 1_500 }))
+    this.traffic.set(this.blog, new Traffic(this.blog, wallClock, { visitEveryMs: 1_500, writeEveryMs: 2_000 }))
   }
 
   trafficOf(application: Application): Traffic {
@@ -62,7 +64,9 @@ export class Life {
       }),
     )
     await this.ways.checkCode()
-    await checkDoctor(this.servers, [])
+    await this.ways.checkCommits(await checkStatus(this.servers, this.applications))
+    await checkDoctor(this.servers, this.applications)
+    this.servers.checkProjectsAreHidden()
     await this.ports.check()
   }
 

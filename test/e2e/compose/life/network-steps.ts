@@ -9,6 +9,7 @@ import { scanTcp } from '../../../lab/port-scan.js'
 import { vpnSubnet } from '../../../lab/vpn.js'
 import { eventually } from '../../../support/eventually.js'
 import type { Life } from './life.js'
+import { checkRouteState } from './status-judge.js'
 
 export const networkSteps = {
   'private-ports': publishPrivately,
@@ -26,9 +27,9 @@ async function publishPrivately({ servers }: Life): Promise<void> {
     `${withPort(first.address, 6382)}:6379`,
   ]
   const cache = { image: 'redis:7', stop_signal: 'KILL', ports, deploy: { update_config: { monitor: '1ms' } } }
-  const file = join(servers.projects, 'tools.yml')
+  const file = join(servers.laptop.projects, 'tools.yml')
   writeFileSync(file, JSON.stringify({ services: { cache } }))
-  await servers.skep('stack', 'deploy', '--detach=false', '-c', file, 'tools')
+  await servers.laptop.skep('deploy', '--file', file, 'tools')
   const path = { netns: lab.outside.netns, source: lab.outside.publicAddress, target: first.publicAddress }
   const opens = async (): Promise<true> => {
     assert.deepEqual((await scanTcp(path, [6380, 6381, 6382])).open, lab.network === 'vpn' ? [6380] : [6380, 6382])
@@ -40,16 +41,17 @@ async function publishPrivately({ servers }: Life): Promise<void> {
 /** The visitor gets the page on every host, and the other sites go on. */
 async function showMaintenancePage(life: Life): Promise<void> {
   const { servers, shop } = life
-  await servers.skep('stack', 'maintenance', 'on', shop.name, '--retry-after', '2m')
+  await servers.laptop.skep('stack', 'maintenance', 'on', shop.name, '--retry-after', '2m')
   for (const host of servers.hosts) {
     using browser = servers.openBrowserAt(host, shop.browser.origin)
     assert.equal((await browser.expect(503, '/')).headers['retry-after'], '120')
   }
-  await servers.skep('stack', 'maintenance', 'off', shop.name)
+  await checkRouteState(servers, shop, 'maintenance')
+  await servers.laptop.skep('stack', 'maintenance', 'off', shop.name)
   await shop.visit()
   const failures = await life.trafficOf(shop).takeFailures()
   assert.deepEqual(
-    failures.filter((failure) => !failure.includes(': 503 ')),
+    failures.filter(({ message }) => !message.includes(': 503 ')),
     [],
   )
 }
@@ -63,8 +65,6 @@ async function transferLargeFiles({ servers, shop }: Life): Promise<void> {
     const name = `large-${randomBytes(4).toString('hex')}.txt`
     const { path, content } = await shop.addUpload(name, randomBytes(1_000_000).toString('hex'), browser)
     assert.ok((await browser.expect(200, path)).body === content, `the route on ${host.name} has changed the file`)
-    // See the known fault of published ports.
-    if (servers.lab.network === 'ipv6') continue
     using direct = servers.openBrowserAt(host, 'http://localhost:8000')
     assert.ok((await direct.expect(200, path)).body === content, `the port on ${host.name} has changed the file`)
   }

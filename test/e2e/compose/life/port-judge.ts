@@ -75,7 +75,7 @@ export class PortJudge {
     if (view.side === 'neighbour') return
     assert.ok(silent.length < 10, `${describeView(view)} has not answered on ${silent.length} ports`)
     // A task may have started whose program does not listen yet.
-    const missing = expected.filter((port) => !open.includes(port) && !isKnownToRefuse(view, port))
+    const missing = expected.filter((port) => !open.includes(port))
     const areOpen = async (): Promise<true> => {
       assert.deepEqual((await scanTcp(view, missing)).open, missing)
       return true
@@ -117,9 +117,6 @@ export class PortJudge {
     })
   }
 }
-
-/** The shop's web server listens on 0.0.0.0. The first step expects this fault. */
-const isKnownToRefuse = ({ target }: View, port: number): boolean => port === 8000 && familyOf(target) === 6
 
 function portsOf({ Hosts }: OpenPortsReport, { name }: LabHost): OpenPort[] {
   const { Ports, Unknown } = must(

@@ -65,8 +65,8 @@ export function defineRow(
   afterEach(async function () {
     if (this.currentTest?.state !== 'failed') return
     await printLogs(servers.lab, 15)
-    for (const { name } of life.applications) await servers.trySkep('stack', 'ps', '--no-trunc', name)
-    console.log(`${servers.transcript.join('\n')}\nTo repeat it: LIFE=${chosen.join()}`)
+    for (const { name } of life.applications) await servers.laptop.trySkep('stack', 'ps', '--no-trunc', name)
+    console.log(`${servers.laptop.transcript.join('\n')}\nTo repeat it: LIFE=${chosen.join()}`)
   })
   after(async () => {
     await life?.stop()

@@ -1,30 +1,29 @@
+import { strict as assert } from 'node:assert'
 import { randomUUID } from 'node:crypto'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { must } from '#base/assert.js'
 import { allWell, powerCut } from '../../../lab/faults.js'
-import type { LabHost, Outcome } from '../../../lab/lab-host.js'
+import type { LabHost } from '../../../lab/lab-host.js'
 import { Lab, type LabNetwork } from '../../../lab/lab.js'
 import { vpnInterface } from '../../../lab/vpn.js'
 import type { WallClock } from '../../../lab/wall-clock.js'
-import { eventually, stretchByLoad } from '../../../support/eventually.js'
+import { eventually } from '../../../support/eventually.js'
 import { rebootingDaemon } from '../../../support/hosts/rebooting-hosts.js'
 import { LabClient } from '../../../support/http/lab-client.js'
 import type { ImageRecipe } from '../../../support/images/busybox-image.js'
 import { mirrorFlags, startMirror } from '../../../support/images/public-images.js'
 import { uploadImage } from '../../../support/registries/upload-image.js'
+import { Laptop } from './laptop.js'
 
-/** Lab hosts share the machine's files. This gives each but the first its own, empty directory in place of the projects. */
-const hideProjects = `[ "\${PWD##*/}" != h1 ] || exec "$@"
-mkdir -p projects
+/** Lab hosts share the machine's files. This gives each its own, empty directory in place of the laptop's projects. */
+const hideProjects = `mkdir -p projects
 exec unshare --mount sh -ec 'mount --bind projects ../projects; exec "$@"' sh "$@"`
 
-/** An owner's servers: one with the projects' files, and a second one that may join. Both have skep's default settings. */
+/** An owner's servers: a first one, and a second one that may join. Both have skep's default settings. */
 export class Servers {
-  /** The commands so far, with their output. */
-  readonly transcript: string[] = []
   readonly first: LabHost
-  readonly projects: string
+  readonly laptop: Laptop
   /** The hosts that are in the swarm. */
   readonly hosts: LabHost[]
   private rootCertificate = ''
@@ -34,8 +33,7 @@ export class Servers {
   private constructor(readonly lab: Lab) {
     this.first = lab.host(1)
     this.hosts = [this.first]
-    this.projects = join(lab.folder, 'projects')
-    mkdirSync(this.projects)
+    this.laptop = new Laptop(lab)
   }
 
   static async create(network: LabNetwork, { canAge = false } = {}): Promise<Servers> {
@@ -52,7 +50,8 @@ export class Servers {
     using mirror = new LabClient(outside, `http://${await startMirror(this.lab)}`, { address: outside.publicAddress })
     for (const makeRecipe of images) await uploadImage(mirror, makeRecipe())
     await this.boot(this.first)
-    await this.skep('swarm', 'init', ...(this.lab.network === 'vpn' ? ['--advertise-addr', vpnInterface] : []))
+    await this.first.skep('swarm', 'init', ...(this.lab.network === 'vpn' ? ['--advertise-addr', vpnInterface] : []))
+    await this.laptop.connect(this.first)
   }
 
   async addSecondHost(): Promise<void> {
@@ -88,8 +87,7 @@ export class Servers {
 
   /** The owner's browser, which reaches each host at its address in the swarm. */
   openBrowserAt(host: LabHost, origin: string): LabClient {
-    const from = this.lab.network === 'vpn' ? this.lab.vpn.laptop : this.lab.outside
-    return new LabClient(from, origin, { address: host.address, ...this.trust })
+    return new LabClient(this.laptop.machine, origin, { address: host.address, ...this.trust })
   }
 
   /** The swarm has its certificate authority once it has a route. */
@@ -97,23 +95,12 @@ export class Servers {
     this.rootCertificate = await eventually('the swarm has its authority', () => this.first.skep('http', 'ca'))
   }
 
-  trySkep(...args: string[]): Promise<Outcome> {
-    return this.trySkepWithInput('', ...args)
-  }
-
-  async trySkepWithInput(input: string, ...args: string[]): Promise<Outcome> {
-    const { first, transcript } = this
-    const outcome = await first.runSkep(['-H', `unix://${first.socketPath}`, ...args], {
-      input,
-      timeoutMs: stretchByLoad(300_000),
-    })
-    transcript.push(`# skep ${args.join(' ')}\n${outcome.stdout}${outcome.stderr}(exit code ${outcome.code})`)
-    return outcome
-  }
-
-  /** Throws unless the command exits with 0. */
-  async skep(...args: string[]): Promise<void> {
-    if ((await this.trySkep(...args)).code !== 0) throw new Error(this.transcript.at(-1))
+  /** Looks through the eyes of each daemon, whose containers it mounts. That also finds what skep has created there. */
+  checkProjectsAreHidden(): void {
+    const { projects } = this.laptop
+    assert.notDeepEqual(readdirSync(projects), [])
+    for (const { name, daemon } of this.hosts)
+      assert.deepEqual(readdirSync(`/proc/${daemon?.pid}/root${projects}`), [], `${name} has files of the projects`)
   }
 
   private get trust(): { ca: string; clock?: WallClock } {

@@ -39,6 +39,8 @@ class Command(migrate.Command):
 export class Shop extends Application {
   /** A setting of the worker alone, which the Compose file has from 1 on. */
   batchSize = 0
+  readonly volumes = ['pgdata', 'uploads']
+  readonly databases = ['db', 'redis']
 
   constructor(servers: Servers, name: 'shop' | 'pushed') {
     super(servers, name, 'shop')

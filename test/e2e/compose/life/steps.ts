@@ -1,20 +1,19 @@
 import { strict as assert } from 'node:assert'
-import { mkdirSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { isDeepStrictEqual } from 'node:util'
 import { must } from '#base/assert.js'
 import type { Task } from '#model/engine-api/swarm.js'
 import { allWell } from '../../../lab/faults.js'
-import type { LabHost, Outcome } from '../../../lab/lab-host.js'
-import { scanTcp } from '../../../lab/port-scan.js'
+import type { LabHost } from '../../../lab/lab-host.js'
 import { hostnames, tasks } from '../../../lab/swarm.js'
 import { eventually } from '../../../support/eventually.js'
 import { ageSteps } from './age-steps.js'
-import { assertExit, checkDoctor, checkVersions } from './judge.js'
-import { expectFault } from './known-faults.js'
+import type { Application } from './application.js'
+import { assertExit, assertWentBack, checkVersions } from './judge.js'
 import type { Life } from './life.js'
 import { networkSteps } from './network-steps.js'
-import { shopSteps } from './shop-steps.js'
+import { assertEffects, catchUp, shopSteps } from './shop-steps.js'
+import type { FailedRequest } from './traffic.js'
 
 /** Each step works after any other, checks its own exit codes, and leaves all sites serving. */
 export const applicationSteps = {
@@ -23,6 +22,7 @@ export const applicationSteps = {
   'blog-crash': deployCrashingBlog,
   'blog-rollback': rollBackBlog,
   'blog-bound-file': changeBoundFile,
+  'no-change': deployUnchanged,
   'second-host': (life) => life.servers.addSecondHost(),
   drain,
   'power-cut': cutPower,
@@ -35,27 +35,13 @@ export type StepName = keyof typeof steps
 /** The step before all others. */
 export async function deployFirst(life: Life): Promise<void> {
   const { servers, blog } = life
-  const deployBlog = async (): Promise<Outcome> => {
-    const { code } = await blog.deploy()
-    const hasFailed = code === 1 && (await wasRejected(life, 'blog_db'))
-    expectFault('a missing data directory fails the first deployment', hasFailed)
-    mkdirSync(join(blog.directory, 'db'))
-    return blog.deploy()
-  }
-  const outcomes = await Promise.all([life.ways.start(), life.isShort ? [] : deployBlog()])
+  const outcomes = await Promise.all([life.ways.start(), life.isShort ? [] : blog.deploy()])
   for (const outcome of outcomes.flat()) assertExit(outcome, 0)
+  assert.ok(!existsSync(join(blog.directory, 'db')), 'the database is on the laptop')
   await servers.trustRoot()
   for (const application of life.applications) application.openBrowser()
-  // Without a health check, nothing tells skep when MariaDB has made its first database.
-  const isReady = (): Promise<unknown> =>
-    Promise.all(
-      life.applications.map((one) => (one === blog ? blog.browser.expect(200, '/wp-admin/install.php') : one.visit())),
-    )
-  await eventually('all sites answer', isReady, { timeoutMs: 60_000, everyMs: 1_000 })
+  // The exit code 0 means that the sites serve, so the first request counts.
   for (const application of life.applications) await application.setUp()
-  const { netns, ipv6: source } = servers.lab.outside
-  const { open } = await scanTcp({ netns, source, target: servers.first.ipv6 }, [443, 8000])
-  expectFault('a published port refuses IPv6 clients if its program listens only on IPv4', open.join() === '443')
   life.startTraffic()
 }
 
@@ -68,55 +54,83 @@ async function updateBlog({ blog }: Life): Promise<void> {
 async function rollBackBlog(life: Life): Promise<void> {
   const { servers, blog } = life
   if (!blog.previous) await updateBlog(life)
-  await servers.skep('stack', 'rollback', '--detach=false', blog.name)
+  await servers.laptop.skep('stack', 'rollback', '--detach=false', blog.name)
   blog.switchTo(must(blog.previous, 'it was updated'))
 }
 
-async function deployCrashingBlog(life: Life): Promise<void> {
-  const { servers, blog } = life
+async function deployCrashingBlog({ blog }: Life): Promise<void> {
   blog.writeNextVersion({ flaw: 'crashes' })
-  assertExit(await blog.deploy(), 1)
-  blog.previous = undefined
-  await checkDoctor(servers, [blog])
-  expectFault('a version that crashes stays, and the site is down', await blog.isDown())
-  await servers.skep('stack', 'rollback', '--detach=false', blog.name)
-  await life.trafficOf(blog).takeFailures()
+  assertWentBack(await blog.deploy(), 'blog_wordpress', /missing\.conf/)
+  blog.noteFailure()
 }
 
+/** Nothing but uploads.ini changes. A rollback must bring the old file back, although the laptop no longer has it. */
 async function changeBoundFile(life: Life): Promise<void> {
-  const { servers, blog } = life
-  blog.writeFiles(blog.serving)
-  const before = await blog.fetchReport()
-  blog.raiseUploadLimit()
+  const { blog } = life
+  const version = { ...blog.serving, uploadMegabytes: 1 + (blog.serving.uploadMegabytes ?? 100) }
+  blog.writeFiles(version)
+  const database = await findNewestTask(life, 'blog_db')
   assertExit(await blog.deploy(), 0)
-  blog.previous = undefined
-  expectFault('a changed bound file does not reach the service', isDeepStrictEqual(await blog.fetchReport(), before))
-  await servers.skep('service', 'restart', 'blog_wordpress')
+  blog.switchTo(version)
+  await checkVersions(blog)
+  await rollBackBlog(life)
+  assert.equal((await findNewestTask(life, 'blog_db')).ID, database.ID)
 }
 
-/** Drains the host of the shop's database for maintenance, and makes it active again. A volume's move pauses its site. */
+/** Deploys what runs already, in every way. */
+async function deployUnchanged(life: Life): Promise<void> {
+  const { servers, blog, ways } = life
+  await catchUp(life)
+  blog.writeFiles(blog.serving)
+  const listRunning = async (): Promise<Set<unknown>> => {
+    const all = await servers.first.getJson<Task[]>('/tasks')
+    return new Set(all.filter(({ Status }) => Status?.State === 'running').map(({ ID }) => ID))
+  }
+  const before = await listRunning()
+  const [deployments, ofBlog] = await Promise.all([ways.deployAgain(), life.isShort ? [] : blog.deploy()])
+  assertEffects(deployments, { started: [], migrationRuns: 0 })
+  for (const outcome of [deployments.byCommand, ofBlog].flat()) {
+    assertExit(outcome, 0)
+    assert.match(outcome.stdout, /^Nothing has changed\.$/m)
+  }
+  assert.deepEqual(await listRunning(), before)
+}
+
+/** Drains the host of the shop's database for maintenance, and makes it active again. */
 async function drain(life: Life): Promise<void> {
-  const { servers, blog } = life
+  const { servers } = life
   await servers.addSecondHost()
   const host = await findHost(life, 'shop_db')
-  const { code } = await servers.trySkep('node', 'update', '--availability', 'drain', host.name)
+  const startMs = servers.first.wallClock.nowMs()
+  await servers.laptop.skep('node', 'update', '--availability', 'drain', host.name)
   const isEmpty = async (): Promise<boolean> => (await host.getJson<unknown[]>('/containers/json')).length === 0
   await eventually(`nothing runs on ${host.name}`, isEmpty, { timeoutMs: 90_000, everyMs: 1_000 })
-  for (const shop of life.shops) {
-    await life.trafficOf(shop).takeFailures()
-    await checkVersions(shop)
+  for (const application of life.applications) await accountForMoves(life, application, startMs)
+  await servers.laptop.skep('node', 'update', '--availability', 'active', host.name)
+}
+
+/** A wrong status, but none of those with which the proxy gives up. WordPress also says 403 or 404 after a failed query. */
+const applicationError = /^[A-Z]+ \S+: (?!50[234])\d{3}\b/
+
+/**
+ * Requests wait for a web server that moves, and new connections for a database. But a database ends its sessions when it
+ * stops, and a program may give up connecting. So the application itself may answer with an error while one of its databases moves.
+ */
+async function accountForMoves(life: Life, application: Application, sinceMs: number): Promise<void> {
+  const { name, databases } = application
+  const findPause = async (key: string): Promise<{ fromMs: number; untilMs: number } | false> => {
+    const { CreatedAt: created = '', Status: status } = await findNewestTask(life, `${name}_${key}`)
+    return status?.State === 'running' && { fromMs: Date.parse(created), untilMs: Date.parse(status.Timestamp ?? '') }
   }
-  if (host !== servers.first || life.isShort) {
-    assert.equal(code, 0)
-    await servers.skep('node', 'update', '--availability', 'active', host.name)
-    return
-  }
-  const hasFailed = code === 1 && (await wasRejected(life, 'blog_wordpress')) && (await blog.isDown())
-  expectFault('a drain stops a site for a host that lacks its bound paths', hasFailed)
-  await checkDoctor(servers, [blog])
-  await servers.skep('node', 'update', '--availability', 'active', host.name)
-  await servers.skep('volume', 'move', '--quiet', 'blog_html', host.name)
-  await life.trafficOf(blog).takeFailures()
+  const runs = databases.map((key) => eventually(`${name}_${key} runs`, () => findPause(key), { timeoutMs: 90_000 }))
+  const pauses = (await Promise.all(runs)).filter(({ fromMs }) => fromMs >= sinceMs)
+  const failures = await life.trafficOf(application).takeFailures()
+  const isExplained = ({ began, ended, message }: FailedRequest): boolean =>
+    applicationError.test(message) && pauses.some(({ fromMs, untilMs }) => +began <= untilMs && +ended >= fromMs)
+  const others = failures.filter((failure) => !isExplained(failure))
+  assert.deepEqual(others, [], `${name} has failed ${JSON.stringify({ others, pauses }, undefined, 1)}`)
+  if (failures.length > 0)
+    console.log(`      requests of ${name} that failed while a database moved: ${failures.length}`)
 }
 
 async function cutPower(life: Life): Promise<void> {
@@ -125,9 +139,6 @@ async function cutPower(life: Life): Promise<void> {
   const failures = await Promise.all(life.applications.map((one) => life.trafficOf(one).takeFailures()))
   assert.notDeepEqual(failures.flat(), [], 'no visitor has noticed the power cut')
 }
-
-const wasRejected = async (life: Life, service: string): Promise<boolean> =>
-  (await tasks(life.servers.first, service)).some(({ Status }) => Status.State === 'rejected')
 
 async function findNewestTask({ servers }: Life, service: string): Promise<Task> {
   const list = (await tasks(servers.first, service)) as Task[]

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
 import { messageOf } from '#base/errors.js'
+import type { WallClock } from '../../../lab/wall-clock.js'
 import { eventually } from '../../../support/eventually.js'
 import type { Application, Upload } from './application.js'
 
@@ -10,11 +11,19 @@ export interface Pace {
   writeEveryMs: number
 }
 
+export interface FailedRequest {
+  who: 'visitor' | 'writer'
+  /** By the hosts' clock. */
+  began: Date
+  ended: Date
+  message: string
+}
+
 /** A visitor and a writer of one site. They remember what the site has acknowledged, and which requests failed. */
 export class Traffic {
   readonly rows: string[] = []
   readonly uploads: Upload[] = []
-  private readonly failures: string[] = []
+  private readonly failures: FailedRequest[] = []
   private writes = 0
   /** When each began its last request that succeeded. */
   private readonly succeededAtMs = { visitor: 0, writer: 0 }
@@ -23,6 +32,7 @@ export class Traffic {
 
   constructor(
     private readonly application: Application,
+    private readonly clock: WallClock,
     { visitEveryMs, writeEveryMs }: Pace,
   ) {
     this.loops = [
@@ -32,11 +42,11 @@ export class Traffic {
   }
 
   /** Waits until both are served, and returns the requests that have failed since the last call. */
-  async takeFailures(): Promise<string[]> {
+  async takeFailures(): Promise<FailedRequest[]> {
     const sinceMs = performance.now()
     const areServed = (): boolean => {
       if (Object.values(this.succeededAtMs).every((atMs) => atMs > sinceMs)) return true
-      throw new Error(this.failures.at(-1) ?? 'no request has ended')
+      throw new Error(this.failures.at(-1)?.message ?? 'no request has ended')
     }
     await eventually(`${this.application.name} serves its visitor and its writer`, areServed, { timeoutMs: 90_000 })
     return this.failures.splice(0)
@@ -58,14 +68,15 @@ export class Traffic {
     }
   }
 
-  private async repeat(who: 'visitor' | 'writer', everyMs: number, request: () => Promise<void>): Promise<void> {
+  private async repeat(who: FailedRequest['who'], everyMs: number, request: () => Promise<void>): Promise<void> {
     while (!this.isStopped) {
       const atMs = performance.now()
+      const began = new Date(this.clock.nowMs())
       try {
         await request()
         this.succeededAtMs[who] = atMs
       } catch (thrown) {
-        this.failures.push(`${new Date().toISOString()} ${who}: ${messageOf(thrown)}`)
+        this.failures.push({ who, began, ended: new Date(this.clock.nowMs()), message: messageOf(thrown) })
       }
       await pause(everyMs)
     }

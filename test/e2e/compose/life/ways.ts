@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { must } from '#base/assert.js'
 import type { Service, Task } from '#model/engine-api/swarm.js'
+import type { StackStatus } from '#model/monitoring/status-report.js'
 import type { Outcome } from '../../../lab/lab-host.js'
 import { running } from '../../../lab/swarm.js'
 import { LabGitea } from '../../../support/sources/lab-gitea.js'
@@ -28,8 +29,13 @@ export interface Deployment extends Outcome {
   migrationRuns: number
 }
 
+export interface Deployments {
+  byCommand: Deployment
+  byPush?: Deployment
+}
+
 /**
- * Deploys each commit of the shop in two ways, which must agree: to the stack `shop` with `stack deploy --build`, and to the
+ * Deploys each commit of the shop in two ways, which must agree: to the stack `shop` with `skep deploy`, and to the
  * stack `pushed` by a push to Gitea. At the same time, the stack `staging` builds the same image name from other code.
  * Without `pushed`, there is only the command.
  */
@@ -45,7 +51,7 @@ export class Ways implements Disposable {
     private readonly shop: Shop,
     private readonly pushed: Shop | undefined,
   ) {
-    this.stagingDirectory = join(servers.projects, 'staging')
+    this.stagingDirectory = join(servers.laptop.projects, 'staging')
   }
 
   /** Makes the shop a repository, and deploys its first commit. */
@@ -62,8 +68,8 @@ export class Ways implements Disposable {
     await this.commit(directory, 'Open the shop')
     await this.gitea.git(directory, 'worktree', 'add', '--quiet', '-b', 'staging', stagingDirectory)
     await this.push()
-    await servers.skep('stack', 'grant', 'pushed', '--build', 'shop-app', '--route', 'pushed.localhost')
-    await servers.skep('stack', 'grant', 'staging', '--build', 'shop-app')
+    await servers.laptop.skep('stack', 'grant', 'pushed', '--build', 'shop-app', '--route', 'pushed.localhost')
+    await servers.laptop.skep('stack', 'grant', 'staging', '--build', 'shop-app')
     const variables = ['--env-file', join(directory, '.env'), '--env', 'ALLOWED_HOSTS=pushed.localhost']
     return Promise.all([
       this.shop.deploy(),
@@ -72,18 +78,39 @@ export class Ways implements Disposable {
     ])
   }
 
-  /** Commits the shop's files as they are, and deploys the commit in both ways. */
-  async deploy(subject: string): Promise<{ byCommand: Deployment; byPush?: Deployment }> {
+  /** Commits the shop's files as they are, and deploys the commit in both ways. `command` takes the place of the plain one. */
+  async deploy(subject: string, command = (): Promise<Outcome> => this.shop.deploy()): Promise<Deployments> {
     const { servers, shop, pushed } = this
-    if (!pushed) return { byCommand: await this.watch(shop, () => shop.deploy()) }
+    if (!pushed) return this.deployAgain(command)
     await this.commit(shop.directory, subject)
     await this.push()
-    const [byCommand, byPush] = await Promise.all([
-      this.watch(shop, () => shop.deploy()),
-      this.watch(pushed, () => this.syncPushed()),
-      servers.skep('stack', 'sync', '--quiet', 'staging'),
+    const [deployments] = await Promise.all([
+      this.deployAgain(command),
+      servers.laptop.skep('stack', 'sync', '--quiet', 'staging'),
     ])
-    return { byCommand, byPush }
+    return deployments
+  }
+
+  /** Deploys the last commit in both ways. */
+  async deployAgain(command = (): Promise<Outcome> => this.shop.deploy()): Promise<Deployments> {
+    const { shop, pushed } = this
+    const [byCommand, byPush] = await Promise.all([
+      this.watch(shop, command),
+      pushed && this.watch(pushed, () => this.syncPushed()),
+    ])
+    return { byCommand, ...(byPush && { byPush }) }
+  }
+
+  /** The commit that `skep status` names for a shop must have the code that serves. */
+  async checkCommits(stacks: readonly StackStatus[]): Promise<void> {
+    const { shop, pushed } = this
+    if (!pushed) return
+    for (const { Name: name, Versions: versions } of stacks) {
+      if (name !== shop.name && name !== pushed.name) continue
+      const commit = must(versions[0]?.Commit, `skep status names the commit of ${name}`)
+      const code = await this.gitea.git(shop.directory, 'show', `${commit}:shop/__init__.py`)
+      assert.equal(code.trim(), `VERSION = ${shop.serving.number}`, `skep status names a wrong commit of ${name}`)
+    }
   }
 
   /** Reads the code in each container of the shop's image, also in those that no visitor can ask. */
@@ -122,25 +149,18 @@ export class Ways implements Disposable {
     const { servers } = this
     if (this.isHeld) {
       // Without this, the swarm might resume with the commit that it has seen last.
-      await servers.trySkep('stack', 'sync', 'pushed')
-      await servers.skep('stack', 'resume', 'pushed')
+      await servers.laptop.trySkep('stack', 'sync', 'pushed')
+      await servers.laptop.skep('stack', 'resume', 'pushed')
       this.isHeld = false
     }
-    return servers.trySkep('stack', 'sync', 'pushed')
+    return servers.laptop.trySkep('stack', 'sync', 'pushed')
   }
 
   private follow(stack: string, ...flags: string[]): Promise<Outcome> {
     const { gitea } = this
     const access = ['--cacert', gitea.certificatePath, '--password-stdin']
-    return this.servers.trySkepWithInput(
-      gitea.token,
-      'stack',
-      'follow',
-      stack,
-      gitea.urlOf('shop'),
-      ...access,
-      ...flags,
-    )
+    const args = ['stack', 'follow', stack, gitea.urlOf('shop'), ...access, ...flags]
+    return this.servers.laptop.run(args, { input: gitea.token })
   }
 
   private async watch(shop: Shop, deploy: () => Promise<Outcome>): Promise<Deployment> {
