@@ -38,7 +38,14 @@ function warnOfMissingPaths(tx: ReadTx, service: Service, answers: PathAnswers):
     .filter(({ isCreated }) => !isCreated)
     .map(
       ({ path }) =>
-        `${service.spec.name} cannot start, because it binds ${path}, which none of its nodes has. Create that on ${where}, or correct the mount`,
+        `${service.spec.name} cannot start, because it binds ${path}, which none of its nodes has. ${adviseOnPath(path, where)}`,
     )
   return limited(sentences, `paths of ${service.spec.name} are missing`)
+}
+
+/** Proxies and monitors ask for Docker's socket, which nobody can create by hand. */
+function adviseOnPath(path: string, nodes: string): string {
+  return /^(\/var)?\/run\/docker\.sock$/.test(path)
+    ? "skep serves Docker's API at /var/run/skep.sock: use that as the mount's source"
+    : `Create that on ${nodes}, or correct the mount`
 }

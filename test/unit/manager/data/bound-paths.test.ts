@@ -51,6 +51,10 @@ describe('a task with paths of its host', () => {
         String((await plan(specOf('web', mounts)))?.warnings),
         /binds \/srv\/nowhere, which none of its nodes has/,
       )
+      assert.match(
+        String((await plan(specOf('web', [bindMount('/var/run/docker.sock')])))?.warnings),
+        /docker\.sock, which none of its nodes has\. skep serves Docker's API at \/var\/run\/skep\.sock/,
+      )
       assert.deepEqual((await plan(specOf('web', [ini])))?.warnings, [])
       await swarm.put('web', mounts)
       assert.equal(swarm.nodesOf('web').length, 1)
