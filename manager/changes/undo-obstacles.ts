@@ -43,10 +43,11 @@ export async function listObstacles(
   const findReason = async (change: PlannedChange): Promise<string | undefined> => {
     const service = change.kind === 'service' ? tx.byName('service', change.name) : undefined
     const plain = findPlainReason(change, service)
-    if (plain !== undefined || !service || change.action === 'remove') return plain
-    const earlier = rollbackTo === undefined ? service.previousSpec : atTarget.get(change.name)?.service
-    if (!earlier || !startsEarlierVersion(tx, service, earlier)) return undefined
-    if (migrations.some((one) => isApplicationOf(one, service.spec))) return undefined
+    if (plain !== undefined || change.kind !== 'service' || change.action === 'remove') return plain
+    const earlier = rollbackTo === undefined ? service?.previousSpec : atTarget.get(change.name)?.service
+    // A service that comes back opens its data too, which its successor under another name may have converted.
+    if (!earlier || (service && !startsEarlierVersion(tx, service, earlier))) return undefined
+    if (service && migrations.some((one) => isApplicationOf(one, service.spec))) return undefined
     return dataReasons[await evidence.judge(earlier)]
   }
   const reasons = await Promise.all(changes.map(findReason))
