@@ -3,7 +3,7 @@ import type { IdSource } from '#base/id.js'
 import { seededRng } from '#base/rng.js'
 import type { PlannedChange } from '#model/stacks/change-plan.js'
 import { volumeUserOf } from '#model/data/local-volumes.js'
-import { dataOf, isOnNode, isSystemPath, keepsData } from '#model/data/task-data.js'
+import { dataOf } from '#model/data/task-data.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { mayStart, UpdateOrder, type Service } from '#model/service.js'
 import { isSilentAbout, summarizeDefaults } from '#model/services/service-defaults.js'
@@ -11,6 +11,7 @@ import type { Task } from '#model/task.js'
 import { failureMessage } from '#model/monitoring/failure-message.js'
 import { isHelperJob } from '#model/jobs/helper-job.js'
 import { AddressForecast } from './address-forecast.js'
+import { removalRisksData, updateRisksData, warnOfAnonymousDatabases } from './data-risks.js'
 import { forecastTasks, isIdle, isLive, type TaskChanges } from './task-forecast.js'
 import { ClusterWarnings } from '../orchestrator/cluster-warnings.js'
 import { volumeRisksOf } from '../control/volume-warnings.js'
@@ -67,7 +68,7 @@ export class Forecast {
       this.addresses.removeService(service)
       const differences = routeDifferences(service.spec, undefined)
       const change = this.change(service, 'remove', { differences, stopped: groupBySlot(service, stopped).size })
-      changes.push(this.hasData(service) ? { ...change, risksData: true } : change)
+      changes.push(removalRisksData(this.before, this.after, service) ? { ...change, risksData: true } : change)
       yield
     }
     const foretold = [...(yield* forecastTasks(this.before, this.after, this.deps)).values()]
@@ -110,7 +111,8 @@ export class Forecast {
       waitsFor: isNew && !mayStart(service, service.specVersion) ? this.waitsFor(service) : '',
     })
     change.warnings.push(...warnOfRivals(this.after, service))
-    if (old && change.hasVolumes && this.risksData(old, tasks)) change.risksData = true
+    if (!old || replaced.length > 0) change.warnings.push(...warnOfAnonymousDatabases(service))
+    if (old && change.hasVolumes && updateRisksData(this.after, old, tasks)) change.risksData = true
     if (tasks.afterCanary !== undefined) change.afterCanary = tasks.afterCanary
     const defaults = summarizeDefaults(service.spec)
     const isNews = !old || replaced.length > 0 || !deepEqual(defaults, summarizeDefaults(old.spec))
@@ -125,22 +127,6 @@ export class Forecast {
       }
     const warning = `${service.spec.name} will be updated stop-first instead of start-first. No node has room for a second task, because of a host port, a reservation or the limit of replicas per node`
     return { ...change, startFirst: false, warnings: [...change.warnings, warning] }
-  }
-
-  /** Also true of a service that has no task at present. */
-  private hasData(service: Service): boolean {
-    const users = [volumeUserOf(service, 1), ...this.before.tasksByService(service.id)]
-    return users.flatMap(dataOf).some(({ kind, source }) => kind !== 'path' || !isSystemPath(source))
-  }
-
-  /** False if each task that ends has a successor with all its data at the same paths. */
-  private risksData(old: Service, { service, stopped, replaced }: TaskChanges): boolean {
-    if (!keepsData(old.spec)) return false
-    return (
-      stopped.flatMap(dataOf).some((data) => isOnNode(data) && !data.readOnly) ||
-      replaced.flat().some((task) => losesData(task, service)) ||
-      volumeRisksOf(this.after, service).length > 0
-    )
   }
 
   /** Whether some node accepts the slot's new task while the old one runs. */
@@ -250,17 +236,6 @@ export class Forecast {
       hasVolumes: replaced + stopped > 0 && users.flatMap(dataOf).some(({ kind }) => kind !== 'path'),
     }
   }
-}
-
-/** The data of an anonymous volume is meant to go with its task. */
-function losesData(task: Task, service: Service): boolean {
-  const next = dataOf(volumeUserOf(service, task.slot))
-  return dataOf(task)
-    .filter(({ kind, readOnly }) => !readOnly && kind !== 'anonymous' && kind !== 'path')
-    .some(
-      (old) =>
-        !next.some((one) => one.source === old.source && one.subpath === old.subpath && one.target === old.target),
-    )
 }
 
 function placeOf(service: Service, { nodeId, slot }: Task): Place {

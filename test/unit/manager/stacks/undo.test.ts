@@ -174,6 +174,36 @@ describe('a failed deployment of a stack with the defaults', () => {
     assert.deepEqual([shop.running('web'), shop.outcomes()?.at(-1)], [[], '5 deploy failed'])
   })
 
+  it('does not bring a renamed database back after a failed migration', async () => {
+    const migrate = (image: string): ServiceSpec => {
+      const spec = member('migrate', image)
+      return { ...spec, task: { ...spec.task, restart: { condition: 'none', maxAttempts: 0, windowNs: 0 } } }
+    }
+    const condition = 'service_completed_successfully'
+    const dependsOn = [{ service: 'shop_migrate', condition, restart: false, optional: false } as const]
+    const app = (image: string): ServiceSpec => worker(image, { before: { dependsOn, preStart: [] } })
+    await using shop = await startWithDefaults([member('db', 'db:1', {}, withData)])
+    shop.manager.agent.behave = ({ spec }) =>
+      (({ bad: 'fail', migrate: 'complete' }) as const)[spec.container?.image ?? ''] ?? 'run'
+    await shop.deploy({ services: [member('db', 'db:1', {}, withData), migrate('migrate'), app('worker:1')] })
+    await shop.deploy({ services: [member('pg', 'db:2', {}, withData), migrate('bad'), app('worker:2')], prune: true })
+    await shop.settle()
+    assert.equal(shop.store.view().byName('service', 'shop_db'), undefined)
+    assert.deepEqual([shop.running('pg'), shop.running('worker')], [['db:2'], ['worker:1']])
+  })
+
+  it('removes a new service that shares the volume of one that stays', async () => {
+    await using shop = await startWithDefaults([web('web:1')])
+    const onItsNode = { ...shop.service('web').spec.task.placement, preferences: [], platforms: [], maxReplicas: 0 }
+    const added = member('worker', 'bad', {}, withData)
+    const constraints = shop.manager.running(shop.service('web').id).map(({ nodeId }) => `node.id==${nodeId}`)
+    await shop.deploy({
+      services: [web('web:1'), { ...added, task: { ...added.task, placement: { ...onItsNode, constraints } } }],
+    })
+    await shop.settle()
+    assert.deepEqual(shop.outcomes(), undone)
+  })
+
   for (const action of ['pause', 'continue'] as const)
     it(`stays if the file says ${action}`, async () => {
       await using shop = await startWithDefaults([worker('worker:1'), member('web', 'web:1')])
