@@ -1,13 +1,11 @@
 import { invalid } from '#base/errors.js'
-import type { AppliedChange, FirstTask } from '#model/stacks/change-plan.js'
+import type { FirstTask } from '#model/stacks/change-plan.js'
 import { slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { dataOf } from '#model/data/task-data.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
-import { deepEqual } from '#model/schema/equality.js'
 import { nodeName, type Node } from '#model/node.js'
 import { isJobMode, type Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
-import { markOf } from '#model/task.js'
 import { directoryRecordsOf } from '../data/rules/directory-homes.js'
 import { boundVolumes } from '../data/rules/volume-homes.js'
 import { newTask, type TaskFactory } from '../orchestrator/task-factory.js'
@@ -36,29 +34,6 @@ export function createFirstTasks(tx: WriteTx, factory: TaskFactory, service: Ser
       if (!isJobMode(service.spec.mode)) task.desiredState = TaskState.shutdown
     }
     tx.create('task', task)
-  }
-}
-
-/**
- * Every deployment runs its jobs again. One that only repeats what has come from another swarm leaves them complete.
- * `jobs` are as they were before the `changes`, and `bases` has the earlier specs.
- */
-export function keepImportedRuns(
-  tx: WriteTx,
-  jobs: readonly Service[],
-  changes: readonly AppliedChange[],
-  bases: Record<string, unknown>,
-): void {
-  const imported = jobs.filter(({ id }) => {
-    const tasks = tx.tasksByService(id)
-    return tasks.length > 0 && tasks.every(({ status }) => markOf(status) === 'imported')
-  })
-  const isSame = ({ kind, name, id, action }: AppliedChange): boolean =>
-    action === 'unchanged' || (kind === 'service' && deepEqual(bases[`service ${name}`], tx.get('service', id)?.spec))
-  if (imported.length === 0 || !changes.every(isSame)) return
-  for (const { id, jobStatus } of imported) {
-    const job = tx.get('service', id)
-    if (job && jobStatus) tx.update('service', { ...job, jobStatus })
   }
 }
 

@@ -42,7 +42,8 @@ import type { Steps } from '../store/steps.js'
 import type { WriteTx } from '../store/store.js'
 import { rightsOf } from '../users/rules/rights.js'
 import type { Deployment } from './deployment.js'
-import { createFirstTasks, keepImportedRuns } from './first-tasks.js'
+import { createFirstTasks } from './first-tasks.js'
+import { keepRuns } from './kept-runs.js'
 import { describeLeftBehind } from './left-behind.js'
 import { pruneUnused, recordOrigins, servicesToPrune } from './prune.js'
 import { refuseRemovedMembers } from './removed-members.js'
@@ -156,7 +157,7 @@ class ChangeWriter {
       if (!this.isForeign('service', old)) this.attemptOnce(`service ${spec.name}`, () => this.putService(spec, old))
       yield
     }
-    if (request.stack !== undefined) keepImportedRuns(tx, jobs, this.outcome.changes, this.outcome.bases)
+    if (request.stack !== undefined) keepRuns(tx, request.stack, jobs, this.outcome)
     if (this.refusals.length > 0) throw joinRefusals(this.refusals)
     if (this.outcome.errors.length > 0) return this.outcome
     recordOrigins(tx, request)

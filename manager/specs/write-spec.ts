@@ -14,6 +14,7 @@ import { admit, type Admitted } from './admit.js'
 import { withCanary } from './canaries.js'
 import type { CheckContext } from './check.js'
 import { withDefaults } from './defaults/fill.js'
+import { withRevival } from './defaults/revival.js'
 import { useServiceFeatures } from './features.js'
 import { failedDigestsAfter } from './followed-images.js'
 import { findReplacedServices, releaseSuccessors, type StackFile } from './replaced-services.js'
@@ -100,7 +101,7 @@ export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Writ
     admitted.spec = withRetry(
       tx,
       change.service,
-      file ? withoutNeedlessRun(tx, change.service, admitted.spec) : admitted.spec,
+      file ? withRevival(tx, change.service, withoutNeedlessRun(tx, change.service, admitted.spec)) : admitted.spec,
     )
   // An automatic rollback takes away only what the failed update has brought.
   if (change.cause !== 'failed-update') {

@@ -173,14 +173,15 @@ describe('skep deploy', function () {
     await host.skep('service', 'promote', 'myapp_web')
   })
 
-  it('fails if nothing has changed, but a service is down or a site fails', async () => {
+  it('starts a service that is down, and fails if nothing has changed but a site fails', async () => {
     const command = 'sh -c "trap \'exit 3\' USR1; sleep 1d & wait"'
     writeFile({}, { once: { ...sleeper, command, restart: 'no' } })
     await deploy(0, [])
     const id = await host.skep('ps', '-q', '--filter', 'name=myapp_once')
     await host.skep('kill', '--signal', 'USR1', id)
     await eventually('the task has failed', async () => /Failed/.test(await host.skep('service', 'ps', 'myapp_once')))
-    assert.match(await deploy(1, []), /myapp_once/)
+    assert.match(await deploy(0, []), /^once: /m)
+    assert.notEqual(await host.skep('ps', '-q', '--filter', 'name=myapp_once'), '')
 
     writeFile()
     await deploy(0, [])
