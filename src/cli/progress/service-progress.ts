@@ -93,7 +93,7 @@ function waitOf(tasks: readonly SwarmTask[]): string {
   const waiting = tasks.find(isWaiting)?.Status?.Err
   if (waiting) return waiting.replaceAll('\n', ' ')
   const states = new Set(tasks.filter(isWanted).map(({ Status }) => Status?.State))
-  if (states.has('starting')) return 'waits until a task is healthy'
+  if (states.has('starting')) return 'waits until a task is ready'
   if (states.has('preparing')) return 'waits until a task has its image'
   const failed = states.has('ready') ? latestFailure(tasks) : undefined
   if (failed) return `waits for a restart after ${failureText(failed).replaceAll('\n', ' ')}`
