@@ -70,7 +70,8 @@ describe('skep deploy', () => {
       await deploy(named, { environment })
       await deploy(named)
       await deploy(writeProject('-My.Shop', { services }))
-      for (const name of ['given', 'varied', 'filed', 'myshop']) assert.equal(containerOf(`${name}_web`)?.hostname, name)
+      for (const name of ['given', 'varied', 'filed', 'myshop'])
+        assert.equal(containerOf(`${name}_web`)?.hostname, name)
       assert.match((await deploy(writeProject('店', { services }))).stderr, /gives no name for the stack/)
     })
 
@@ -91,9 +92,16 @@ describe('skep deploy', () => {
 
     it("sends each service the login of its image's registry, and survives a broken helper", async () => {
       const auth = Buffer.from('ann:secret').toString('base64')
-      const config = { auths: { 'one.test': { auth }, 'unused.test': { auth } }, credHelpers: { 'two.test': 'missing' } }
+      const config = {
+        auths: { 'one.test': { auth }, 'unused.test': { auth } },
+        credHelpers: { 'two.test': 'missing' },
+      }
       writeFileSync(join(root, 'config.json'), JSON.stringify(config))
-      const services = { one: { image: 'one.test/a:1' }, two: { image: 'two.test/a:1' }, three: { image: 'three.test/a:1' } }
+      const services = {
+        one: { image: 'one.test/a:1' },
+        two: { image: 'two.test/a:1' },
+        three: { image: 'three.test/a:1' },
+      }
       const { stderr } = await deploy(writeProject('app', { services }), { environment: { DOCKER_CONFIG: root } })
       const logins = Object.keys(services).map((key) => containerOf(`app_${key}`)?.registryAuth ?? '')
       assert.match(Buffer.from(logins[0] ?? '', 'base64').toString(), /"serveraddress":"one\.test"/)
@@ -145,9 +153,22 @@ describe('skep deploy', () => {
         const present = { Services: ['app_web'], Origin: at('laptop', '/a/app', 'git/a') }
         const plan = { Changes: [{}] } as OriginFacts['plan']
         const facts = { stack: 'app', source, origin, services: ['app_web'], present, replaced: undefined, plan }
-        const { notes, concerns } = compareOrigins(facts)
+        const { notes, concerns } = compareOrigins({ ...facts, namesFiles: false })
         assert.equal(concerns.length > 0 ? 'question' : notes.length > 0 ? 'note' : 'nothing', expected)
       })
+
+    it('does not let a second file in the directory remove all of the first unasked', () => {
+      const origin = at('laptop', '/a/app')
+      const plan = { Changes: [{}] } as OriginFacts['plan']
+      const asks = (Services: string[], services: string[], namesFiles: boolean): boolean => {
+        const facts = { stack: 'app', origin, services, namesFiles, replaced: undefined, plan }
+        return compareOrigins({ ...facts, source: 'files', present: { Services, Origin: origin } }).concerns.length > 0
+      }
+      assert.ok(asks(['app_web'], ['app_monitor'], true))
+      assert.ok(asks(['app_monitor'], ['app_web', 'app_db'], false))
+      assert.ok(!asks(['app_web'], ['app_renamed'], false))
+      assert.ok(!asks(['app_web', 'app_db'], ['app_renamed', 'app_db'], true))
+    })
   })
 
   describe('builds', () => {

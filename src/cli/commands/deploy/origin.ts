@@ -33,8 +33,10 @@ export interface OriginFacts {
   stack: string
   source: NameSource
   origin: StackOriginJson
-  /** The names that the file's services get. */
+  /** The names that the file's services get, also in inactive profiles. */
   services: readonly string[]
+  /** Whether the command names its files. */
+  namesFiles: boolean
   /** The stack before the deployment. */
   present: Pick<StackJson, 'Services' | 'Origin'> | undefined
   /** The Compose project whose place it takes. */
@@ -48,28 +50,33 @@ export interface OriginFacts {
  */
 export function compareOrigins(facts: OriginFacts): Remarks {
   const { stack, source, origin, present, plan } = facts
-  const other = plan.Changes.length === 0 ? undefined : describeOther(facts)
+  const isUnrelated = sharesNoService(facts)
+  const ofFile = isUnrelated ? `stack ${stack} has none of this file's services` : undefined
+  const other = plan.Changes.length === 0 ? undefined : (describeOther(facts) ?? ofFile)
   if (other === undefined) return { notes: [], concerns: [] }
   const before = present?.Origin?.Repository
   const isOtherRepository = Boolean(before && origin.Repository && before !== origin.Repository)
-  if (source === 'argument' || (source === 'files' && !isOtherRepository)) return { notes: [other], concerns: [] }
+  if (source === 'argument' || (source === 'files' && !isOtherRepository && !isUnrelated))
+    return { notes: [other], concerns: [] }
   const concern = `The ${other}. This project would replace it, and take over its data.\nTo keep both, give this one another name than ${stack}: add it to the command, or as "name" to the Compose file.`
   return { notes: [], concerns: [concern] }
 }
 
 /** Undefined if nothing says that another project has the name. */
-function describeOther({ stack, origin, services, present, replaced }: OriginFacts): string | undefined {
+function describeOther({ stack, origin, present, replaced }: OriginFacts): string | undefined {
   const folder = replaced?.containers[0]?.summary.Labels?.[labelOf.folder]
   if (folder) return folder === origin.Directory ? undefined : `Compose project ${stack} was started in ${folder}`
-  const { Origin: before, Services: running = [] } = present ?? {}
-  if (before) {
-    const repository = before.Repository && ` (${before.Repository})`
-    const place = `${before.Directory} on ${before.Machine}${repository}`
-    return isSameProject(before, origin) ? undefined : `stack ${stack} was last deployed from ${place}`
-  }
-  // Other commands leave no origin.
-  const sharesNothing = running.length > 0 && !running.some((name) => services.includes(name))
-  return sharesNothing ? `stack ${stack} has none of this file's services` : undefined
+  const before = present?.Origin
+  if (!before || isSameProject(before, origin)) return undefined
+  const repository = before.Repository && ` (${before.Repository})`
+  return `stack ${stack} was last deployed from ${before.Directory} on ${before.Machine}${repository}`
+}
+
+/** A second file in one directory, such as `monitoring.yml`, gets the same name, and would remove all of the first. */
+function sharesNoService({ services, namesFiles, present }: OriginFacts): boolean {
+  const running = present?.Services ?? []
+  const isRename = present?.Origin !== undefined && !namesFiles && running.length === 1 && services.length === 1
+  return running.length > 0 && !isRename && !running.some((name) => services.includes(name))
 }
 
 /** Two clones on one machine may be staging and production. A laptop's host name may change with its network. */

@@ -53,7 +53,7 @@ export const deploy = verb({
     looking.catch(() => undefined)
     const environment = { ...context.environment, COMPOSE_PROJECT_NAME: stack }
     const file = await readStackFile(context, flags.file, { ...settings, stack, environment })
-    const services = Object.keys(file.services).map((key) => scopedName(stack, key))
+    const services = [...Object.keys(file.services), ...file.inactive].map((key) => scopedName(stack, key))
     checkHasServices(stack, file)
     const [{ isInSwarm, present }, origin] = await looking
     if (!isInSwarm && !(await offerSwarm(context, flags))) return 1
@@ -71,7 +71,8 @@ export const deploy = verb({
       brief: {
         quiet: flags.quiet,
         examine(plan, replaced) {
-          const { notes, concerns } = compareOrigins({ stack, source, origin, services, present, replaced, plan })
+          const facts = { stack, source, origin, services, namesFiles: flags.file.length > 0, present, replaced, plan }
+          const { notes, concerns } = compareOrigins(facts)
           return { notes, concerns: [...concerns, ...listDataConcerns(plan)] }
         },
       },
