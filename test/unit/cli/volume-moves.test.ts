@@ -57,6 +57,34 @@ async function run(
   return { ...result, posts: daemon.calls.filter(({ method }) => method === 'POST') }
 }
 
+describe('volume move of a directory', () => {
+  const ofDirectory = (fields: Partial<VolumeMoveDetails>): VolumeMoveDetails =>
+    moveOf({ Directory: '/srv/db', TargetID: 'n2', TargetName: 'h2', ...fields })
+
+  it('is cancelled by Ctrl-C, and says that the data stays in the directory', async () => {
+    let interrupt: ((signal: NodeJS.Signals) => void) | undefined
+    let phase: VolumeMoveDetails['Phase'] = 'copying'
+    const takeSignals: LineOptions['takeSignals'] = (handler) => {
+      interrupt = handler
+      return { [Symbol.dispose]: () => (interrupt = undefined) }
+    }
+    const answers = {
+      'GET /version': { Version: '0.5.0' },
+      'GET /skep/v1/volume-moves': () => (interrupt?.('SIGINT'), [ofDirectory({ Phase: phase })]),
+      'POST /skep/v1/volume-moves/m1/cancel': () => ofDirectory({ Phase: (phase = 'cancelled') }),
+    }
+    const { code, stderr } = await run('volume move h2:/srv/db pgdata', [], answers, { takeSignals })
+    assert.match(stderr, /h2:\/srv\/db into the volume pgdata was cancelled, and the data stays in the directory/)
+    assert.equal(code, 1)
+  })
+
+  it('is not sent to an older daemon, which would take it for the move of a volume', async () => {
+    const { stderr, posts } = await run('volume move h2:/srv/db pgdata', [], { 'GET /version': { Version: '0.4.0' } })
+    assert.match(stderr, /needs skep 0.5.0, and this daemon has 0.4.0/)
+    assert.deepEqual(posts, [])
+  })
+})
+
 describe('volume move', () => {
   const wholeMove = [
     moveOf({ Phase: 'checking' }),
