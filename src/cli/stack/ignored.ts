@@ -1,3 +1,4 @@
+import { parsePathKind } from '#compose/path-kinds.js'
 import { listSome } from '#base/list-some.js'
 import type { PreStart, Service } from '#compose/specification.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
@@ -81,6 +82,8 @@ export function ignoredOptions(
   ])
   if (isBuilt) reasons.delete('pull_policy: build')
   if (hasDefaults) adjustToDefaults(reasons, file)
+  else if (Object.values(file['x-paths'] ?? {}).some(parsePathKind))
+    reasons.set('x-paths', "the project's paths stay binds, because the stack lacks the defaults of the deploy command")
   // A service that runs a registry's image is built elsewhere.
   const isFromRegistry = (key: string): boolean =>
     deployed.get(key)?.Spec?.TaskTemplate?.ContainerSpec?.Image?.includes('@') === true &&

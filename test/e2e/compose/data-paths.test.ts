@@ -174,5 +174,14 @@ describe("the data in a project's directories", function () {
       await inTask('blog_web', 'cat /site.conf >>/files/log')
     }
     assert.equal(readFileSync(join(own, 'files/log'), 'utf8'), own + clone)
+    const { stdout } = await manager.trySkep('deploy', '--plan', '-f', join(clone, 'compose.yml'))
+    // The plan names the node once the swarm has recorded the directory.
+    const fill = { VOLUME: 'blog_files', ...(stdout.includes('NODE:') && { NODE: manager.name }) }
+    await followAdvice(manager, stdout, 'path-gap.ts: volume move', { fill })
+    assert.match(
+      await manager.skep('deploy', '--yes', '-f', join(clone, 'compose.yml')),
+      /^Nothing has changed\.\nStack blog runs/,
+    )
+    assert.equal(await inTask('blog_web', 'cat /files/log'), own + clone)
   })
 })

@@ -208,7 +208,7 @@ describe("the paths of a stack's project", () => {
       write('uploads/a', 'pg/a', 'nginx.conf', '../../far/a')
       symlinkSync(at('../../far'), at('far'))
       assert.deepEqual(await mounts(['./pg:/var/lib/postgresql/data', './nginx.conf:/a']), ['shop_pg', 'ship'])
-      const refusal = await place(['./uploads:/a', './far:/b', '../x:/c']).then(assert.fail, String)
+      const refusal = await place(['./uploads:/a', './far:/b', '../x:/c']).then(() => '', String)
       assert.match(refusal, /\.\/uploads is: the project is not in git, and web may write to it/)
       assert.match(refusal, /\.\/far is: it is a link to /)
       write(['paths.yml', /^x-paths:\n( .*\n)+/m.exec(refusal)?.[0] ?? ''])

@@ -209,3 +209,4 @@ configs: *data
 models:
   m: {name: n, model: m, context_size: 1, runtime_flags: [a]}
 jobs: {once: {image: tool, triggers: {manual: true}}}
+x-paths: {./data: volume}
