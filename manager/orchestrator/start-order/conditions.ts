@@ -4,11 +4,12 @@ import { shortName, stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { isOneMember } from '#model/services/service-cluster.js'
-import { lacksPrimary, passesOrIsReplica } from '#model/services/traffic.js'
+import { isBack, lacksPrimary, passesOrIsReplica } from '#model/services/traffic.js'
 import { mayEnd } from '#model/services/restart-policy.js'
 import type { ReadTx } from '../../store/store.js'
 import { byCreation, groupBySlot, isJob, isWanted, newestOf } from '../slots.js'
 import { isTaskDirty } from '../task-factory.js'
+import { sharesMonitoring } from './shared-monitoring.js'
 
 /** The state that decides whether a service is ready for those that depend on it. */
 export interface DependencyView {
@@ -26,8 +27,12 @@ export function viewOf(tx: ReadTx): DependencyView {
 }
 
 /** The names of the services that this one has to wait for. */
-export function findUnmet(tx: ReadTx, { spec }: Service): string[] {
-  return (spec.before?.dependsOn ?? []).filter((one) => !isMet(one, viewOf(tx))).map(({ service }) => service)
+export function findUnmet(tx: ReadTx, service: Service): string[] {
+  return listUnmet(service, viewOf(tx)).map(({ service: name }) => name)
+}
+
+function listUnmet(service: Service, view: DependencyView): ServiceDependency[] {
+  return (service.spec.before?.dependsOn ?? []).filter((dependency) => !isMet(dependency, service, view))
 }
 
 const words: Record<StartCondition, string> = {
@@ -40,7 +45,7 @@ const words: Record<StartCondition, string> = {
  * The reason why a service may not start yet: `waits until db is healthy and cache has started`. Undefined if it may.
  */
 export function unmetDependencies(service: Service, view: DependencyView): string | undefined {
-  const unmet = (service.spec.before?.dependsOn ?? []).filter((dependency) => !isMet(dependency, view))
+  const unmet = listUnmet(service, view)
   if (unmet.length === 0) return undefined
   const shown = unmet.map(({ service: name, condition }) => {
     const short = shortName(service.spec.labels[stackLabel], name)
@@ -71,14 +76,18 @@ function setbackOf({ updateStatus }: Service): string | undefined {
   return updateStatus?.state.startsWith('rollback') ? 'was rolled back' : undefined
 }
 
-function isMet({ service: name, condition, optional }: ServiceDependency, view: DependencyView): boolean {
+function isMet(
+  { service: name, condition, optional }: ServiceDependency,
+  waiter: Service,
+  view: DependencyView,
+): boolean {
   const service = view.service(name)
   if (!service) return optional
   const tasks = view.tasks(service.id)
   const { mode } = service.spec
   if (mode.kind === 'replicated' && mode.replicas === 0) return true
   if (setbackOf(service)) return false
-  if (condition !== StartCondition.completed && !isRolledOut(service, tasks, view)) return false
+  if (condition !== StartCondition.completed && !isRolledOut(service, waiter, view)) return false
   const { jobIteration } = service.jobStatus ?? {}
   // A run of the same spec before the last one does not count, because the database may have changed since.
   const runsOnce = condition === StartCondition.completed && !isJob(service) && mayEnd(service.spec.task)
@@ -98,7 +107,10 @@ function isMet({ service: name, condition, optional }: ServiceDependency, view: 
 }
 
 /** Whether the tasks are of the current spec. A tolerated failure may leave others behind. */
-function isRolledOut(service: Service, tasks: readonly Task[], view: DependencyView): boolean {
+function isRolledOut(service: Service, waiter: Service, view: DependencyView): boolean {
+  const tasks = view.tasks(service.id)
+  if (sharesMonitoring(waiter, service))
+    return tasks.every((task) => !isWanted(task) || (isBack(task) && !isOutdated(service, task, view)))
   const state = service.updateStatus?.state
   if (state !== undefined) return state === UpdateState.completed
   return !tasks.some((task) => isWanted(task) && isOutdated(service, task, view))
