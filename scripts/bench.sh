@@ -16,6 +16,7 @@
 #   npm run bench -- swarm-pull                         an image from a registry to five nodes
 #   npm run bench -- rollout --peer docker              from a build to running on three nodes, beside Docker with a registry
 #   npm run bench -- stack --peer docker                20 services on three hosts: the first deployment, and an update of all
+#   npm run bench -- deploy --peer docker               examples/shop by skep deploy beside docker compose up -d --build: a changed line, and no change
 #   npm run bench -- size                               the update of one service, and rest, among 200 services and among 2,500 tasks
 #   npm run bench -- http-cpu                           CPU per request of the HTTP proxy with each HAProxy, beside 0.3.0, HAProxy by hand and Traefik
 #   npm run bench -- http-cpu network --without versions,tables    only this skep and HAProxy; not the cost of large network tables
@@ -52,6 +53,10 @@ for name in nomad kubernetes; do
 done
 case " $* " in *" --page "*) setup+=(--nomad --kubernetes); main=test/bench/page/main.ts ;; esac
 bash scripts/setup.sh "${setup[@]}" >&2
+case " $* " in *" --peer docker "*|*" --peer=docker "*|*" --page "*)
+  [ -x .cache/debian-buildx/bin/docker-buildx ] || bash scripts/fetch-buildx.sh .cache/debian-buildx >&2 ||
+    echo "cannot unpack Debian's buildx, which the bench deploy needs" >&2 ;;
+esac
 # The lab's shortcuts for tests would change the figures.
 export SKEP_LAB_PLAIN=1
 exec node --expose-gc --import tsx $main "$@"

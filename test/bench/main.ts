@@ -29,6 +29,7 @@ import { benchContainers, benchThousand } from './containers.js'
 import { benchCopy } from './copy.js'
 import { benchDashboard } from './dashboard.js'
 import { benchDeadHost } from './dead-host.js'
+import { benchDeploy } from './deploy.js'
 import { TimedDockerEngine } from './docker-engine.js'
 import { besideEarlier, measureRelease } from './earlier-figures.js'
 import { benchEncrypted } from './encrypted.js'
@@ -131,6 +132,7 @@ const otherBenches: Readonly<Record<string, Bench>> = {
   standby: (context) => benchStandby(context, resolve(values.daemon), isEarlierRelease(peer) ? peer : undefined),
   rollout: (context) => benchRollout(context, { daemon: resolve(values.daemon), peer: peer === 'docker' }),
   stack: (context) => benchStack(context, { daemon: resolve(values.daemon), peer: peer === 'docker' }),
+  deploy: (context) => benchDeploy(context, { daemon: resolve(values.daemon), peer: peer === 'docker' }),
   wake: (context) => benchWake(context, { daemon: resolve(values.daemon), peer: peer === 'docker' }),
   autoscale: (context) => benchAutoscale(context, resolve(values.daemon)),
   dashboard: benchDashboard,

@@ -29,6 +29,14 @@ export const plan: readonly PlannedBench[] = [
     title: '20 services on three hosts',
     note: "Docker's virtual IPs need IPVS in the kernel, so it deploys the stack only with `dnsrr` and host ports.",
   },
+  {
+    name: 'deploy',
+    ...besideDocker(1),
+    seconds: 300,
+    peer: 'docker compose',
+    title: 'the shop',
+    note: '[The shop](../../examples/shop/README.md) has a new visitor every 20 ms. `skep deploy` ends after watching the new version for 5 s; `docker compose up -d --build` does not watch.',
+  },
   { name: 'size', args: [], seconds: 240 },
   {
     name: 'task-list',
