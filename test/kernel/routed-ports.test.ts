@@ -13,6 +13,7 @@ import { nullLogger } from '#base/log.js'
 import { Semaphore } from '#base/semaphore.js'
 import { createNetns, deleteNetns, inNetns } from '#engine/kernel/netns.js'
 import { openSocket } from '#engine/kernel/socket.js'
+import { readListeners } from '#engine/kernel/tcp-sockets.js'
 import type { ContainerSpec } from '#model/containers/container-spec.js'
 import { httpNetworkName, internalLabel } from '#model/http/http-network.js'
 import type { NetworkEndpoint } from '#model/networks/network-table.js'
@@ -137,6 +138,18 @@ describe('a task with routes', () => {
     }
     return { controller, started, reasonAfter }
   }
+
+  it('has the same listeners by its namespace and, if that cannot be opened, by its process', async () => {
+    const addresses = [taskAddress, '::1', '0.0.0.0', '::']
+    for (const [at, address] of addresses.entries()) await listen(address, 81 + at)
+    const read = async (path: string, pid = 0) => (await readListeners(path, pid)).sort((a, b) => a.port - b.port)
+    const listeners = await read(netns)
+    assert.deepEqual(
+      listeners.map(({ address, port }) => `${address} ${port}`),
+      [`${taskAddress} 81`, '::1 82', '0.0.0.0 83', ':: 84'],
+    )
+    assert.deepEqual(await read(join(folder, 'gone'), program.pid), listeners)
+  })
 
   it('starts once all its ports accept, and names the port that a long wait is for', async () => {
     route('a.test=80, a.test/api=81')

@@ -1,5 +1,5 @@
 import { decodeAttributes, readU32 } from './netlink-message.js'
-import { dumpTcpSockets, TcpState } from './tcp-sockets.js'
+import { diagHeader as header, dumpTcpSockets, TcpState } from './tcp-sockets.js'
 
 /** What the kernel knows about the traffic of a connection. Before any data, the times count from its beginning. */
 export interface TcpConnection {
@@ -17,8 +17,6 @@ export interface TcpConnection {
   queuedBytes: number
 }
 
-/** The offsets in struct inet_diag_msg (linux/inet_diag.h). Its attributes follow it. */
-const header = { port: 4, address: 8, remoteAddress: 24, addressesEnd: 40, unread: 56, unacknowledged: 60, end: 72 }
 /** INET_DIAG_INFO, and the offsets in its struct tcp_info (linux/tcp.h). */
 const infoAttribute = 2
 const info = { lastDataSent: 44, lastDataReceived: 52, dataSegmentsIn: 152, dataSegmentsOut: 156, end: 160 }

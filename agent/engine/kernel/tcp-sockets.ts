@@ -4,7 +4,7 @@ import type { Clock } from '#base/clock.js'
 import { errnoOf } from '#base/errors.js'
 import { familyOf } from '#base/ip-family.js'
 import { formatAddress } from './address-bytes.js'
-import { nativeU32 } from './netlink-message.js'
+import { nativeU32, readU32 } from './netlink-message.js'
 import { AddressFamily } from './netlink-route.js'
 import { NetlinkProtocol, NetlinkSocket } from './netlink-socket.js'
 import { inNetns } from './netns.js'
@@ -55,6 +55,45 @@ export async function readTcpSockets(pid: number, states: readonly number[]): Pr
   return sockets
 }
 
+/** The offsets in struct inet_diag_msg (linux/inet_diag.h). Its ports are in network order, and its attributes follow it. */
+export const diagHeader = {
+  family: 0,
+  port: 4,
+  address: 8,
+  remoteAddress: 24,
+  addressesEnd: 40,
+  unread: 56,
+  unacknowledged: 60,
+  end: 72,
+} as const
+
+/**
+ * The listening TCP sockets of a network namespace that has this process. None if both are gone. Each read of /proc walks
+ * the connection table of the whole host, which takes milliseconds, so it serves only where the kernel has no other way.
+ */
+export async function readListeners(netns: string, pid: number): Promise<TcpSocket[]> {
+  let payloads: Uint8Array[] | undefined
+  try {
+    payloads = tryDump(netns, [TcpState.listen], [])
+  } catch (thrown) {
+    // The namespace has just been removed.
+    if (!['ENOENT', 'EINVAL'].includes(errnoOf(thrown) ?? '')) throw thrown
+  }
+  return payloads?.map(decodeSocket) ?? readTcpSockets(pid, [TcpState.listen])
+}
+
+function decodeSocket(payload: Uint8Array): TcpSocket {
+  const bytes = Buffer.from(payload)
+  const length = bytes[diagHeader.family] === AddressFamily.ipv4 ? 4 : 16
+  const addressAt = (offset: number): string => formatUnmapped(bytes.subarray(offset, offset + length))
+  return {
+    address: addressAt(diagHeader.address),
+    port: bytes.readUInt16BE(diagHeader.port),
+    remoteAddress: addressAt(diagHeader.remoteAddress),
+    queued: readU32(payload, diagHeader.unread),
+  }
+}
+
 /** TCPDIAG_GETSOCK of linux/inet_diag.h, which lists the sockets of both families. */
 const getTcpSockets = 18
 
@@ -67,6 +106,11 @@ export function dumpTcpSockets(
   states: readonly number[],
   attributes: readonly number[] = [],
 ): Uint8Array[] {
+  return tryDump(netns, states, attributes) ?? []
+}
+
+/** Undefined if the kernel cannot list the sockets. */
+function tryDump(netns: string, states: readonly number[], attributes: readonly number[]): Uint8Array[] | undefined {
   const maskOf = (bits: readonly number[]): number => bits.reduce((mask, bit) => mask | (1 << bit), 0)
   using socket = inNetns(netns, () => NetlinkSocket.open(NetlinkProtocol.socketDiagnostics))
   try {
@@ -87,7 +131,7 @@ export function dumpTcpSockets(
     })
     return messages.map(({ payload }) => payload)
   } catch (thrown) {
-    if (['ENOENT', 'EOPNOTSUPP', 'ENOTSUP'].includes(errnoOf(thrown) ?? '')) return []
+    if (['ENOENT', 'EOPNOTSUPP', 'ENOTSUP'].includes(errnoOf(thrown) ?? '')) return undefined
     throw thrown
   }
 }
@@ -97,10 +141,9 @@ export function dumpTcpSockets(
  * whole host. Empty if the kernel cannot list them. Throws if there is no namespace.
  */
 export function listListeningPorts(netns: string, family?: 4 | 6): Set<number> {
-  // struct inet_diag_msg starts with the family, and has the local port at byte 4, in network order.
   const all = dumpTcpSockets(netns, [TcpState.listen])
-  const wanted = all.filter((payload) => !family || payload[0] === AddressFamily[`ipv${family}`])
-  return new Set(wanted.map((payload) => Buffer.from(payload).readUInt16BE(4)))
+  const wanted = all.filter((payload) => !family || payload[diagHeader.family] === AddressFamily[`ipv${family}`])
+  return new Set(wanted.map((payload) => Buffer.from(payload).readUInt16BE(diagHeader.port)))
 }
 
 /** Connects to a port from inside a network namespace, and closes the connection. Throws if there is no namespace. */
@@ -120,7 +163,10 @@ export function acceptsConnection(clock: Clock, netns: string, address: string, 
 
 /** The kernel prints an address as words of 32 bits in the host's byte order. */
 export function decodeAddress(hex: string): string {
-  const bytes = Buffer.concat((hex.match(/.{8}/g) ?? []).map((word) => nativeU32(parseInt(word, 16))))
+  return formatUnmapped(Buffer.concat((hex.match(/.{8}/g) ?? []).map((word) => nativeU32(parseInt(word, 16)))))
+}
+
+function formatUnmapped(bytes: Buffer): string {
   const isMapped = bytes.toString('hex').startsWith('00000000000000000000ffff')
   return formatAddress(isMapped ? bytes.subarray(12) : bytes)
 }

@@ -1,6 +1,6 @@
 import type { Clock } from '#base/clock.js'
 import { errnoOf } from '#base/errors.js'
-import { acceptsConnection, readTcpSockets, TcpState, type TcpSocket } from '#engine/kernel/tcp-sockets.js'
+import { acceptsConnection, readListeners, type TcpSocket } from '#engine/kernel/tcp-sockets.js'
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import { isOnLoopback, portsOfSockets } from './closed-port-cause.js'
 
@@ -30,7 +30,8 @@ export class PortSurvey {
 
   /** `wanted` has the ports that matter, each with the address at which it has to answer, if only one will do. */
   async take(container: ContainerInspectResponse, wanted: ReadonlyMap<number, string | undefined>): Promise<Survey> {
-    const read = (): Promise<TcpSocket[]> => readTcpSockets(container.State?.Pid ?? 0, [TcpState.listen])
+    const read = (): Promise<TcpSocket[]> =>
+      readListeners(container.NetworkSettings?.SandboxKey ?? '', container.State?.Pid ?? 0)
     const needsProbe = (port: number): boolean => wanted.has(port) && !sessionPorts.has(port) && !this.probed.has(port)
     let listeners = await read()
     const unprobed = listeners.filter((one) => !isOnLoopback(one) && needsProbe(one.port))
