@@ -39,9 +39,9 @@ const runsOnce = { condition: 'none', maxAttempts: 0, windowNs: 0 } as const
 describe('the update of a service and of one that depends on it', () => {
   it('takes one monitoring period in a stack with the defaults', async () => {
     await using shop = await beginUpdate({})
-    assert.deepEqual([shop.running('web'), shop.outcomes().at(-1)], [['web:2'], '2 deploy running'])
+    assert.deepEqual([shop.running('web'), shop.outcomes()?.at(-1)], [['web:2'], '2 deploy running'])
     await shop.manager.pass(6_000, 500)
-    assert.equal(shop.outcomes().at(-1), '2 deploy completed')
+    assert.equal(shop.outcomes()?.at(-1), '2 deploy completed')
   })
 
   it('goes back for both if the first one crashes in that period', async () => {
