@@ -18,6 +18,7 @@ import { deployOneByOne } from './one-by-one/deploy.js'
 import { prepareStack, type ImageOptions, type PreparedStack } from './prepare.js'
 import { withConfigHints } from './refusals.js'
 import { reviewChanges, showsPlan, type ReviewOptions } from './review.js'
+import { withKeptTagsNote } from './settle-images.js'
 import { withShippingNotes } from './shipping/shipping-notes.js'
 import { findProject } from './takeover/project.js'
 import { Takeover } from './takeover/take-over.js'
@@ -103,8 +104,12 @@ async function deployWith(
   if (sharedNames.length > 0 && !options.build && (await context.api.plans.make(planned)).Id !== options.ifPlan)
     return deployWith(context, stack, file, options, new StackBuilds(context, stack))
   let made: ChangePlanJson | undefined
-  const amend = (plan: ChangePlanJson): ChangePlanJson =>
-    (made = withShippingNotes(paths.amend(takeover?.amend(plan) ?? plan, options), prepared.shipment?.notes))
+  // In a project that builds, the images of registries are other people's.
+  const pulled = Object.values(file.services).some(({ build }) => build) ? [] : prepared.targets
+  const amend = (plan: ChangePlanJson): ChangePlanJson => {
+    const withPaths = withShippingNotes(paths.amend(takeover?.amend(plan) ?? plan, options), prepared.shipment?.notes)
+    return (made = withKeptTagsNote(withPaths, pulled))
+  }
   const review = () => reviewChanges(context, planned, withProject(options, prepared), scopedName(stack, ''), amend)
   const isReviewed =
     showsPlan(context, options) || (needsApproval && builds.awaitApproval) || takeover || paths.needsPlan

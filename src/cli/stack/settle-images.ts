@@ -1,4 +1,5 @@
 /** Decides which content each service of a deployment runs. */
+import { listSome } from '#base/list-some.js'
 import {
   askForOwnImage,
   hasPinnedImage,
@@ -13,6 +14,7 @@ import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { deploysNewImages } from '#model/images/followed-image.js'
 import { splitReference } from '#model/images/image-reference.js'
 import { isSameImageName } from '#model/images/pinned-image.js'
+import type { ChangePlanJson } from '#model/stacks/change-plan.js'
 import type { Context } from '../context.js'
 import {
   checkBuilt,
@@ -33,6 +35,8 @@ export interface Target {
   unpinned: string[]
   /** The credentials for its image, if they are to be sent. */
   auth?: string
+  /** It keeps the image that it has for its tag, although the registry may have a newer one. */
+  keepsTag?: boolean
 }
 
 export interface ResolveOptions {
@@ -109,7 +113,16 @@ function settleWithoutRegistry(target: Target): boolean {
   if (isLatest && !isOwn && policy !== 'never' && !writesData(spec)) return false
   keepImage(spec, present.Spec)
   if (isOwn) askForOwnImage(spec)
+  else target.keepsTag = policy !== 'never'
   return true
+}
+
+/** Whoever has pushed a tag again would take a deployment without changes for that of the new image. */
+export function withKeptTagsNote(plan: ChangePlanJson, targets: readonly Target[]): ChangePlanJson {
+  const images = new Set(targets.flatMap(({ spec, keepsTag }) => (keepsTag ? (spec.Labels?.[imageLabel] ?? []) : [])))
+  if (plan.Changes.length > 0 || images.size === 0) return plan
+  const note = `no registry was asked for a newer ${listSome([...images])}. For a tag that you push again, set "pull_policy: always"`
+  return { ...plan, Notes: [...(plan.Notes ?? []), note] }
 }
 
 /** Whether the service runs some image of the tag that the file names. */
