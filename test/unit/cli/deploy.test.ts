@@ -3,7 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { compareOrigins, findOrigin, nameRepository, type OriginFacts } from '#cli/commands/deploy/origin.js'
-import { addressOf, isBroken } from '#cli/commands/deploy/sites.js'
+import { addressOf, explainCertificates, isBroken } from '#cli/commands/deploy/sites.js'
+import type { Context } from '#cli/context.js'
 import { listBuildRegistries } from '#cli/stack/build-bases.js'
 import { groupBuilds, type ServiceBuild } from '#cli/stack/side-by-side.js'
 import type { Build } from '#compose/specification.js'
@@ -88,6 +89,7 @@ describe('skep deploy', () => {
       await deploy(file)
       const updated = Object.keys(services).filter((key) => containerOf(`app_${key}`)?.image.endsWith(newest))
       assert.deepEqual(updated, ['always', 'latest'])
+      assert.match((await deploy(file, {}, '--plan')).stdout, /no registry was asked for a newer (a:1\W.*d|d\W.*a:1)\./)
     })
 
     it("sends each service the login of its image's registry, and survives a broken helper", async () => {
@@ -209,6 +211,16 @@ describe('skep deploy', () => {
     const port = (Address: string, more: Partial<Site> = {}): Site => ({
       ...{ Kind: 'port', Address, Service: 'web', State: 'answers', Detail: '' },
       ...more,
+    })
+
+    it('name why a failing route has no certificate', async () => {
+      const route = (Name: string) => ({ URL: `https://${Name}`, Certificates: [{ Name, Error: 'no DNS record' }] })
+      const context = { api: { http: { list: async () => [route('a.test'), route('b.test')] } } } as unknown as Context
+      const sites = [
+        port('https://a.test', { Kind: 'route', State: 'fails' }),
+        port('https://b.test', { Kind: 'route' }),
+      ]
+      assert.deepEqual(await explainCertificates(context, sites), ['The certificate of a.test: no DNS record'])
     })
 
     it("have the host's address, unless they are bound to one", () => {

@@ -7,7 +7,7 @@ import { ExitError } from '../../errors.js'
 import { listStackServices } from '../../stack/names.js'
 import { escapeInLines } from '../../terminal-text.js'
 import { findTroubles } from './service-troubles.js'
-import { awaitSites, describeSites, isBroken } from './sites.js'
+import { awaitSites, describeSites, explainCertificates, isBroken } from './sites.js'
 
 /** The stack is deployed, but a person has to act before all visitors get it. */
 const waitsCode = 2
@@ -36,6 +36,7 @@ export async function reportServing(context: Context, serving: Serving): Promise
   if (details.Hold) warnings.push(`stack ${stack} is still held by ${details.Hold.By}: ${details.Hold.Reason}`)
   for (const warning of warnings) stderr.write(escapeInLines(`WARNING: ${warning}\n`))
   if (failures.length > 0 || sites.some((site) => isBroken(site, sites))) {
+    failures.push(...(await explainCertificates(context, sites)))
     const back = serving.isChanged && details.RollbackTo !== undefined
     const remedy = `See "skep status ${stack}"${back ? `, or go back with "skep stack rollback ${stack}"` : ''}.`
     throw new ExitError(

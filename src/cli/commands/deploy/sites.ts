@@ -63,6 +63,15 @@ export async function describeSites(context: Context, sites: readonly Site[]): P
   return lines.join('')
 }
 
+/** Why the routes that fail have no certificate, such as a name without a DNS record. */
+export async function explainCertificates({ api }: Context, sites: readonly Site[]): Promise<string[]> {
+  const failing = sites.filter(({ Kind, State }) => Kind === 'route' && State === 'fails').map(({ Address }) => Address)
+  // The sites' lines say enough without it.
+  const routes = failing.length === 0 ? [] : await api.http.list().catch(() => [])
+  const certificates = routes.filter(({ URL }) => failing.includes(URL)).flatMap(({ Certificates }) => Certificates)
+  return [...new Set(certificates.flatMap(({ Name, Error }) => (Error ? `The certificate of ${Name}: ${Error}` : [])))]
+}
+
 /** A port that has answered a request is a URL. One that is bound to an address has that address already. */
 export function addressOf({ Kind: kind, Address: address, Status: status }: Site, host: string): string {
   if (kind === 'route') return address
