@@ -6,14 +6,15 @@ import { isAsleep } from '#model/services/sleep.js'
 import { matchesPlacement } from '../../orchestrator/rules/placement.js'
 import { resolveLiveNode } from '../../store/resolve.js'
 import type { WriteTx } from '../../store/store.js'
-import { directoryRecordsOf } from '../rules/directory-homes.js'
+import { directoryRecordsOf, waitsForLostHome } from '../rules/directory-homes.js'
 import { findRejoinedNode } from '../rules/home-advice.js'
 import { putDirectoryRecord } from './directory-recorder.js'
 
 /**
  * Takes a user's word that a node's directory has the data that counts. That applies to the services which have started
  * there away from their data, and to those whose host has joined again as that node. Others may bind the same path on
- * nodes of their own. A service whose node is drained, or that has no replicas, may go to any node: the user has copied its data.
+ * nodes of their own. A service that waits for a lost node, is on a drained one, or has no replicas, may go to any node: the
+ * user has copied its data.
  */
 export function confirmDirectory(tx: WriteTx, { node: reference, source }: DirectoryPlace): void {
   const node = resolveLiveNode(tx, reference)
@@ -23,11 +24,13 @@ export function confirmDirectory(tx: WriteTx, { node: reference, source }: Direc
     throw notFound(`no service is tied to a directory ${source}: take its path from "skep doctor"`)
   const hasStartedThere = (name: string): boolean =>
     records.some(({ role, serviceName, nodeId }) => role === 'away' && serviceName === name && nodeId === node.id)
-  const mayLeave = ({ nodeId, serviceName }: DirectoryLocation): boolean => {
-    const spec = tx.byName('service', serviceName)?.spec
-    if (!spec || nodeId === node.id || !matchesPlacement(spec.task.placement, node)) return false
+  const mayLeave = (home: DirectoryLocation): boolean => {
+    const service = tx.byName('service', home.serviceName)
+    if (!service || home.nodeId === node.id || !matchesPlacement(service.spec.task.placement, node)) return false
     return (
-      tx.get('node', nodeId)?.spec.availability === Availability.drain || (slotCountOf(spec) === 0 && !isAsleep(spec))
+      waitsForLostHome(tx, service, home) ||
+      tx.get('node', home.nodeId)?.spec.availability === Availability.drain ||
+      (slotCountOf(service.spec) === 0 && !isAsleep(service.spec))
     )
   }
   const arrived = homes.filter(

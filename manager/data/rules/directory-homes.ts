@@ -1,9 +1,12 @@
 import { matches, parseConstraints } from '#model/services/constraint.js'
+import { mayHoldState } from '#model/data/data-writer.js'
 import { directoryLocationPrefix, type DirectoryLocation } from '#model/data/directory-location.js'
 import { volumeUserOf, type VolumeUser } from '#model/data/local-volumes.js'
 import { describeData, writtenDataOf, type DataUser, type TaskData } from '#model/data/task-data.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
+import { isRebooting } from '#model/hosts/reboot.js'
 import { oneOffServiceId } from '#model/jobs/one-off.js'
+import { hasFailedDisk, NodeState, type Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { boundPathOfMount } from '#model/data/bound-paths.js'
@@ -15,7 +18,7 @@ import type { ReadTx } from '../../store/store.js'
 const recordsMax = 200
 
 export interface DirectoryHome extends DirectoryLocation {
-  /** With an explicit `--volume-policy stay` the task waits for the node. Otherwise it only prefers it. */
+  /** Whether the task waits for the node. Otherwise it only prefers it. */
   isRequired: boolean
 }
 
@@ -25,8 +28,28 @@ export function directoryHomeOf(tx: ReadTx, user: VolumeUser): DirectoryHome | u
   const service = tx.get('service', oneOffServiceId(user.serviceAnnotations) ?? user.serviceId)
   const policy = service && volumePolicyOf(service.spec)
   if (!service || policy === 'fresh') return undefined
-  const [home] = singleWriterDataOf(service, user).flatMap((data) => findDirectoryHome(tx, service, data) ?? [])
-  return home && { ...home, isRequired: policy === 'stay' }
+  const homes = singleWriterDataOf(service, user).flatMap((data) => findDirectoryHome(tx, service, data) ?? [])
+  const awaited = homes.find((home) => waitsForLostHome(tx, service, home))
+  const home = awaited ?? homes[0]
+  return home && { ...home, isRequired: policy === 'stay' || awaited !== undefined }
+}
+
+/**
+ * With the defaults of `skep deploy`, a task waits for a directory as it does for a volume. While the node works, its
+ * answers about the paths decide instead, because it may export the directory.
+ */
+export function waitsForLostHome(
+  tx: ReadTx,
+  { spec }: Service,
+  { nodeId, source, target }: DirectoryLocation,
+): boolean {
+  const node = tx.get('node', nodeId)
+  return spec.defaults !== undefined && !(node && keepsItsFiles(node)) && mayHoldState({ place: source, target })
+}
+
+/** False for a node that is lost, and may never bring its files back. */
+export function keepsItsFiles(node: Node): boolean {
+  return (node.status.state !== NodeState.down || isRebooting(node)) && !hasFailedDisk(node)
 }
 
 /** Whether the task is on the node with its service's directory. */

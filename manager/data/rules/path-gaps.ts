@@ -6,12 +6,11 @@ import { slotCountOf, volumeUserOf, type VolumeUser } from '#model/data/local-vo
 import { askedPathsMax, type PathGap, type PathState } from '#model/data/path-gap.js'
 import { isSystemPath } from '#model/data/task-data.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
-import { isRebooting } from '#model/hosts/reboot.js'
-import { hasFailedDisk, NodeState, type Node } from '#model/node.js'
+import type { Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { isWanted, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
-import { findDirectoryHome, singleWriterDataOf } from './directory-homes.js'
+import { findDirectoryHome, keepsItsFiles, singleWriterDataOf } from './directory-homes.js'
 import { lastStarted } from './volume-homes.js'
 import { matchesPlacement } from '../../orchestrator/rules/placement.js'
 import { nodeReference } from '../../store/resolve.js'
@@ -62,6 +61,8 @@ class PathJudge {
   private readonly startedIds: ReadonlySet<string>
   /** By slot, the node of its last task with this path. */
   private readonly lastIds = new Map<number, string>()
+  /** Whether a slot's last task with this path was on a node that is lost. */
+  private readonly hasLostNode: boolean = false
   /** The node on which a single writer has to stay. */
   private readonly homeId: string | undefined
   /** The nodes with what the service has used. Before its first task, all that have answered. */
@@ -80,11 +81,18 @@ class PathJudge {
     const usableIds = new Set<string>(nodes.filter(keepsItsFiles).map(({ id }) => id))
     this.runningIds = new Set(running.map(({ nodeId }) => nodeId).filter((id) => usableIds.has(id)))
     this.startedIds = new Set(tasks.filter((task) => lastStarted([task])).map(({ nodeId }) => nodeId))
+    const data = singleWriterDataOf(service, use.user).find(({ target }) => target === use.target)
+    const recordedId = data && findDirectoryHome(tx, service, data)?.nodeId
+    // Without the defaults, a task may begin anew when its node is lost. A recorded directory has its own rule for that.
+    const countsLost = service.spec.defaults !== undefined && recordedId === undefined
     for (const [slot, ofSlot] of groupBy(tasks, (task) => task.slot)) {
-      const { nodeId = '' } = lastStarted(ofSlot) ?? {}
-      if (usableIds.has(nodeId)) this.lastIds.set(slot, nodeId)
+      const node = tx.get('node', lastStarted(ofSlot)?.nodeId ?? '')
+      if (!node) continue
+      this.hasLostNode ||= !keepsItsFiles(node)
+      if (usableIds.has(node.id) || (countsLost && !keepsItsFiles(node))) this.lastIds.set(slot, node.id)
     }
-    this.homeId = this.findHomeId(usableIds)
+    this.homeId =
+      recordedId !== undefined && usableIds.has(recordedId) && this.holds(recordedId) ? recordedId : undefined
     const answeredIds = nodes.map(({ id }) => id).filter((id) => this.isAnswered(id))
     const usedIds = this.homeId === undefined ? [...new Set(this.lastIds.values())] : [this.homeId]
     this.modelIds = usedIds.length > 0 ? usedIds : answeredIds
@@ -99,8 +107,9 @@ class PathJudge {
       return { path, cause: 'elsewhere', holder: nodeReference(this.tx, this.homeId, ''), slots: [] }
     if (!this.answers.has(node.id))
       return findingOf(node, this.service.id)?.gaps.find((gap) => gap.path === path && gap.cause !== 'elsewhere')
-    // If nothing runs and no node has the path, the task's node rejects it in Docker's words.
-    if (this.runningIds.size === 0 && this.modelIds.every((id) => this.stateOn(id) === 'missing')) return undefined
+    // If no node has the path, the task's node rejects it in Docker's words. A lost node may still have it.
+    const isNowhere = this.modelIds.every((id) => this.stateOn(id) === 'missing')
+    if (isNowhere && this.runningIds.size === 0 && !this.hasLostNode) return undefined
     if (state === 'missing' && !isCreated) return this.describe('missing', [])
     if (isUsedThere) return undefined
     const slots = this.findSlotsWithContents()
@@ -120,13 +129,10 @@ class PathJudge {
     return volumePolicyOf(this.service.spec) !== 'fresh' && mayHoldState({ place, target })
   }
 
-  private findHomeId(usableIds: ReadonlySet<string>): string | undefined {
-    const { tx, service, use } = this
-    const data = singleWriterDataOf(service, use.user).find(({ target }) => target === use.target)
-    const { nodeId } = (data && findDirectoryHome(tx, service, data)) ?? {}
-    if (nodeId === undefined || !usableIds.has(nodeId)) return undefined
+  /** Whether the node on which a single writer has written keeps it from others. */
+  private holds(nodeId: string): boolean {
     const hasData = this.stateOn(nodeId) === 'directory' || !this.isAnswered(nodeId)
-    return this.isToldToStay || (this.needsContents && hasData) ? nodeId : undefined
+    return this.isToldToStay || (this.needsContents && hasData)
   }
 
   /** The slots for which an empty directory is a loss, as in `PathGap`. Undefined if it is none for any. */
@@ -164,9 +170,4 @@ class PathJudge {
   private stateOn(nodeId: string): PathState | 'old' {
     return this.answers.get(nodeId)?.get(this.use.path) ?? 'unknown'
   }
-}
-
-/** The files of a node that is lost hold no task back: its service would be down. */
-function keepsItsFiles(node: Node): boolean {
-  return (node.status.state !== NodeState.down || isRebooting(node)) && !hasFailedDisk(node)
 }

@@ -1,17 +1,23 @@
 import { strict as assert } from 'node:assert'
+import { must } from '#base/assert.js'
 import { conflict } from '#base/errors.js'
 import { planDrainedTasks } from '#manager/data/moves/drained-tasks.js'
 import { checkDrainMoves } from '#manager/data/moves/node-checks.js'
 import { heldTaskFaults } from '#manager/monitoring/problems/data-faults.js'
 import type { MountSpec } from '#model/containers/container-spec.js'
+import type { PathState } from '#model/data/path-gap.js'
 import type { MeasuredMove } from '#model/data/volume-move.js'
 import type { ServiceSpec } from '#model/service.js'
 import type { PlannedChange } from '#model/stacks/change-plan.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import { isWanted } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
+import { followAdvice } from '#test/support/advice.js'
 import { testNode } from '#test/support/cluster/manager-loops.js'
 import { terminalOf } from '#test/support/data/manager-terminal.js'
 import { bindMount, PathsFixture, replicas, specOf, volumeMount } from './paths-fixture.js'
 
+const nothing = { secrets: [], configs: [], networks: [], removedServices: [] }
 const ini = bindMount('/srv/php.ini', { readOnly: true })
 const data = bindMount('/srv/db', { isCreated: true })
 
@@ -28,7 +34,6 @@ describe('a task with paths of its host', () => {
   const idsOf = (name: string): string[] => swarm.running(name).map(({ id }) => id)
   const problems = (): string[] => heldTaskFaults(view()).map(({ message, remedy }) => `${message} ${remedy}`)
   async function plan(spec: ServiceSpec): Promise<PlannedChange | undefined> {
-    const nothing = { secrets: [], configs: [], networks: [], removedServices: [] }
     return (await swarm.control.plan({ ...nothing, services: [spec] })).changes[0]
   }
 
@@ -218,6 +223,67 @@ describe('a task with paths of its host', () => {
     await swarm.setState('n1', 'down')
     await swarm.settle()
     assert.match(String(swarm.nodesOf('db')), /^n[23]$/)
+  })
+
+  it('does not fail again and again on nodes that lack them, while its own is down', async () => {
+    await swarm.startOnFirst('web', [ini])
+    swarm.manager.agent.silent.add('n1')
+    await swarm.setState('n1', 'down')
+    await swarm.settle()
+    assert.deepEqual(swarm.nodesOf('web'), [])
+  })
+
+  describe('in a stack with the defaults, when its node is down', () => {
+    async function loseNodeOf(mount: MountSpec, others: PathState): Promise<void> {
+      swarm.reportDirectories()
+      swarm.give(mount.source, { n1: 'directory' })
+      const spec = specOf('shop_db', [mount], { labels: { [stackLabel]: 'shop' } })
+      await swarm.control.apply({ ...nothing, stack: 'shop', defaults: true, services: [spec] })
+      await swarm.settle()
+      assert.deepEqual(swarm.nodesOf('shop_db'), ['n1'])
+      swarm.give(mount.source, { n2: others, n3: others })
+      swarm.manager.agent.silent.add('n1')
+      await swarm.setState('n1', 'down')
+      await swarm.settle()
+    }
+    const waiting: [string, MountSpec, PathState][] = [
+      ['that would be created', data, 'missing'],
+      ['that the others lack', bindMount('/srv/db'), 'missing'],
+      ['of which the others have an old copy', data, 'directory'],
+      ['that it reads, and is empty elsewhere', { ...data, readOnly: true }, 'empty'],
+    ]
+    for (const [what, mount, others] of waiting)
+      it(`waits for a directory ${what}`, async () => {
+        await loseNodeOf(mount, others)
+        assert.deepEqual(swarm.nodesOf('shop_db'), [])
+        swarm.manager.agent.silent.delete('n1')
+        await swarm.setState('n1', 'ready')
+        await swarm.settle()
+        assert.deepEqual(swarm.nodesOf('shop_db'), ['n1'])
+      })
+
+    it('does not wait for its logs', async () => {
+      await loseNodeOf(bindMount('/srv/logs', { target: '/app/logs' }), 'empty')
+      assert.match(String(swarm.nodesOf('shop_db')), /^n[23]$/)
+    })
+
+    it('goes where the files that it reads are', async () => {
+      await loseNodeOf({ ...data, readOnly: true }, 'empty')
+      swarm.give('/srv/db', { n3: 'directory' })
+      await swarm.settle()
+      assert.deepEqual(swarm.nodesOf('shop_db'), ['n3'])
+    })
+
+    it('goes on with the directory of another node by the advised command', async () => {
+      await loseNodeOf(data, 'empty')
+      const { status } = must(view().tasksByService(swarm.service('shop_db').id).find(isWanted), 'a task waits')
+      await followAdvice(terminalOf(swarm.manager, swarm.control), status.err, 'home-advice.ts: volume confirm', {
+        fill: { NODE: 'n3' },
+        add: ['--force'],
+      })
+      await swarm.settle()
+      assert.deepEqual(swarm.nodesOf('shop_db'), ['n3'])
+    })
   })
 
   it('is not rebalanced to a node that lacks them', async () => {
