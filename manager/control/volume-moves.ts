@@ -55,6 +55,11 @@ export class VolumeMoveControl {
       throw invalid(`invalid volume name ${JSON.stringify(volume)}: use 2 to 255 letters, digits, "_", "." and "-"`)
     const id = await this.deps.store.update((tx) => {
       const node = resolveLiveNode(tx, nodeRef)
+      // For a volume, the same place in the command has the node that it goes to.
+      if (tx.allByName('node', volume).length > 0 || tx.get('node', volume))
+        throw invalid(
+          `${volume} is a node. Give the directory's new volume another name, and then move that volume to ${volume}`,
+        )
       const move = { directory, volume, node }
       useRelease(tx, directoryMovesSince, directoryMovesFeature)
       const problem = findUnready([node]) ?? findDirectoryProblem(tx, move)

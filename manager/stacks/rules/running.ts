@@ -1,4 +1,5 @@
 /* What a followed stack runs now: its services are compared with the revision that a commit has made. */
+import { withReplacedDirectories } from '#model/data/directory-move.js'
 import { deploysNewImages, followedTagOf, isImageFollower, withImage } from '#model/images/followed-image.js'
 import { isSameImageName, pinnedIdsOf } from '#model/images/pinned-image.js'
 import { isJobMode, type ServiceSpec } from '#model/service.js'
@@ -105,8 +106,8 @@ export function isAsRecorded(tx: ReadTx, entry: StackEntry | undefined, spec: Se
 }
 
 /**
- * Returns both specs without what a commit does not decide: the digest of a followed image, the ids of networks, and the
- * content of external secrets and configs.
+ * Returns both specs without what a commit does not decide: the digest of a followed image, the ids of networks, the
+ * content of external secrets and configs, and whether a directory has been turned into a volume.
  */
 function align(tx: ReadTx, entry: StackEntry, recorded: ServiceSpec, present: ServiceSpec): [ServiceSpec, ServiceSpec] {
   const tag = deploysNewImages(recorded) ? followedTagOf(recorded) : undefined
@@ -125,5 +126,5 @@ function align(tx: ReadTx, entry: StackEntry, recorded: ServiceSpec, present: Se
     const files = container && { container: { ...container, secrets: filesOf('secret'), configs: filesOf('config') } }
     return { ...spec, task: { ...spec.task, networks, ...files } }
   }
-  return [strip(recorded), strip(present)]
+  return [strip({ ...recorded, task: withReplacedDirectories(recorded.task, present.task) }), strip(present)]
 }

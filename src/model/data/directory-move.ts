@@ -50,6 +50,18 @@ export function withVolumeForDirectory(
   return { ...task, container: { ...task.container, mounts } }
 }
 
+/** The spec with the volumes that have taken the place of its directories in `later`. */
+export function withReplacedDirectories(task: TaskSpec, later: TaskSpec): TaskSpec {
+  if (!task.container) return task
+  const mounts = task.container.mounts.map((mount) => {
+    const path = boundPathOfMount(mount)
+    const replacesIt = ({ target, readOnly, volume }: MountSpec): boolean =>
+      target === mount.target && readOnly === mount.readOnly && volume?.labels[replacedPathLabel] === path
+    return (path !== undefined && later.container?.mounts.find(replacesIt)) || mount
+  })
+  return { ...task, container: { ...task.container, mounts } }
+}
+
 /** Whether a volume has taken the place of a directory at this path in the container. */
 export function hasReplacedDirectory({ container }: TaskSpec, target: string): boolean {
   return (container?.mounts ?? []).some(

@@ -2,10 +2,12 @@ import { strict as assert } from 'node:assert'
 import { conflict } from '#base/errors.js'
 import { warnOfMove } from '#manager/data/moves/member-warnings.js'
 import { dataOnNode } from '#manager/data/rules/node-data.js'
+import { listRunningVersions } from '#manager/stacks/running-versions.js'
 import type { VolumeMove } from '#model/data/volume-move.js'
 import type { TaskSpec } from '#model/service.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
-import { bindMount, PathsFixture, replicas, volumeMount } from './paths-fixture.js'
+import { bindMount, PathsFixture, replicas, specOf, volumeMount } from './paths-fixture.js'
 
 const data = bindMount('/srv/db')
 const dumps = bindMount('/srv/db/dumps/', { readOnly: true })
@@ -117,11 +119,33 @@ describe('turning a directory into a volume', () => {
     )
   })
 
+  it('leaves a stack on its revision', async () => {
+    const services = ['shop_db', 'shop_web'].map((name) =>
+      specOf(name, name === 'shop_db' ? [data] : [], { labels: { [stackLabel]: 'shop' } }),
+    )
+    await swarm.control.removeService('db')
+    await swarm.control.apply({ stack: 'shop', services, secrets: [], configs: [], networks: [], removedServices: [] })
+    await swarm.settle()
+    await start()
+    await swarm.settle()
+    assert.deepEqual(sourcesOf(swarm.running('shop_db')[0]?.spec), ['rows'])
+    const versions = listRunningVersions(
+      swarm.manager.store.view(),
+      'shop',
+      services.map(({ name }) => swarm.service(name)),
+    )
+    assert.deepEqual(
+      versions.map(({ Revision }) => Revision),
+      [1],
+    )
+  })
+
   it('is refused with a remedy before anything happens', async () => {
     await swarm.put('cache', [volumeMount('taken')])
     await assert.rejects(start('srv/db'), /absolute path/)
     await assert.rejects(start('/srv/..'), /belongs to the host/)
     await assert.rejects(start('/srv/db', '../rows'), /invalid volume name/)
+    await assert.rejects(start('/srv/db', 'n2'), /n2 is a node/)
     await assert.rejects(start('/srv/d'), /no service binds it on n1/)
     await assert.rejects(start('/srv/db', 'taken'), /has a volume taken already/)
     await swarm.put('export', [dumps], replicas(2))
