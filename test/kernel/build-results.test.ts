@@ -307,6 +307,19 @@ describe('the results of builds', function () {
     assert.equal(lines.filter(({ stream }) => stream?.includes('Using cache')).length, 1)
   })
 
+  it('are the same again after builds with common steps have run side by side', async () => {
+    const build = async (name: string): Promise<unknown> => {
+      const text = `FROM scratch\nCOPY common /\nWORKDIR /app\nENV A=1\nCOPY own .\n`
+      const files = { Dockerfile: text, common: 'side by side', own: name }
+      const archive = tarOf(...Object.entries(files).map(([file, content]) => ({ name: file, content })))
+      assert.match((await post(daemon.socketPath, `/build?t=${name}`, archive)).text, /Successfully tagged/)
+      return (await host.images.inspect(name)).Id
+    }
+    const buildAll = (): Promise<unknown[]> => Promise.all(['front', 'back', 'worker'].map(build))
+    assert.deepEqual(await buildAll(), await buildAll())
+    assert.deepEqual(readdirSync(join(host.root, 'content/ingest')), [])
+  })
+
   it('have linked files in place of what is in their way', async () => {
     await using buildx = await BuildKitClient.connect(daemon.socketPath, {
       folders: {

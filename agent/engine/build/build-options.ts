@@ -1,5 +1,6 @@
 import type { Clock } from '#base/clock.js'
 import type { IdSource } from '#base/id.js'
+import type { KeyedSequencer } from '#base/keyed-sequencer.js'
 import type { BuildMessage, BuildOptions } from '#model/engine-api/build.js'
 import type { Engine } from '../containers/engine.js'
 import type { ImageGate } from '../image/image-gate.js'
@@ -38,6 +39,8 @@ export interface BuildDeps {
   ids: IdSource
   clock: Clock
   cache: BuildCache
+  /** Lets all builds add the images of equal steps one after another. */
+  commits: KeyedSequencer
   sessions: BuildSessions
   digests: ImageDigests
   files: BuildFiles

@@ -1,6 +1,7 @@
 import { mkdir, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { KeyValueStore } from '#base/key-value.js'
+import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import type { Logger } from '#base/log.js'
 import type { BuildGraph, GraphClient } from '#model/builds/build-graph.js'
 import type { BuildOptions, ResultAdditions } from '#model/engine-api/build.js'
@@ -43,7 +44,7 @@ import { StepImages } from './cache/step-images.js'
 import { lacksArchives } from './cache/unpacked-steps.js'
 
 /** The parts that a builder needs. */
-export interface BuilderOptions extends Omit<BuildDeps, 'cache' | 'sessions' | 'digests' | 'proxies'> {
+export interface BuilderOptions extends Omit<BuildDeps, 'cache' | 'commits' | 'sessions' | 'digests' | 'proxies'> {
   proxies: ProxySettings
   /** The directory for cache mounts and downloads. */
   cacheFolder: string
@@ -77,6 +78,7 @@ export class Builder implements Disposable {
     this.deps = {
       ...options,
       cache,
+      commits: new KeyedSequencer(),
       sessions: this.sessions,
       digests: new ImageDigests(),
       proxies: new Proxies(options.proxies),

@@ -45,6 +45,11 @@ export class StepCache {
     return present.find((one) => this.hasTime(one)) ?? this.make(step, empty ? undefined : newest.layers.at(-1), signal)
   }
 
+  /** The image that `find` would return without making one. Undefined if local images do not count. */
+  findPresent(step: Step): ImageRecord | undefined {
+    return this.sources ? undefined : this.findLocalMatches(step).find((one) => this.hasTime(one))
+  }
+
   /** Whether an image says that it was made when this build would say so. */
   private hasTime({ config, addedAtMs }: ImageRecord): boolean {
     const createdMs = Date.parse(config.created ?? '')

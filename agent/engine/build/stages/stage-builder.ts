@@ -60,6 +60,8 @@ export interface StageSurroundings {
 
 const defaultShell = ['/bin/sh', '-c']
 
+const claimKeyOf = (step: Step): string => JSON.stringify({ ...step, parent: step.parent?.id })
+
 /** The writable layer with the changes of a step. */
 export interface StepChanges extends LayerChanges {
   key: string
@@ -364,7 +366,7 @@ export class StageBuilder {
   async useCached(line: StepLine): Promise<boolean> {
     const { options, emit, cache, shared, signal } = this.around
     const step = this.stepOf(line)
-    const key = JSON.stringify({ ...step, parent: step.parent?.id })
+    const key = claimKeyOf(step)
     let found: ImageRecord | undefined
     if (this.claim?.key !== key) {
       const begun = await unlessAborted(shared.begin(key), signal)
@@ -381,12 +383,30 @@ export class StageBuilder {
 
   /** Creates the image of a step. Without changes, only the configuration is new. */
   async commit(line: StepLine, changes?: StepChanges | NewLayerFiles): Promise<void> {
-    const { deps, platform, emit, signal } = this.around
+    const { deps, options, cache, emit } = this.around
     if (!changes && (await this.useCached(line))) return
-    if (!changes && !this.isBuildKit && !this.around.options.remove) await leaveContainer(this, line)
-    const { epochMs } = this.around.args
+    if (!changes && !this.isBuildKit && !options.remove) await leaveContainer(this, line)
     const [written, changed] = changes && 'draft' in changes ? [changes] : [undefined, changes]
-    const made = await makeImage(
+    const step = this.stepOf(line)
+    const key = claimKeyOf(step)
+    // Another build may have made this step meanwhile. The cache gives later builds only one image of a step, so with a
+    // second one, the steps that this build adds would never be found again.
+    const made = await deps.commits.run(key, async () => {
+      const twin = this.claim?.key === key && !options.noCache ? cache.findPresent(step) : undefined
+      const image = twin ?? (await this.makeStep(step, written, changed))
+      this.moveTo(image)
+      if (twin) await Promise.all([written?.blob.discard(), written?.draft.discard()])
+      return image
+    })
+    this.around.saveSteps()
+    if (changed?.isContainer && !changed.kept)
+      await emit({ stream: ` ---> Removed intermediate container ${shortId(changed.key)}\n` })
+    await emit({ stream: ` ---> ${shortId(made.id)}\n` })
+  }
+
+  private async makeStep(step: Step, written?: NewLayerFiles, changed?: StepChanges): Promise<ImageRecord> {
+    const { deps, platform, args, signal } = this.around
+    return makeImage(
       deps.store,
       {
         ...(this.image && { parent: this.image }),
@@ -395,19 +415,14 @@ export class StageBuilder {
         keepsEmptyLayer: this.isBuildKit,
         config: structuredClone(this.config),
         platform: this.image?.config ?? platform,
-        step: historyEntry(this.stepOf(line)),
+        step: historyEntry(step),
         names: [],
         saveLater: true,
         ...(this.author !== undefined && { author: this.author }),
-        ...(epochMs !== undefined && { createdMs: epochMs }),
+        ...(args.epochMs !== undefined && { createdMs: args.epochMs }),
       },
       signal,
     )
-    this.moveTo(made)
-    this.around.saveSteps()
-    if (changed?.isContainer && !changed.kept)
-      await emit({ stream: ` ---> Removed intermediate container ${shortId(changed.key)}\n` })
-    await emit({ stream: ` ---> ${shortId(made.id)}\n` })
   }
 
   /** The layer of a step's changes. */
