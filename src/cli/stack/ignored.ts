@@ -118,7 +118,9 @@ function adjustToDefaults(reasons: Map<string, string>, { services, localBinds }
   // It is Compose's default, and the network is the same without it.
   reasons.delete('networks.driver: bridge')
   // The paths of a project become images and volumes, which need no new label.
-  const relabelled = all.flatMap(({ volumes = [] }) => volumes.filter(({ bind }) => bind?.selinux !== undefined))
+  const relabelled = all.flatMap(({ volumes = [] }) =>
+    volumes.filter(({ type, bind }) => type === 'bind' && bind?.selinux !== undefined),
+  )
   if (relabelled.every(({ source = '' }) => localBinds.has(source))) reasons.delete('volumes.bind.selinux')
   if (all.some(({ entrypoint, command }) => entrypoint?.length === 0 && !command?.length))
     reasons.set('entrypoint: []', "the image's entrypoint still runs, unless the service has a command")

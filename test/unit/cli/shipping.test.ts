@@ -155,6 +155,7 @@ describe("shipping a project's paths", () => {
       shipment.notes.join('\n'),
       /^What git ignores is not shipped: \.\/\.env, \.\/a\.lög, \.\/dist and 1 more\. [^\n]+$/,
     )
+    assert.match((await ship('.', [pathOf('./.env')])).notes.join(), /not shipped: \.\/a\.lög, /)
     assert.deepEqual(await namesIn(await ship('./dist')), ['./', './site/', './site/a.pyc'])
     assert.deepEqual(await namesIn(await ship('./dist/site')), ['./', './a.pyc'])
   })

@@ -86,12 +86,13 @@ describe('the keys of a Compose file', () => {
 
   it('get a warning in a stack with the defaults only if they make a difference', async () => {
     const warnOf = async (source: string, hasDefaults: boolean): Promise<string | undefined> => {
-      const text = `{services: {web: {image: a, volumes: ["${source}:/data:z"]}}, networks: {default: {driver: bridge}}}`
+      const text = `{services: {web: {image: a, volumes: ["${source}:/data:z"]}}, volumes: {data: {}},
+        networks: {default: {driver: bridge}}}`
       const options = { cwd: folder, home: '/root', environment: {}, interpolate: true, resolvePaths: true }
       const file = await loadStackFile(['-'], { ...options, stdin: async () => text, onMissing: () => undefined })
       return ignoredOptions(file, impliedNames(file.services), true, new Map(), hasDefaults).split('\n')[0]
     }
-    assert.equal(await warnOf('./data', true), '')
+    for (const source of ['./data', 'data']) assert.equal(await warnOf(source, true), '')
     assert.equal(await warnOf('/srv/data', true), 'Ignoring unsupported options: volumes.bind.selinux')
     assert.match((await warnOf('./data', false)) ?? '', /networks\.driver: bridge, volumes\.bind\.selinux/)
   })

@@ -1,4 +1,5 @@
 import { statSync } from 'node:fs'
+import { resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import { invalid, kindOf, messageOf } from '#base/errors.js'
 import { shortId } from '#base/short-id.js'
@@ -59,7 +60,9 @@ export async function shipPaths(
         target,
         others: services[service]?.volumes?.flatMap((other) => other.target ?? []) ?? [],
       }))
-      notes.push(...describeGaps(tree, (below) => isCoveredIn(uses, below)))
+      // Whoever has given such a path a mount of its own knows which services need it.
+      const isMounted = (below: string): boolean => paths.some(({ path }) => path === resolve(one.path, below))
+      notes.push(...describeGaps(tree, (below) => isMounted(below) || isCoveredIn(uses, below)))
     } catch (thrown) {
       if (kindOf(thrown) !== 'invalid') throw thrown
       errors.push(messageOf(thrown))
