@@ -6,6 +6,7 @@ import { readTcpSockets, TcpState, type TcpSocket } from '#engine/kernel/tcp-soc
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import { httpAddressOf, isHttpNetwork } from '#model/http/http-network.js'
 import { parseHttpRoutes } from '#model/http/http-route.js'
+import { sessionPorts } from '#model/networks/known-ports.js'
 import { isReadyByPort } from '#model/services/readiness.js'
 import { mayBeAwaited } from '#model/services/sleep.js'
 import { portOfTask } from '#model/http/task-routes.js'
@@ -24,7 +25,7 @@ import {
   type PortReadinessDeps,
   type PortWait,
 } from './readiness/port-readiness.js'
-import { connects, sessionPorts } from './readiness/port-survey.js'
+import { connects } from './readiness/port-survey.js'
 import type { ClusterTables } from './tables/cluster-tables.js'
 
 interface RoutedPortsDeps extends PortReadinessDeps {

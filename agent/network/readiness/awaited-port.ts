@@ -1,3 +1,5 @@
+import { debuggerPorts } from '#model/networks/known-ports.js'
+
 /** What is known about the TCP ports of a task that is ready when its port answers. */
 export interface PortFacts {
   routed: readonly number[]
@@ -26,8 +28,11 @@ export interface AwaitedPort extends Patience {
   neededBy?: 'route' | 'publication' | 'callers'
 }
 
-/** Debuggers listen before the program does, or not at all: those of Node.js, Java, Delve, Xdebug and Ruby. */
-const debuggerPorts = new Set([9229, 5858, 5005, 2345, 9003, 12345])
+/**
+ * A runtime may open these before the program has begun: Erlang's port mapper, JMX, and ports that the kernel has chosen
+ * (`ip_local_port_range`).
+ */
+const isOfRuntime = (port: number): boolean => [4369, 1099, 9010].includes(port) || port >= 32_768
 
 /** Kubernetes' progress deadline is as long. */
 export const openWithinMs = 600_000
@@ -58,7 +63,9 @@ export function findAwaitedPort(facts: PortFacts): AwaitedPort | undefined {
   const isClosed = (port: number): boolean => !facts.open.includes(port)
   const wasOpen = (port: number): boolean => before?.includes(port) === true
   const need = (port: number, neededBy: NonNullable<AwaitedPort['neededBy']>): AwaitedPort => {
-    const isMisplaced = hidden.includes(port) || open.length > 0
+    // A program with several ports may open one, and then wait for its database before it opens the next.
+    const isKnown = wasOpen(port) || exposed.includes(port)
+    const isMisplaced = hidden.includes(port) || (!isKnown && open.some((one) => !isOfRuntime(one)))
     return { port, neededBy, ...patience[isMisplaced ? 'misplaced' : before?.length ? 'update' : 'firstStart'] }
   }
 

@@ -31,6 +31,8 @@ export interface PortWait {
 
 /** Shorter waits are part of an ordinary start. */
 export const explainAfterMs = 2_000
+/** A deployment may give up before the task does, so a long wait names the ways out too. */
+const adviseAfterMs = 30_000
 const pauseMinMs = 10
 /** Requests may be waiting for this task, so it is looked at more often than others. */
 const pauseShare = 0.03
@@ -38,7 +40,8 @@ const pauseShare = 0.03
 const laterLooksMs = [1_000, 3_000, 11_000, 45_000]
 const reportedPortsMax = 64
 
-const withoutWait = `set the label ${serviceSettings.ready.label}=started`
+const withMoreTime = 'If it needs longer, give it a health check with a start_period'
+const withoutWait = `If it can do without the port at first, set the label ${serviceSettings.ready.label}=started`
 
 /** Who cannot reach a closed port, and what to do if its number is wrong. */
 export const portUsers = {
@@ -88,10 +91,15 @@ export async function waitUntilAnswering(
       const isOver = meter.isIdle(nowMs, idleMs) || waitedMs >= maxMs
       if (port !== undefined && neededBy) {
         const cause = explainClosedPort(port, listeners, portUsers[neededBy])
-        const wayOut = neededBy === 'route' || hidden.includes(port) ? '' : `. If it needs no port, ${withoutWait}`
+        const wayOut = hidden.includes(port)
+          ? ''
+          : neededBy === 'route'
+            ? `. ${withMoreTime}`
+            : `. ${withMoreTime}. ${withoutWait}`
         if (isOver)
           throw unavailable(`port ${port} has not opened in ${Math.round(waitedMs / 1e3)} s: ${cause}${wayOut}`)
-        if (waitedMs >= explainAfterMs) onProblem(`waiting for port ${port}: ${cause}`)
+        if (waitedMs >= explainAfterMs)
+          onProblem(`waiting for port ${port}: ${cause}${waitedMs >= adviseAfterMs ? wayOut : ''}`)
       } else if (isOver) return describeListeners(listeners)
     }
     await delay(clock, pauseAfter(nowMs - startMs, pauseMinMs, pauseShare), signal)

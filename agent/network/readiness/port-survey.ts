@@ -2,13 +2,8 @@ import type { Clock } from '#base/clock.js'
 import { errnoOf } from '#base/errors.js'
 import { acceptsConnection, readListeners, type TcpSocket } from '#engine/kernel/tcp-sockets.js'
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
+import { sessionPorts } from '#model/networks/known-ports.js'
 import { isOnLoopback, portsOfSockets } from './closed-port-cause.js'
-
-/**
- * The ports of SSH, SMTP, SQL Server, Oracle, MySQL, PostgreSQL and MongoDB. Their clients have sessions of many
- * requests, and their servers log a client that says nothing, or ban it.
- */
-export const sessionPorts: ReadonlySet<number> = new Set([22, 25, 587, 1433, 1521, 3306, 5432, 27017])
 
 export interface Survey {
   listeners: TcpSocket[]

@@ -24,7 +24,17 @@ describe('the port that a starting task waits for', () => {
     [
       'is 443 if that was open before',
       { published: [80, 443], before: [80, 443], open: [80] },
-      '443: fails for its publication after 20 s',
+      '443: fails for its publication after 40 s',
+    ],
+    [
+      "gets long beside Erlang's ports",
+      { routed: [4000], open: [4369, 41234] },
+      '4000: fails for its route after 150 s',
+    ],
+    [
+      'gets long beside another if the image names it',
+      { routed: [8080], exposed: [8080], open: [9090] },
+      '8080: fails for its route after 150 s',
     ],
     ['is not a port that is no longer published', { published: [81], before: [80], open: [81] }, 'ready'],
     ["is not a debugger's", { published: [9229, 3000], before: [3000, 9229], open: [3000] }, 'ready'],
