@@ -146,6 +146,14 @@ export function listListeningPorts(netns: string, family?: 4 | 6): Set<number> {
   return new Set(wanted.map((payload) => Buffer.from(payload).readUInt16BE(diagHeader.port)))
 }
 
+/** The addresses at which programs in a network namespace listen on a TCP port. Throws if there is no namespace. */
+export function listListeningAddresses(netns: string, port: number): string[] {
+  // In struct inet_diag_msg, the local address follows the two ports.
+  return dumpTcpSockets(netns, [TcpState.listen])
+    .filter((payload) => Buffer.from(payload).readUInt16BE(4) === port)
+    .map((payload) => formatAddress(payload.subarray(8, payload[0] === AddressFamily.ipv4 ? 12 : 24)))
+}
+
 /** Connects to a port from inside a network namespace, and closes the connection. Throws if there is no namespace. */
 export function acceptsConnection(clock: Clock, netns: string, address: string, port: number): Promise<boolean> {
   const socket = new Socket({ fd: inNetns(netns, () => openSocket({ protocol: 'tcp', family: familyOf(address) })) })

@@ -2,6 +2,7 @@ import { groupBy } from '#base/group.js'
 import { listSome } from '#base/list-some.js'
 import { findingsOf, type DoctorReport, type Finding } from '#model/monitoring/doctor-report.js'
 import { siteName, type Site } from '#model/monitoring/site.js'
+import { serviceSettings } from '#model/settings/service-settings.js'
 
 /** These lines of the report would contradict a site that does not answer. */
 const passedChecks = ['tasks', 'routes']
@@ -43,8 +44,6 @@ function describeSites(sites: readonly Site[]): Finding[] {
 
 function remedyFor({ Kind, Service, ServiceID, Status }: Site): string {
   const logs = ServiceID === undefined ? `"skep logs ${Service}"` : `"skep service logs ${Service}"`
-  if (Status !== undefined) return `See ${logs}.`
-  return Kind === 'route'
-    ? `See "skep http ls" and ${logs}.`
-    : `See ${logs}. If nothing is meant to listen there, do not publish the port.`
+  if (Kind === 'route' && Status === undefined) return `See "skep http ls" and ${logs}.`
+  return `See ${logs}. If that is intended, give the service the label ${serviceSettings.expectsErrors.label}=true.`
 }

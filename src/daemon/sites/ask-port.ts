@@ -103,8 +103,9 @@ function forwardingHeaders(host: string, isHttps: boolean): Record<string, strin
 export const fails = (Detail: string): SiteVerdict => ({ State: 'fails', Detail })
 export const unchecked = (Detail: string): SiteVerdict => ({ State: 'unchecked', Detail })
 
-/** With `expectsErrors`, the user has said that failures are intended. */
-export function judgeReply({ result, status }: PortReply, expectsErrors: boolean): SiteVerdict {
+/** With `expectsErrors`, the user has said that failures are intended. With `mayBeUnused`, a closed port is none. */
+export function judgeReply({ result, status }: PortReply, expectsErrors: boolean, mayBeUnused = false): SiteVerdict {
+  if (result === 'refused' && mayBeUnused) return unchecked('nothing listens on it')
   const Status = status === undefined ? {} : { Status: status }
   // 501 only says that the program does not know the request.
   const isError = status !== undefined && status >= 500 && status !== 501

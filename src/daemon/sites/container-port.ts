@@ -2,8 +2,10 @@ import { Socket } from 'node:net'
 import { familyOf } from '#base/ip-family.js'
 import { inNetns } from '#engine/kernel/netns.js'
 import { openSocket } from '#engine/kernel/socket.js'
+import { listListeningAddresses } from '#engine/kernel/tcp-sockets.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import type { PortQuery, PortReply } from '#model/monitoring/site.js'
+import { sessionPorts } from '#model/networks/known-ports.js'
 import { askPort, type AskDeps } from './ask-port.js'
 
 /**
@@ -17,6 +19,10 @@ export async function askContainerPort(
   const netns = deps.networks.sandbox(containerId)?.path
   if (netns === undefined) return { result: 'refused' }
   const addresses = deps.networks.endpointsOf(containerId).map((one) => one.ipv4Address || one.ipv6Address)
+  const isReachable = (address: string): boolean => ['0.0.0.0', '::', ...addresses].includes(address)
+  // Such a server bans a client that keeps connecting without a word, and behind the routing mesh all have one address.
+  if (!request && sessionPorts.has(port) && listListeningAddresses(netns, port).some(isReachable))
+    return { result: 'accepted' }
   for (const address of addresses.filter((one) => one !== '')) {
     const kind = { protocol: 'tcp', family: familyOf(address) } as const
     const open = (): Socket => new Socket({ fd: inNetns(netns, () => openSocket(kind)) }).connect(port, address)

@@ -1,4 +1,5 @@
 import type { SiteVerdict, WebRequest } from '#model/monitoring/site.js'
+import { debuggerPorts } from '#model/networks/known-ports.js'
 import { addressPrefix, boundAddressOf } from '#model/networks/port-access.js'
 import type { PortConfig } from '#model/service.js'
 import { unchecked } from './ask-port.js'
@@ -12,6 +13,13 @@ const rangeLengthMin = 5
 
 export function requestFor({ publishedPort, targetPort }: Port, isKnownWeb = false): WebRequest | undefined {
   return isKnownWeb || webPorts.includes(targetPort) ? { host: `localhost:${publishedPort}`, path: '/' } : undefined
+}
+
+/** Files often publish 443 beside 80, or a debugger's port, although nothing listens there. */
+export function isOftenUnused({ targetPort }: Port, all: readonly Port[]): boolean {
+  const targets = all.map((one) => one.targetPort)
+  if (targetPort === 443) return targets.includes(80)
+  return debuggerPorts.has(targetPort) && targets.some((one) => !debuggerPorts.has(one))
 }
 
 /** One entry for each port, or range of ports. It has a `verdict` if no connection could tell anything. */

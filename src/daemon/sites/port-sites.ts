@@ -2,15 +2,17 @@ import { connect } from 'node:net'
 import { hostname } from 'node:os'
 import { httpRoutesOf } from '#model/http/http-route.js'
 import type { SiteVerdict } from '#model/monitoring/site.js'
+import { sessionPorts } from '#model/networks/known-ports.js'
 import { proxyProtocolLabelPrefix } from '#model/networks/network-table.js'
 import { admitsClient, isOpenAt, portName } from '#model/networks/port-access.js'
 import type { PortConfig, Service } from '#model/service.js'
 import { maySleep } from '#model/services/sleep.js'
 import { askPort, fails, judgeReply } from './ask-port.js'
-import { groupPorts, requestFor } from './port-kinds.js'
+import { groupPorts, isOftenUnused, requestFor } from './port-kinds.js'
 import {
   askTasks,
   describeService,
+  findBadReplica,
   hasExpectedErrors,
   judgeWithoutTasks,
   type ServiceCheckDeps,
@@ -50,7 +52,16 @@ async function checkPort(deps: PortCheckDeps, service: Service, port: PortConfig
   const isRouted = httpRoutesOf(labels).some((route) => route.port === targetPort && !route.usesHttp2 && !route.usesTls)
   const request = requestFor(port, isRouted)
   const isInMesh = publishMode === 'ingress' && isOpenAt(access, loopback) && admitsClient(access, loopback)
-  if (!isInMesh || maySleep(service.spec)) return askTasks(deps, service, { port: targetPort, request })
-  const reply = await askPort(deps, () => connect(publishedPort, loopback), request)
-  return judgeReply(reply, hasExpectedErrors(labels))
+  const query = { port: targetPort, request }
+  const wasOpen = deps.view
+    .tasksByService(service.id)
+    .some(({ status }) => status.container?.listening?.ports.includes(targetPort))
+  const mayBeUnused = !wasOpen && isOftenUnused(port, service.endpoint?.ports ?? [])
+  if (!isInMesh || maySleep(service.spec) || sessionPorts.has(targetPort))
+    return askTasks(deps, service, query, mayBeUnused)
+  const [reply, ofReplica] = await Promise.all([
+    askPort(deps, () => connect(publishedPort, loopback), request),
+    findBadReplica(deps, service, query),
+  ])
+  return ofReplica ?? judgeReply(reply, hasExpectedErrors(labels), mayBeUnused)
 }

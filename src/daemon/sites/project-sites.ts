@@ -6,7 +6,7 @@ import { serviceNameLabel } from '#model/hosts/migration.js'
 import { projectOfContainer } from '#model/hosts/moved-containers.js'
 import type { PortQuery, PortReply, SiteVerdict } from '#model/monitoring/site.js'
 import { fails, judgeReply } from './ask-port.js'
-import { groupPorts, requestFor, type Port } from './port-kinds.js'
+import { groupPorts, isOftenUnused, requestFor, type Port } from './port-kinds.js'
 import { hasExpectedErrors, type SiteCheck } from './site-check.js'
 
 interface ProjectCheckDeps {
@@ -56,7 +56,12 @@ function judgeIdle({ status, record: { state } }: Container): SiteVerdict {
   return hasCrashed ? fails(`its container exited with code ${state.exitCode}`) : { State: 'stopped', Detail: '' }
 }
 
-async function checkPort(deps: ProjectCheckDeps, { id, record }: Container, port: Port): Promise<SiteVerdict> {
+async function checkPort(deps: ProjectCheckDeps, container: Container, port: Port): Promise<SiteVerdict> {
+  const { id, record } = container
   const reply = await deps.askContainer({ containerId: id, port: port.targetPort, request: requestFor(port) })
-  return judgeReply(reply, hasExpectedErrors(record.config.Labels ?? {}))
+  return judgeReply(
+    reply,
+    hasExpectedErrors(record.config.Labels ?? {}),
+    isOftenUnused(port, listPorts(deps, container)),
+  )
 }

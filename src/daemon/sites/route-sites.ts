@@ -17,6 +17,7 @@ import { askPort, fails, judgeReply, unchecked } from './ask-port.js'
 import {
   askTasks,
   describeService,
+  findBadReplica,
   hasExpectedErrors,
   judgeWithoutTasks,
   type ServiceCheckDeps,
@@ -113,8 +114,12 @@ async function checkTasks(
     socket.write(checkGreeting)
     return socket
   }
-  const reply = await askPort(deps, open, request, (path) => leadsTo(site, path))
+  const [reply, ofReplica] = await Promise.all([
+    askPort(deps, open, request, (path) => leadsTo(site, path)),
+    findBadReplica(deps, service, directQuery(site, request)),
+  ])
   if (reply.result === 'refused' || reply.result === 'accepted') return fails(`the proxy on ${hostname()} fails`)
+  if (ofReplica) return ofReplica
   const verdict = judgeReply(reply, hasExpectedErrors(service.spec.labels))
   if (verdict.State !== 'fails' || ![undefined, 502, 503].includes(reply.status)) return verdict
   // The proxy waits for a closed port to open, and then answers by itself. Only the task shows that cause.

@@ -2,6 +2,7 @@ import type { ReadTx } from '#manager/store/store.js'
 import type { PortQuery, PortReply, Site, SiteVerdict } from '#model/monitoring/site.js'
 import { NodeState } from '#model/node.js'
 import type { Service } from '#model/service.js'
+import { hasActivity } from '#model/services/activity.js'
 import { isAsleep } from '#model/services/sleep.js'
 import { getsTraffic } from '#model/services/traffic.js'
 import { serviceSettings } from '#model/settings/service-settings.js'
@@ -23,7 +24,7 @@ export interface ServiceCheckDeps extends AskDeps {
 }
 
 /** So many tasks of a service are asked directly. */
-const askedTasksMax = 4
+const askedTasksMax = 10
 
 export function describeService({ id, spec }: Service): Pick<Site, 'Service' | 'ServiceID' | 'Stack'> {
   const stack = spec.labels[stackLabel]
@@ -47,18 +48,53 @@ export function judgeWithoutTasks(view: ReadTx, service: Service): SiteVerdict |
   return listServingTasks(view, service).length === 0 ? fails('no task is ready') : undefined
 }
 
+type TaskQuery = Omit<PortQuery, 'containerId'>
+
 /** Has the nodes ask the service's tasks. The worst answer counts. */
 export async function askTasks(
   deps: ServiceCheckDeps,
   service: Service,
-  query: Omit<PortQuery, 'containerId'>,
+  query: TaskQuery,
+  mayBeUnused = false,
 ): Promise<SiteVerdict> {
-  const askTask = async ({ nodeId, status }: Task): Promise<SiteVerdict | undefined> => {
-    const reply = await deps.askOnNode(nodeId, { ...query, containerId: status.container?.containerId ?? '' })
-    return reply && judgeReply(reply, hasExpectedErrors(service.spec.labels))
-  }
-  const verdicts = await Promise.all(listServingTasks(deps.view, service).slice(0, askedTasksMax).map(askTask))
+  const verdicts = await askEachTask(deps, service, query, mayBeUnused)
   return (
-    verdicts.find((one) => one?.State === 'fails') ?? verdicts.find(Boolean) ?? unchecked('its node cannot be asked')
+    judgeDifference(verdicts) ??
+    verdicts.find(({ State }) => State === 'fails') ??
+    verdicts[0] ??
+    unchecked('its node cannot be asked')
   )
+}
+
+/**
+ * One request reaches one replica, so each is asked too. Only a difference between them counts, because they are not
+ * asked as the proxy would. An update has its own verdict, and its tasks may differ in their ports.
+ */
+export async function findBadReplica(
+  deps: ServiceCheckDeps,
+  service: Service,
+  query: TaskQuery,
+): Promise<SiteVerdict | undefined> {
+  if (listServingTasks(deps.view, service).length < 2 || hasActivity(service, 'update')) return undefined
+  return judgeDifference(await askEachTask(deps, service, query))
+}
+
+function judgeDifference(verdicts: readonly SiteVerdict[]): SiteVerdict | undefined {
+  const failing = verdicts.filter(({ State }) => State === 'fails')
+  if (!failing[0] || failing.length === verdicts.length) return undefined
+  return { ...failing[0], Detail: `${failing[0].Detail} at ${failing.length} of ${verdicts.length} tasks` }
+}
+
+/** Tasks whose nodes cannot be asked are left out. */
+async function askEachTask(
+  deps: ServiceCheckDeps,
+  service: Service,
+  query: TaskQuery,
+  mayBeUnused = false,
+): Promise<SiteVerdict[]> {
+  const askTask = async ({ nodeId, status }: Task): Promise<SiteVerdict[]> => {
+    const reply = await deps.askOnNode(nodeId, { ...query, containerId: status.container?.containerId ?? '' })
+    return reply ? [judgeReply(reply, hasExpectedErrors(service.spec.labels), mayBeUnused)] : []
+  }
+  return (await Promise.all(listServingTasks(deps.view, service).slice(0, askedTasksMax).map(askTask))).flat()
 }

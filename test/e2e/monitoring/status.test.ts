@@ -5,7 +5,7 @@ import { describeSiteState } from '#model/monitoring/site.js'
 import type { StatusReport } from '#model/monitoring/status-report.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
-import { joinSwarm, printLogs, startLab } from '../../lab/swarm.js'
+import { converged, joinSwarm, printLogs, startLab } from '../../lab/swarm.js'
 import { eventually } from '../../support/eventually.js'
 import { addLabUser } from '../../support/hosts/lab-users.js'
 import { askProxy } from '../../support/http/http-lab.js'
@@ -182,6 +182,25 @@ describe('skep status', function () {
       'https://shop.internal': 'shows its maintenance page',
     })
     await manager.skep('stack', 'maintenance', 'off', 'shop')
+  })
+
+  it('finds one bad replica, spares a database its connections, and bears an unused 443', async () => {
+    const labels = { 'skep.http': 'pair.internal=80 https=off' }
+    const web = { image: 'app:1', ports: ['8060:80', '8443:443'], deploy: { replicas: 2, labels } }
+    const command = ['nc', '-ll', '-p', '3306', '-e', 'touch', '/tmp/connected']
+    await deploy('pair', { web, db: { image: 'app:1', command, ports: ['3306:3306'] } })
+    const sites = (state: string): Record<string, string> => ({
+      'http://pair.internal': state,
+      '3306/tcp': 'answers',
+      '8060/tcp': state,
+      '8443/tcp': 'not checked: nothing listens on it',
+    })
+    await converged(manager, 'pair_web', 2)
+    await waitForSites(manager, 'pair', sites('answers'))
+    await manager.skep('service', 'exec', 'pair_web', 'sh', '-c', 'echo 500 >/tmp/status')
+    await waitForSites(manager, 'pair', sites('does not answer: status 500 at 1 of 2 tasks'))
+    assert.doesNotMatch(await manager.skep('service', 'exec', 'pair_db', 'ls', '/tmp'), /connected/)
+    await manager.skep('stack', 'rm', '--detach', 'pair')
   })
 
   it('lets a service fall asleep under its requests, and does not wake it', async () => {
