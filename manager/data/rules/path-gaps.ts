@@ -116,7 +116,11 @@ class PathJudge {
     if (state === 'missing' || state === 'empty') return slots && this.describe(state, slots)
     if ((state !== 'unknown' && state !== 'old') || isSystemPath(path) || (isCreated && !slots)) return undefined
     if (state === 'unknown') return this.describe('silent', [])
-    return this.startedIds.has(node.id) || this.hasModel('share') ? undefined : this.describe('old', [])
+    if (this.startedIds.has(node.id) || this.hasModel('share')) return undefined
+    if (this.service.spec.defaults) return this.describe('old', [])
+    // A new replica, or one whose node is lost, stops for nothing if it tries a node that cannot be asked.
+    const placedSlots = [...this.lastIds.keys()].sort((a, b) => a - b)
+    return placedSlots.length > 0 ? this.describe('old', placedSlots) : undefined
   }
 
   private get isToldToStay(): boolean {

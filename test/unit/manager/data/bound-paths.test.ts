@@ -233,6 +233,18 @@ describe('a task with paths of its host', () => {
     assert.deepEqual(swarm.nodesOf('web'), [])
   })
 
+  it('tries older nodes as a new replica, and when its own node is down', async () => {
+    await swarm.startOnFirst('web', [ini])
+    for (const id of ['n2', 'n3']) await swarm.setRelease(id, '0.4.0')
+    await swarm.put('web', [ini], replicas(3))
+    assert.deepEqual(swarm.nodesOf('web'), ['n1', 'n2', 'n3'])
+    await swarm.startOnFirst('single', [ini])
+    swarm.manager.agent.silent.add('n1')
+    await swarm.setState('n1', 'down')
+    await swarm.settle()
+    assert.match(String(swarm.nodesOf('single')), /^n[23]$/)
+  })
+
   describe('in a stack with the defaults, when its node is down', () => {
     async function loseNodeOf(mount: MountSpec, others: PathState): Promise<void> {
       swarm.reportDirectories()
