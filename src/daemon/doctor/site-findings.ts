@@ -45,5 +45,6 @@ function describeSites(sites: readonly Site[]): Finding[] {
 function remedyFor({ Kind, Service, ServiceID, Status }: Site): string {
   const logs = ServiceID === undefined ? `"skep logs ${Service}"` : `"skep service logs ${Service}"`
   if (Kind === 'route' && Status === undefined) return `See "skep http ls" and ${logs}.`
-  return `See ${logs}. If that is intended, give the service the label ${serviceSettings.expectsErrors.label}=true.`
+  const intent = Status === undefined ? 'the port is meant to be closed, or speaks no HTTP' : 'that status is intended'
+  return `See ${logs}. If ${intent}, give the service the label ${serviceSettings.expectsErrors.label}=true.`
 }
