@@ -1,6 +1,6 @@
 import { anySignal } from '#base/abort.js'
-import { withTimeout, type Clock } from '#base/clock.js'
-import { invalid, messageOf, StatusError } from '#base/errors.js'
+import { delay, withTimeout, type Clock } from '#base/clock.js'
+import { errorCodeOf, invalid, messageOf, StatusError } from '#base/errors.js'
 import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import type { Check } from '../schema/json-check.js'
 import { NodeState, type Node } from '../node.js'
@@ -21,12 +21,18 @@ export interface Question<Body, Answer> {
   readonly since?: string
   /** How long to wait, if it is less than `answerWaitMaxMs`. */
   readonly timeoutMs?: number
+  /**
+   * How long a node without a session is asked again. It begins a new one whenever its description changes, and that
+   * moment must not count as silence. Only for questions that may be repeated.
+   */
+  readonly sessionWaitMs?: number
   readonly body: Form<Body>
   readonly answer: Form<Answer>
 }
 
 /** The leader keeps no question open for longer. */
 export const answerWaitMaxMs = 60_000
+const askAgainMs = 250
 
 export function json<T>(check: Check<T>, bytesMax = Infinity): Form<T> {
   return {
@@ -72,9 +78,17 @@ export async function ask<Body, Answer>(
   body: NoInfer<Body>,
   signal?: AbortSignal,
 ): Promise<Answer> {
-  const { kind, timeoutMs } = question
-  const send = (until: AbortSignal | undefined): Promise<Uint8Array> =>
-    deps.askNode(nodeId, kind, question.body.encode(body), until)
+  const { kind, timeoutMs, sessionWaitMs = 0 } = question
+  const send = async (until: AbortSignal | undefined): Promise<Uint8Array> => {
+    for (let waitedMs = 0; ; waitedMs += askAgainMs) {
+      try {
+        return await deps.askNode(nodeId, kind, question.body.encode(body), until)
+      } catch (thrown) {
+        if (errorCodeOf(thrown) !== 'no-session' || waitedMs >= sessionWaitMs) throw thrown
+      }
+      await delay(deps.clock, askAgainMs, until)
+    }
+  }
   const sendWithin = async (limitMs: number): Promise<Uint8Array> => {
     const late = new AbortController()
     using until = anySignal(signal, late.signal)

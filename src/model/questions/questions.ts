@@ -76,6 +76,7 @@ export const questions = {
   /** What a port of a container answers from inside its own network namespace, which keeps no service awake. */
   containerPort: question({
     kind: 'container-port',
+    sessionWaitMs: 4_000,
     since: sitesSince,
     timeoutMs: 12_000,
     body: json(portQuery),
@@ -84,6 +85,7 @@ export const questions = {
   /** Whether the data of these containers has changed since the first of them started. */
   taskWrites: question({
     kind: 'task-writes',
+    sessionWaitMs: 4_000,
     since: taskWritesSince,
     timeoutMs: writesSearchMaxMs + 2_000,
     body: json(listOf(complete<EndedWriter>({ containerId: text, targets: listOf(text) }))),
@@ -195,6 +197,7 @@ export const questions = {
   /** The node's volumes of the stack with this name, without old copies. */
   stackVolumes: question({
     kind: 'stack-volumes',
+    sessionWaitMs: 4_000,
     since: '0.5.0',
     timeoutMs: 5_000,
     body: json(text),
@@ -236,6 +239,7 @@ export const questions = {
   /** What the node has at these paths, in the same order. */
   pathStates: question({
     kind: 'path-states',
+    sessionWaitMs: 4_000,
     since: '0.5.0',
     timeoutMs: pathAnswerWithinMs + 1_000,
     body: json(listOf(text)),

@@ -340,6 +340,7 @@ describe('the advice on a swarm of one host', function () {
       inspect: ['ended'],
       service: ['shop_web'],
       stack: ['shop'],
+      status: ['shop'],
       user: ['ci'],
       volume: ['shop_data'],
     }

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { explainFailure } from '#manager/dispatcher/node-questions.js'
+import { explainFailure, noSessionError } from '#manager/dispatcher/node-questions.js'
 import { kindOf, messageOf, notFound, StatusError } from '#base/errors.js'
 import type { Node } from '#model/node.js'
 import { ask, type AskNode, type Question } from '#model/questions/question.js'
@@ -190,6 +190,19 @@ describe('a question to a node', () => {
     await clock.advance(1)
     await refused
     assert.equal(given?.aborted, true)
+  })
+
+  it('is asked again of a node between two sessions, which would otherwise count as lacking a path', async () => {
+    const clock = new ManualClock()
+    const askNode: AskNode = async () => {
+      if (clock.monotonicMs() < backAtMs) throw noSessionError('it has no session')
+      return Buffer.from('["file"]')
+    }
+    const backAtMs = clock.monotonicMs() + 1_000
+    const answer = ask({ askNode, clock }, 'n1', questions.pathStates, ['/etc/app.conf'])
+    await assert.rejects(ask({ askNode, clock }, 'n1', questions.namedImage, 'web'), /no session/)
+    await clock.advance(1_000)
+    assert.deepEqual(await answer, ['file'])
   })
 
   it('says what to upgrade if the node is too old for it', () => {
