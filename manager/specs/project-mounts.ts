@@ -4,7 +4,9 @@
  */
 import type { MountSpec } from '#model/containers/container-spec.js'
 import { boundPathOfMount } from '#model/data/bound-paths.js'
+import { partOfMount } from '#model/data/directory-move.js'
 import { cleanPath } from '#model/data/task-data.js'
+import { volumeLocationId } from '#model/data/volume-location.js'
 import type { ServiceSpec } from '#model/service.js'
 import {
   mayBeInClone,
@@ -14,6 +16,8 @@ import {
   replacedPathLabel,
 } from '#model/stacks/project-paths.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import { listPastMounts, type PastMount } from '../data/rules/past-mounts.js'
+import { matchesPlacement } from '../orchestrator/rules/placement.js'
 import { membersOf } from '../stacks/rules/members.js'
 import type { ReadTx } from '../store/store.js'
 
@@ -37,12 +41,25 @@ export function withProjectMounts(
   const deployed = membersOf(view, stack, 'service')
     .map((service) => service.spec)
     .sort((a, b) => Number(b.name === spec.name) - Number(a.name === spec.name))
+  const past = listPastMounts(view, stack).filter(({ mount }) => mount.type === 'volume' && findHolder(view, mount))
+  const present = deployed.find(({ name }) => name === spec.name)
+  const known = [
+    ...deployed.flatMap((one) => mountsOf(one).map((mount) => ({ serviceName: one.name, mount }))),
+    ...past,
+  ]
+    .filter(({ serviceName, mount }) => mount.volume && (serviceName === spec.name || canReach(view, spec, mount)))
+    .map(({ mount }) => mount)
   const isUndecided = source === 'file' && !(projectPathsLabel in spec.labels)
   const decided = source === 'file' ? projectPathsOf(spec.labels) : undefined
   const kept = container.mounts.flatMap((mount): Kept[] => {
     if (decided?.has(cleanPath(mount.target))) return [{ mount }]
     const ofProject = isUndecided && mount.type === 'bind' ? findProjectMounts(deployed, spec, mount) : undefined
-    return ofProject ?? [findReplacement(deployed, spec, mount) ?? { mount }]
+    if (ofProject) return ofProject
+    // It has a directory of this path on another node, or a user has gone back to the directory by hand.
+    const old = present && mountAt(present, cleanPath(mount.target))
+    if (old && boundPathOfMount(old) === boundPathOfMount(mount)) return [{ mount }]
+    const ofPast = isUndecided && mount.type === 'bind' ? findPastVolume(past, spec, mount) : undefined
+    return [ofPast ?? findReplacement(known, spec, mount) ?? { mount }]
   })
   const paths = new Map(kept.flatMap(({ mount, written }) => (written ? [[cleanPath(mount.target), written]] : [])))
   const labels = { ...spec.labels, ...(paths.size > 0 && { [projectPathsLabel]: projectPathsText(paths) }) }
@@ -70,22 +87,53 @@ function findProjectMounts(deployed: readonly ServiceSpec[], spec: ServiceSpec, 
       old.type === 'image'
         ? `the files of ${written} that were shipped last, because this client cannot ship any`
         : `${old.type === 'volume' ? 'the volume ' : ''}${old.source} for ${written}`
-    const warning = `service ${spec.name} does not bind ${bind.source}, and keeps ${what}. To change that, run "skep deploy" in the project`
+    const warning = describeKept(spec, bind, what)
     return [{ mount: old.type === 'image' ? old : { ...old, readOnly: bind.readOnly }, written, warning }, ...inner]
   }
   return undefined
 }
 
-/** The mount of the volume into which the bound directory was turned. */
-function findReplacement(deployed: readonly ServiceSpec[], spec: ServiceSpec, mount: MountSpec): Kept | undefined {
-  const bound = boundPathOfMount(mount)
-  const path = bound && cleanPath(bound)
-  const old = path && deployed.flatMap(mountsOf).find(({ volume }) => volume?.labels[replacedPathLabel] === path)
-  if (!old) return undefined
-  return {
-    mount: { ...old, target: mount.target, readOnly: mount.readOnly },
-    warning: `service ${spec.name} keeps the volume ${old.source} at ${mount.target}, which has replaced the directory ${path}. Mount that volume in the file`,
+/** The volume that a removed service had for the project's path. The directory may have been copied into it long ago. */
+function findPastVolume(past: readonly PastMount[], spec: ServiceSpec, bind: MountSpec): Kept | undefined {
+  const alike = past.filter(
+    ({ mount, written }) =>
+      written !== undefined && cleanPath(mount.target) === cleanPath(bind.target) && mayBeInClone(bind.source, written),
+  )
+  const { mount, written } = alike.find(({ serviceName }) => serviceName === spec.name) ?? alike[0] ?? {}
+  if (!mount || written === undefined) return undefined
+  const warning = describeKept(spec, bind, `the volume ${mount.source} for ${written}`)
+  return { mount: { ...mount, readOnly: bind.readOnly }, written, warning }
+}
+
+function describeKept({ name }: ServiceSpec, bind: MountSpec, what: string): string {
+  return `service ${name} does not bind ${bind.source}, and keeps ${what}. To change that, run "skep deploy" in the project`
+}
+
+/** The mount of the volume into which the bound directory, or one above it, was turned. */
+function findReplacement(known: readonly MountSpec[], spec: ServiceSpec, mount: MountSpec): Kept | undefined {
+  for (const { volume, ...old } of known) {
+    const directory = volume?.labels[replacedPathLabel]
+    const part = directory?.startsWith('/') ? partOfMount(cleanPath(directory), mount) : undefined
+    if (!volume || part === undefined) continue
+    const labels = { ...volume.labels, ...(part !== '' && { [replacedPathLabel]: boundPathOfMount(mount) ?? '' }) }
+    const subpath = [volume.subpath, part].filter(Boolean).join('/')
+    return {
+      mount: { ...old, target: mount.target, readOnly: mount.readOnly, volume: { ...volume, labels, subpath } },
+      warning: `service ${spec.name} keeps the volume ${old.source} at ${mount.target}, which has replaced the directory ${directory}. Mount that volume in the file`,
+    }
   }
+  return undefined
+}
+
+/** The node that has the volume, which may have been removed. Undefined once a user has removed the volume. */
+function findHolder(view: ReadTx, { source }: MountSpec): string | undefined {
+  return view.byIdPrefix('volumeLocation', volumeLocationId(source), 1)[0]?.nodeId
+}
+
+/** A service that is constrained to other nodes means their directories. */
+function canReach(view: ReadTx, { task }: ServiceSpec, mount: MountSpec): boolean {
+  const node = view.get('node', findHolder(view, mount) ?? '')
+  return !node || matchesPlacement(task.placement, node)
 }
 
 const mountsOf = ({ task }: ServiceSpec): readonly MountSpec[] => task.container?.mounts ?? []

@@ -22,7 +22,12 @@ export interface StackVolumeDeps {
 export function listStackVolumes(volumes: StackVolumeDeps['volumes'], stack: string): HeldStackVolume[] {
   return [...volumes.listLabels()].flatMap(([name, labels]) =>
     labels[stackLabel] === stack
-      ? { name, path: labels[replacedPathLabel] ?? '', isUnusedCopy: volumes.project.isUnusedCopy(name) }
+      ? {
+          name,
+          path: labels[replacedPathLabel] ?? '',
+          isUnusedCopy: volumes.project.isUnusedCopy(name),
+          createdMs: volumes.createdMsOf(name),
+        }
       : [],
   )
 }

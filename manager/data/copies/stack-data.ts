@@ -1,9 +1,13 @@
 import { Semaphore } from '#base/semaphore.js'
+import { mountSpec } from '#model/containers/container-spec.js'
+import type { Mount } from '#model/engine-api/container.js'
 import { nodeName, type Node } from '#model/node.js'
 import { ask, canAnswer } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { HeldStackVolume, StackDataJson } from '#model/stacks/project-paths.js'
+import { hasCompleted } from '#model/stacks/stack-record.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import { listPastMounts } from '../rules/past-mounts.js'
 import type { CopiesDeps } from './list-copies.js'
 
 const askedAtOnce = 64
@@ -25,11 +29,12 @@ export async function listStackData(deps: CopiesDeps, stack: string, signal: Abo
     serviceName.startsWith(`${stack}_`) &&
     (tx.byName('service', serviceName)?.spec.labels[stackLabel] ?? stack) === stack
   const held = nodes.flatMap((node) =>
-    (answers.get(node.id) ?? []).map(({ name, path, isUnusedCopy }) => ({
+    (answers.get(node.id) ?? []).map(({ name, path, isUnusedCopy, createdMs }) => ({
       Name: name,
       Node: nodeName(node),
       Path: path,
       IsUnusedCopy: isUnusedCopy,
+      CreatedAt: new Date(createdMs).toISOString(),
     })),
   )
   // A restored swarm is still about to bring back a volume that its node lacks.
@@ -41,8 +46,14 @@ export async function listStackData(deps: CopiesDeps, stack: string, signal: Abo
     Volumes: [...held, ...recorded],
     Directories: tx
       .list('directoryLocation')
-      .filter((one) => isOwn(one) && one.role === 'home')
+      .filter((one) => one.role === 'home' && (one.stack === undefined ? isOwn(one) : one.stack === stack))
       .map((one) => ({ Service: one.serviceName, Node: one.nodeName, Path: one.source, Target: one.target })),
+    PastMounts: listPastMounts(tx, stack).map(({ serviceName, mount, written }) => ({
+      Service: serviceName,
+      Mount: mountSpec.toJson(mount) as Mount,
+      ...(written !== undefined && { Path: written }),
+    })),
+    ...(tx.get('stack', stack)?.revisions.some(hasCompleted) === false && { HasNeverWorked: true }),
     Unasked: nodes.filter(({ id }) => !answers.has(id)).map(nodeName),
   }
 }

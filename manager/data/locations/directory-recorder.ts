@@ -6,6 +6,7 @@ import type { TaskData } from '#model/data/task-data.js'
 import { volumePolicyOf } from '#model/data/volume-policy.js'
 import { NodeState, nodeName } from '#model/node.js'
 import type { Service } from '#model/service.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { batch } from '../../store/batch.js'
@@ -13,8 +14,9 @@ import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { directoryRecordsOf, findDirectoryHome, singleWriterDataOf } from '../rules/directory-homes.js'
 import { lastStarted } from '../rules/volume-homes.js'
+import { recordMounts } from './mount-records.js'
 
-/** The most records of removed services and former places. Beyond that, the oldest are deleted. */
+/** The most records of removed services and former places, and as many of mounts. Beyond that, the oldest are deleted. */
 const leftoversMax = 1_000
 
 /** Records on which nodes single replicas write to bound directories, from what the nodes report about their tasks. */
@@ -29,7 +31,8 @@ class DirectoryRecorder implements LoopHandler {
   }
 
   observe(change: StoreChange): void {
-    if (change.table === 'service' && hasMounts(change.object.spec.task)) this.dueServiceIds.add(change.object.id)
+    if (change.table === 'service' && [change.object, change.old].some((one) => one && hasMounts(one.spec.task)))
+      this.dueServiceIds.add(change.object.id)
     else if (change.table === 'task' && change.object.status.container && hasMounts(change.object.spec))
       this.dueServiceIds.add(change.object.serviceId)
   }
@@ -42,7 +45,9 @@ class DirectoryRecorder implements LoopHandler {
     const countBefore = store.view().count('directoryLocation')
     await batch(store, ids, (tx, id) => {
       const service = tx.get('service', id)
-      if (service && singleWriterDataOf(service, volumeUserOf(service, 1)).length > 0) recordService(tx, service)
+      if (!service) return
+      recordMounts(tx, service)
+      if (singleWriterDataOf(service, volumeUserOf(service, 1)).length > 0) recordService(tx, service)
     })
     if (store.view().count('directoryLocation') > Math.max(countBefore, leftoversMax))
       await store.update(removeOldLeftovers)
@@ -73,6 +78,7 @@ function recordService(tx: WriteTx, service: Service): void {
 function recordUse(tx: WriteTx, service: Service, task: Task, data: TaskData): void {
   const { source, target, kind } = data
   const serviceName = service.spec.name
+  const stack = service.spec.labels[stackLabel]
   const records = directoryRecordsOf(tx, source, serviceName)
   const home = findDirectoryHome(tx, service, data)
   const node = tx.get('node', task.nodeId)
@@ -82,7 +88,7 @@ function recordUse(tx: WriteTx, service: Service, task: Task, data: TaskData): v
   if (wasLeft && node.status.state === NodeState.down) return
   const put = ({ nodeId, nodeName: name }: Place, role: DirectoryLocation['role']): void => {
     const id = directoryLocationPrefix(source, serviceName) + nodeId
-    putDirectoryRecord(tx, { id, source, target, serviceName, nodeId, nodeName: name, role })
+    putDirectoryRecord(tx, { id, source, target, serviceName, nodeId, nodeName: name, role, ...(stack && { stack }) })
   }
   // The source has become a share, which every node has.
   if (kind !== 'directory' && kind !== 'volume' && task.status.container?.data) {
@@ -103,7 +109,8 @@ type Place = Pick<DirectoryLocation, 'nodeId' | 'nodeName'>
 export function putDirectoryRecord(tx: WriteTx, record: Omit<DirectoryLocation, 'meta'>): void {
   const old = tx.get('directoryLocation', record.id)
   if (old) {
-    if (old.role !== record.role || old.target !== record.target) tx.update('directoryLocation', { ...old, ...record })
+    if (old.role !== record.role || old.target !== record.target || old.stack !== (record.stack ?? old.stack))
+      tx.update('directoryLocation', { ...old, ...record })
     return
   }
   tx.create('directoryLocation', record)
@@ -114,7 +121,8 @@ function removeOldLeftovers(tx: WriteTx): void {
     .list('directoryLocation')
     .filter(({ role, serviceName }) => role === 'former' || !tx.byName('service', serviceName))
     .sort((a, b) => b.meta.version - a.meta.version)
-  for (const { id } of leftovers.slice(leftoversMax, 2 * leftoversMax)) tx.remove('directoryLocation', id)
+  for (const alike of groupBy(leftovers, ({ role }) => role === 'mount').values())
+    for (const { id } of alike.slice(leftoversMax, 2 * leftoversMax)) tx.remove('directoryLocation', id)
 }
 
 /** The loop that records where bound directories are. Start it while leading. */

@@ -1,5 +1,6 @@
 import { invalid } from '#base/errors.js'
 import { cleanPath } from './task-data.js'
+import type { MountSpec } from '../containers/container-spec.js'
 import type { NodeId } from '../ids.js'
 import type { Meta } from '../object.js'
 
@@ -20,9 +21,21 @@ export interface DirectoryLocation {
   nodeName: string
   /**
    * The service's data is at `home`. Its last task has started `away` from it. A `former` place has older writes. So has
-   * one that was `replaced` by a volume, whose record names no service and no target.
+   * one that was `replaced` by a volume, whose record names no service and no target. A `mount` names no node, and says
+   * what a path of a stack's file has become, however many replicas mount it. Its id begins with `stackMountPrefix`.
    */
-  role: 'home' | 'away' | 'former' | 'replaced'
+  role: 'home' | 'away' | 'former' | 'replaced' | 'mount'
+  /** The service's stack. Releases before 0.5.0 have not recorded it. */
+  stack?: string
+  /** Set for the role `mount`. */
+  mount?: MountSpec
+  /** The project's path that `mount` stands for. Absent if the file has an absolute one. */
+  written?: string
+}
+
+/** The start of the ids of the `mount` records of a stack, or of one of its services. All other ids begin with a quote. */
+export function stackMountPrefix(stack: string, serviceName?: string): string {
+  return `stack ${JSON.stringify(stack)}/${serviceName === undefined ? '' : `${serviceName}/`}`
 }
 
 /** The start of the ids of a directory's records: those of one service, or without it of all. */

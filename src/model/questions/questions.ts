@@ -201,7 +201,10 @@ export const questions = {
     since: '0.5.0',
     timeoutMs: 5_000,
     body: json(text),
-    answer: json(listOf(complete<HeldStackVolume>({ name: text, path: text, isUnusedCopy: flag })), 512 * 1024),
+    answer: json(
+      listOf(complete<HeldStackVolume>({ name: text, path: text, isUnusedCopy: flag, createdMs: fraction })),
+      512 * 1024,
+    ),
   }),
   /** Has the node remove the volumes of the stack with this name. */
   removeStackVolumes: question({

@@ -1,4 +1,5 @@
 /** What a swarm remembers of the paths of a stack's project, so that each clone of the project gets the same mounts. */
+import type { Mount } from '../engine-api/container.js'
 
 /** On a service: a JSON object with the project's path, such as `./data`, for each path in the container. */
 export const projectPathsLabel = 'skep.project-paths'
@@ -36,6 +37,7 @@ export interface HeldStackVolume {
   path: string
   /** A client has copied its files in, and no container has started with it since. */
   isUnusedCopy: boolean
+  createdMs: number
 }
 
 /** A new volume, whose first content comes from a client. */
@@ -48,10 +50,14 @@ export interface CopiedVolume {
 
 /** The data that a stack has, or has left behind. */
 export interface StackDataJson {
-  /** `Path` is absent if the node has not answered, so that only the swarm's records know of the volume. */
-  Volumes: { Name: string; Node: string; Path?: string; IsUnusedCopy: boolean }[]
+  /** `Path` and `CreatedAt` are absent if the node has not answered, so that only the swarm's records know of the volume. */
+  Volumes: { Name: string; Node: string; Path?: string; IsUnusedCopy: boolean; CreatedAt?: string }[]
   /** The directories of nodes to which its services have written. */
   Directories: { Service: string; Node: string; Path: string; Target: string }[]
+  /** How its removed services have mounted data, newest first. `Path` is the project's path, unless the file has an absolute one. */
+  PastMounts: { Service: string; Mount: Mount; Path?: string }[]
+  /** Set if the stack has revisions, and none of them has worked. */
+  HasNeverWorked?: true
   /** The names of the nodes that have not answered. */
   Unasked: string[]
 }

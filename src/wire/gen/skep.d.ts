@@ -1580,6 +1580,15 @@ export namespace skep {
             /** DirectoryLocation role. */
             role: string;
 
+            /** DirectoryLocation stack. */
+            stack?: (string|null);
+
+            /** DirectoryLocation mount. */
+            mount?: (skep.v1.MountSpec.$Properties|null);
+
+            /** DirectoryLocation written. */
+            written?: (string|null);
+
             /**
              * Creates a new DirectoryLocation instance using the specified properties.
              * @param [properties] Properties to set
@@ -1635,6 +1644,15 @@ export namespace skep {
 
                 /** DirectoryLocation role */
                 role?: (string|null);
+
+                /** DirectoryLocation stack */
+                stack?: (string|null);
+
+                /** DirectoryLocation mount */
+                mount?: (skep.v1.MountSpec.$Properties|null);
+
+                /** DirectoryLocation written */
+                written?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -2280,6 +2280,23 @@ export const skep = $root.skep = (() => {
             DirectoryLocation.prototype.nodeId = "";
             DirectoryLocation.prototype.nodeName = "";
             DirectoryLocation.prototype.role = "";
+            DirectoryLocation.prototype.stack = null;
+            DirectoryLocation.prototype.mount = null;
+            DirectoryLocation.prototype.written = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(DirectoryLocation.prototype, "_stack", {
+                get: $util.oneOfGetter($oneOfFields = ["stack"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(DirectoryLocation.prototype, "_written", {
+                get: $util.oneOfGetter($oneOfFields = ["written"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             DirectoryLocation.create = function(properties) {
                 return new DirectoryLocation(properties);
@@ -2308,6 +2325,12 @@ export const skep = $root.skep = (() => {
                     writer.uint32(58).string(message.nodeName);
                 if (message.role != null && message.role !== "")
                     writer.uint32(66).string(message.role);
+                if (message.stack != null)
+                    writer.uint32(74).string(message.stack);
+                if (message.mount != null)
+                    $root.skep.v1.MountSpec.encode(message.mount, writer.uint32(82).fork(), _depth + 1).ldelim();
+                if (message.written != null)
+                    writer.uint32(90).string(message.written);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2408,6 +2431,26 @@ export const skep = $root.skep = (() => {
                                 message.role = value;
                             else
                                 delete message.role;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            message.stack = reader.stringVerify();
+                            message._stack = "stack";
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            message.mount = $root.skep.v1.MountSpec.decode(reader, reader.size(), $undefined, _depth + 1, message.mount);
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            message.written = reader.stringVerify();
+                            message._written = "written";
                             continue;
                         }
                     }

@@ -37,7 +37,7 @@ describe("the paths of a stack's project", () => {
   beforeEach(() => {
     top = realpathSync(mkdtempSync(join(tmpdir(), 'skep-paths-')))
     mkdirSync((folder = join(top, 'repository', 'shop')), { recursive: true })
-    data = { Volumes: [], Directories: [], Unasked: [] }
+    data = { Volumes: [], Directories: [], PastMounts: [], Unasked: [] }
     present = []
     tasks = [{ Status: { State: 'running' } }]
     environment = { PATH: process.env['PATH'], GIT_CONFIG_GLOBAL: '/dev/null' }
@@ -313,6 +313,46 @@ describe("the paths of a stack's project", () => {
       write('db/a')
       const { mounts: found, plan } = await place(['./db:/a'])
       assert.deepEqual([found, plan.needsPlan], [['moved'], false])
+    })
+
+    it("find what a removed stack has made of a host's directories, unless that volume is gone", async () => {
+      const VolumeOptions = { Subpath: 'a', Labels: { 'skep.replaces-path': '/srv/shop/data/a' } }
+      data.Volumes.push({ Name: 'shop_all', Node: 'h1', Path: '/srv/shop/data', IsUnusedCopy: false })
+      data.PastMounts.push(
+        { Service: 'shop_web', Mount: { Type: 'volume', Source: 'shop_all', Target: '/a', VolumeOptions } },
+        { Service: 'shop_old', Mount: { Type: 'bind', Source: '/srv/shop/up', Target: '/c' }, Path: './up' },
+      )
+      const written = ['./data/a:/a', './up:/b']
+      assert.deepEqual(await mounts(written), ['shop_all/a', '/srv/shop/up'])
+      data.Volumes = []
+      assert.deepEqual(await mounts(written, { more: { 'x-paths': { './up': 'volume' } } }), ['shop_data.a', 'shop_up'])
+    })
+
+    it('ask before they return to a volume that is older than the files here', async () => {
+      write('db/rows')
+      const made = (CreatedAt: string) => [
+        { Name: 'shop_db', Node: 'h1', Path: './db/', IsUnusedCopy: false, CreatedAt },
+      ]
+      const goOn = async () =>
+        (await place(['./db:/a'])).plan.copyData(undefined, { plan: false, ifPlan: undefined, yes: false })
+      data.Volumes = made('2200-01-01T00:00:00Z')
+      assert.deepEqual(await goOn(), {})
+      data.Volumes = made('2000-01-01T00:00:00Z')
+      await assert.rejects(goOn(), /\.\/db has changed here since an earlier deployment made the volume shop_db/)
+      ;(await place(['./db:/a'])).deploy()
+      assert.deepEqual(await goOn(), {})
+      data.HasNeverWorked = true
+      await assert.rejects(goOn(), /has changed here/)
+    })
+
+    it('ask about a path that was renamed while its stack was removed', async () => {
+      data.Volumes.push({ Name: 'shop_data', Node: 'h1', Path: './data/', IsUnusedCopy: false })
+      const Mount: Mount = { Type: 'volume', Source: 'shop_data', Target: '/a' }
+      data.PastMounts.push({ Service: 'shop_web', Mount, Path: './data' })
+      await assert.rejects(
+        (await place(['./db:/a'])).plan.copyData(undefined, { plan: false, ifPlan: undefined, yes: false }),
+        /\.\/db gets a new volume, but shop_web had \.\/data at \/a, whose data is in the volume shop_data/,
+      )
     })
 
     it('find the data of a removed stack, also on a node that is down, and copy nothing over it', async () => {

@@ -76,7 +76,7 @@ const released: Record<keyof typeof questions, [kind: string, body: string, answ
   ],
   removeStackVolumes: ['remove-stack-volumes', '"shop"', '[{"name":"shop_data","error":""}]'],
   removeStackVolume: ['remove-stack-volume', '{"name":"shop_a","stacks":["shop"]}', '[{"name":"shop_a","error":""}]'],
-  stackVolumes: ['stack-volumes', '"shop"', '[{"name":"shop_db","path":"./db/","isUnusedCopy":false}]'],
+  stackVolumes: ['stack-volumes', '"shop"', '[{"name":"shop_db","path":"./db/","isUnusedCopy":false,"createdMs":1}]'],
   filledVolumes: ['filled-volumes', '', '["a","b"]'],
   volumeDriver: ['volume-driver', 'data', 'null'],
   volumeRebuilt: ['volume-rebuilt', '{"name":"data","createdMs":1}', ''],

@@ -38,7 +38,7 @@ export interface DecidedPaths {
 
 export const noPaths: DecidedPaths = {
   paths: [],
-  data: { Volumes: [], Directories: [], Unasked: [] },
+  data: { Volumes: [], Directories: [], PastMounts: [], Unasked: [] },
   mounted: new Set(),
 }
 
@@ -108,7 +108,7 @@ class Decider {
   /** Call it for a directory before the paths in it. */
   async add(path: BoundPath, state: GitState): Promise<void> {
     const { stdin, stdout } = this.context
-    const before = await this.findBefore(path)
+    const before = (await this.findBefore(path)) ?? this.findPast(path)
     let verdict = this.judge(path, state, before)
     if ('doubt' in verdict) {
       const open = { ...verdict, written: path.written }
@@ -139,6 +139,12 @@ class Decider {
     return states.includes('rejected') && !hasRun && !tasks.some(({ Status }) => Status?.ContainerStatus?.ContainerID)
       ? undefined
       : before
+  }
+
+  /** The data of a removed service is not in use, so x-paths may overrule what it was. */
+  private findPast(path: BoundPath): DeployedPath | undefined {
+    const past = this.facts.deployed.findPast(path, this.facts.data)
+    return past?.kind === 'host' && (this.findSetting(path) ?? 'host') !== 'host' ? undefined : past
   }
 
   private judge(path: BoundPath, state: GitState, before: DeployedPath | undefined): Decision | Doubt | Mistake {

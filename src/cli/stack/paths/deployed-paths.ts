@@ -50,7 +50,19 @@ export class DeployedPaths {
 
   /** How the stack's services, or the containers of the project that it replaces, mount the path. */
   find(path: BoundPath): DeployedPath | undefined {
-    const found = this.mounts.find(({ written }) => written === path.written) ?? this.findUndecided(path, this.mounts)
+    return this.findAmong(path, this.mounts)
+  }
+
+  /** How a removed service of the stack has mounted the path. A volume that was removed since does not count. */
+  findPast(path: BoundPath, { PastMounts: past, Volumes: volumes }: StackDataJson): DeployedPath | undefined {
+    const mounts = past
+      .filter(({ Mount: { Type, Source } }) => Type === 'bind' || volumes.some(({ Name }) => Name === Source))
+      .map(({ Service, Mount: mount, Path: written }) => ({ service: shortName(this.stack, Service), mount, written }))
+    return this.findAmong(path, mounts)
+  }
+
+  private findAmong(path: BoundPath, mounts: readonly DeployedMount[]): DeployedPath | undefined {
+    const found = mounts.find(({ written }) => written === path.written) ?? this.findUndecided(path, mounts)
     if (!found) return undefined
     const { Type: type, Source: source = '', VolumeOptions: options } = found.mount
     if (type === 'image') return { kind: 'ship' }

@@ -20,6 +20,8 @@ import { isWithin, type BoundPath } from './project-path.js'
 export interface LocalData {
   files: number
   bytes: number
+  /** When a file or a directory was last written. */
+  changedMs: number
   /** Differs after any write, rename or removal. */
   fingerprint: bigint
   /** A link that leads out of the data, whose target is not copied. */
@@ -36,7 +38,7 @@ export async function surveyData(source: Source): Promise<LocalData> {
   const binder = findBinder(real)
   if (binder) throw inUse(source, `a container with ${binder} has mounted it`)
   const userOf = findFileUsers()
-  const data: LocalData = { files: 0, bytes: 0, fingerprint: 0n }
+  const data: LocalData = { files: 0, bytes: 0, changedMs: 0, fingerprint: 0n }
   const slice = new TimeSlice()
   const show = (path: string): string => (path === real ? written : `${written}/${withSlashes(relative(real, path))}`)
   let current = real
@@ -58,6 +60,7 @@ export async function surveyData(source: Source): Promise<LocalData> {
     // The order of a directory's entries does not count.
     const state = createHash('sha256').update([path, stat.ino, stat.size, stat.mtimeNs, stat.ctimeNs].join('\0'))
     data.fingerprint ^= state.digest().readBigUInt64BE()
+    data.changedMs = Math.max(data.changedMs, Number(stat.mtimeMs))
     if (stat.isFile()) checkFile(path, stat)
     else if (stat.isSymbolicLink() && !isWithin(resolve(dirname(path), readlinkSync(path)), real))
       data.leavingLink ??= show(path)

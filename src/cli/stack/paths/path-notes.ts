@@ -1,5 +1,6 @@
 import { adviseVolume } from '#model/data/path-gap.js'
 import type { StackDataJson } from '#model/stacks/project-paths.js'
+import { isMissingFile } from './classify.js'
 import { describeAmount, type FirstCopy } from './copy-in.js'
 import { settingText } from './path-setting.js'
 import { hasData, writersOf, type ProjectPath } from './project-path.js'
@@ -30,8 +31,8 @@ export function describeWrites(paths: readonly ProjectPath[]): string[] {
 function describeBind(path: ProjectPath, { Directories: directories }: StackDataJson): string[] {
   const { hostPath = '' } = path
   const node = directories.find(({ Path }) => Path === hostPath)?.Node
-  const isData =
-    path.place === 'project' && path.reason !== 'x-paths' && path.found !== 'file' && writersOf(path).length > 0
+  const isFile = path.found === 'file' || isMissingFile(path)
+  const isData = path.place === 'project' && path.reason !== 'x-paths' && !isFile && writersOf(path).length > 0
   return [
     `stays a bind of ${hostPath} on ${node ?? 'the node'}`,
     ...(isData ? [`${adviseVolume(node ?? 'NODE', hostPath)} makes it a volume`] : []),

@@ -8,6 +8,7 @@ import type { ReviewOptions } from '../review.js'
 import { copyIn, describeAmount, type FirstCopy } from './copy-in.js'
 import type { DecidedPaths } from './decide.js'
 import { surveyData } from './local-data.js'
+import { describeFormerData, describeNewerData } from './other-data.js'
 import { describePath, describeWrites } from './path-notes.js'
 import { hasData, type ProjectPath } from './project-path.js'
 
@@ -19,6 +20,8 @@ export class PathPlan {
     private readonly decided: DecidedPaths,
     private readonly copies: readonly FirstCopy[],
     private readonly errors: readonly string[],
+    /** Sentences about data that the volumes will lack. The user has to agree to them. */
+    private readonly concerns: readonly string[],
   ) {}
 
   /** Reads the data that is to be copied. */
@@ -29,9 +32,15 @@ export class PathPlan {
   ): Promise<PathPlan> {
     const copies: FirstCopy[] = []
     const errors: string[] = []
+    const concerns: string[] = []
     for (const path of decided.paths) {
       const { volume } = path
-      if (!volume || !needsCopy(path, decided)) continue
+      if (!volume) continue
+      concerns.push(...describeFormerData(path, decided))
+      if (!needsCopy(path, decided)) {
+        concerns.push(...(await describeNewerData(path, decided)))
+        continue
+      }
       try {
         copies.push({ path, volume, data: await surveyData(path) })
       } catch (thrown) {
@@ -39,7 +48,7 @@ export class PathPlan {
         errors.push(messageOf(thrown))
       }
     }
-    return new PathPlan(context, project, decided, copies, errors)
+    return new PathPlan(context, project, decided, copies, errors, concerns)
   }
 
   /** Whether the deployment cannot go on without the managers' plan. */
@@ -76,7 +85,11 @@ export class PathPlan {
     return {
       ...plan,
       Errors: [...plan.Errors, ...this.errors, ...errors],
-      Notes: [...(plan.Notes ?? []), ...this.listNotes({ onlyNews: plan.Changes.length === 0 && !options.plan })],
+      Notes: [
+        ...(plan.Notes ?? []),
+        ...this.listNotes({ onlyNews: plan.Changes.length === 0 && !options.plan }),
+        ...(options.plan ? this.concerns : []),
+      ],
     }
   }
 
@@ -86,9 +99,14 @@ export class PathPlan {
     options: ReviewOptions,
   ): Promise<Pick<Changes, 'FilledVolumes'> | undefined> {
     const { context, copies } = this
-    if (copies.length === 0) return {}
-    // Whoever names a plan has agreed to it, and directories without files are not worth a question.
+    // Whoever names a plan has agreed to it.
     const yes = options.yes || options.ifPlan !== undefined || options.decide !== undefined
+    if (this.concerns.length > 0) {
+      const statement = this.concerns.map((text) => `${text}.`).join('\n')
+      if (!(await confirm(context, { yes }, statement, 'Deploy this?'))) return undefined
+    }
+    if (copies.length === 0) return {}
+    // Directories without files are not worth a question.
     const asked = copies.filter(
       ({ path, data }) => path.contents === 'files' || (path.found === 'file' && data.bytes > 0),
     )

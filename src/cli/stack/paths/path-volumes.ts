@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { posix, relative } from 'node:path'
-import { mayBeInClone, type StackDataJson } from '#model/stacks/project-paths.js'
+import type { StackDataJson } from '#model/stacks/project-paths.js'
 import { withSlashes } from '#sys/portable-files.js'
 import type { StackFile } from '../load.js'
 import { externalName, scopedName } from '../names.js'
@@ -35,8 +35,6 @@ export class PathVolumes {
       if (replaces === undefined) return this.namesOf(written).includes(name) ? [volumeOf(name, path)] : []
       if (replaces === written) return [{ name, subpath: posix.basename(written), replaces }]
       if (replaces === `${written}/`) return [{ name, subpath: '', replaces }]
-      if (replaces.startsWith('/') && /\w/.test(written) && mayBeInClone(replaces, written))
-        return [{ name, subpath: '', replaces }]
       const isAbove = !isExact && replaces.endsWith('/') && written.startsWith(replaces)
       return isAbove ? [{ name, subpath: written.slice(replaces.length), replaces }] : []
     })

@@ -1,9 +1,11 @@
 import { strict as assert } from 'node:assert'
 import { mountSpec } from '#model/containers/container-spec.js'
+import type { NodeId } from '#model/ids.js'
 import type { ServiceSpec } from '#model/service.js'
 import { emptyChangeRequest, type ChangeRequest } from '#model/stacks/change-plan.js'
 import { projectPathsLabel, replacedPathLabel } from '#model/stacks/project-paths.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import { recordMounts } from '#manager/data/locations/mount-records.js'
 import { withProjectMounts } from '#manager/specs/project-mounts.js'
 import { testNode } from '#test/support/cluster/manager-loops.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
@@ -57,6 +59,33 @@ describe("the mounts that stand for a project's paths", () => {
     assert.deepEqual(sources(specOf(sent), 'revision'), ['/me/db', '/me/app', '/me/files', 'moved'])
     assert.deepEqual(sources(specOf(sent, {})), ['/me/db', '/me/app', '/me/files', 'moved'])
     assert.deepEqual(sources(specOf([bind('/mnt/other', '/a')])), ['/mnt/other'])
+  })
+
+  it('come back after the removal of their stack, while the volumes exist', async () => {
+    const { control, store } = controlFixture()
+    const service = await control.createService(specOf(deployed, paths))
+    await store.update((tx) => recordMounts(tx, service))
+    await control.removeService('blog_db')
+    const sources = (spec: ServiceSpec) => sourcesOf(withProjectMounts(store.view(), spec, 'file'))
+    assert.deepEqual(sources(specOf(sent)), ['/me/db', '/me/app', '/me/files', '/srv/uploads/'])
+    const place = { serviceId: service.id, serviceName: 'blog_db', slot: 1, nodeId: 'n1' as NodeId, nodeName: 'n1' }
+    await store.update((tx) => {
+      tx.create('node', testNode('n1'))
+      for (const name of ['blog_db', 'moved'])
+        tx.create('volumeLocation', { ...place, id: `${name}/blog_db`, volume: name, kind: 'local' })
+    })
+    assert.deepEqual(sources(specOf(sent)), ['blog_db', '/me/app', '/me/files', 'moved'])
+    const below = specOf([bind('/srv/uploads/2027', '/e')], {}, 'blog_new')
+    const [mount] = withProjectMounts(store.view(), below, 'file').spec.task.container?.mounts ?? []
+    assert.deepEqual([mount?.source, mount?.volume?.subpath], ['moved', '2027'])
+    assert.deepEqual(sources({ ...below, labels: { [stackLabel]: 'other' } }), ['/srv/uploads/2027'])
+  })
+
+  it('do not replace the directory that a service has on another node', async () => {
+    const { control, store } = controlFixture()
+    const other = specOf([bind('/srv/uploads', '/d')], undefined, 'blog_other')
+    for (const spec of [other, specOf(deployed, paths)]) await control.createService(spec)
+    assert.deepEqual(sourcesOf(withProjectMounts(store.view(), other, 'file')), ['/srv/uploads'])
   })
 
   it('get one node for their first contents, to which the deployment ties the tasks', async () => {
