@@ -36,7 +36,7 @@ export abstract class Application {
   serving: Version = { number: 1, schema: 0 }
   /** Where a rollback should lead. Undefined if the last change was no good deployment or rollback. */
   previous: Version | undefined
-  /** Doctor reports that until the next version is deployed. */
+  /** Doctor reports that until the next deployment. */
   hasFailedDeployment = false
   /** The version that visitors got while `skep status` named a revision. */
   readonly revisions = new Map<number, Version>()

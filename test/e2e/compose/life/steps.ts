@@ -94,6 +94,8 @@ async function deployUnchanged(life: Life): Promise<void> {
     assert.match(outcome.stdout, /^Nothing has changed\.$/m)
   }
   assert.deepEqual(await listRunning(), before)
+  // Deploying the files of the version that runs ends the problem of a failed deployment.
+  blog.hasFailedDeployment = false
 }
 
 /** Drains the host of the shop's database for maintenance, and makes it active again. */
