@@ -7,8 +7,11 @@ import { pauseAfter } from './pause.js'
 const requestMaxMs = 5_000
 /** A client says something soon after it has connected, unless it has connected ahead of need. */
 const firstRequestMaxMs = 1_000
-/** The longest pause between the queries of one transaction that is waited for. */
-const sessionPauseMaxMs = 1_000
+/**
+ * A session that is quiet for this long is between two transactions. A busy pool never pauses for a second, and new
+ * connections wait meanwhile, often with a limit of 5 s. So a shorter pause will do as time passes.
+ */
+const sessionPauseAfter = (waitedMs: number): number => Math.max(50, 1_000 - waitedMs / 2)
 const pauseMinMs = 10
 
 /**
@@ -30,9 +33,11 @@ export async function waitForAnswers(
   for (;;) {
     const incoming = listConnections(netns).filter(({ port, isLocal }) => listening.has(port) && !isLocal)
     for (const one of incoming) if (webPorts.includes(one.port) && !awaitsAnswer(one)) answered.add(one.id)
-    const isBusy = (one: TcpConnection): boolean =>
-      webPorts.includes(one.port) ? !answered.has(one.id) : awaitsAnswer(one) || one.sentAgoMs < sessionPauseMaxMs
     const waitedMs = clock.monotonicMs() - fromMs
+    const isBusy = (one: TcpConnection): boolean =>
+      webPorts.includes(one.port)
+        ? !answered.has(one.id)
+        : awaitsAnswer(one) || one.sentAgoMs < sessionPauseAfter(waitedMs)
     if (!incoming.some(isBusy) || waitedMs >= Math.min(limitMs, requestMaxMs)) return
     await delay(clock, pauseAfter(waitedMs, pauseMinMs), signal)
   }
