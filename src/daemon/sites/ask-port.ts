@@ -82,8 +82,9 @@ async function get(
     Accept: '*/*',
     ...(isHttps !== undefined && forwardingHeaders(host, isHttps)),
   }
-  // The proxy accepts headers of up to 256 kB.
-  const sent = sendRequest({ path, headers, maxHeaderSize: 512 * 1024, createConnection: () => socket })
+  // The proxy and browsers accept headers of up to 256 kB, and lines that end without CR, as those of CGI scripts do.
+  const lenient = { maxHeaderSize: 512 * 1024, insecureHTTPParser: true }
+  const sent = sendRequest({ path, headers, ...lenient, createConnection: () => socket })
   const [response] = (await once(sent.on('error', () => undefined).end(), 'response', { signal })) as [IncomingMessage]
   using limit = new TimeLimit(clock, bodyWithinMs, () => new Error('timeout'), signal)
   await finished(response.resume(), { signal: limit.signal }).catch(() => undefined)
