@@ -296,6 +296,8 @@ describe('the roles of users', function () {
           } else if (isPlainRead) await expect(own, isMissing ? /404/ : /200/)
           // It has no body, and the stack has no hold.
           else if (route === 'DELETE /skep/v1/stacks/:name/hold') await expect(own, /204/)
+          // The volume exists on one host, and nothing overwrites it there.
+          else if (route === 'PUT /skep/v1/stacks/:name/volumes/:volume') await expect(own, /400|409/)
           else await expect(check === 'push' || check === 'stack' ? own : {}, /400|404/)
           if (!(kind in foreign)) continue
           if (name === 'viewerOfAll') {
