@@ -6,4 +6,3 @@ services:
     x-http: hello.localhost=80
     deploy:
       replicas: 2
-      update_config: {order: start-first}

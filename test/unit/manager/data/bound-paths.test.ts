@@ -335,7 +335,9 @@ describe('a task with paths of its host', () => {
 
     it('is not stopped if the path goes during the first pass', async () => {
       swarm.give('/srv/php.ini', { n2: 'file' })
-      swarm.onStep = (name) => void (name === 'n2 copy first' && swarm.give('/srv/php.ini', { n2: 'missing' }))
+      swarm.onStep = (name) => {
+        if (name === 'n2 copy first') swarm.give('/srv/php.ini', { n2: 'missing' })
+      }
       const before = idsOf('web')
       await move()
       await swarm.settle()
