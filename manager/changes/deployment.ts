@@ -8,6 +8,7 @@ import type { ChangeDeps } from '../control/deps.js'
 import { surveyVolumes, type VolumeSurvey } from '../control/empty-volumes.js'
 import { warnOfHeldPorts } from '../control/held-ports.js'
 import { withInheritedVolumes } from '../control/inherited-volumes.js'
+import { withProjectMounts } from '../specs/project-mounts.js'
 import { runSteps } from '../store/steps.js'
 import { locateFilledVolumes } from './filled-volumes.js'
 import { planRollback } from './rollback.js'
@@ -38,9 +39,12 @@ export async function prepareDeployment(deps: ChangeDeps, given: ChangeRequest, 
     request = withStackLabels(given, stack)
     request = { ...request, services: await withInheritedVolumes(deps, request.services) }
   }
+  // The nodes are asked about the volumes that take the place of a new service's binds, too.
+  const asStored = (spec: ServiceSpec): ServiceSpec =>
+    stack === undefined ? spec : withProjectMounts(view, spec, rollbackTo === undefined ? 'file' : 'revision').spec
   const created = request.services
     .filter(({ name }) => !view.byName('service', name))
-    .map((spec) => ({ id: deps.ids.objectId() as ServiceId, spec }))
+    .map((spec) => ({ id: deps.ids.objectId() as ServiceId, spec: asStored(spec) }))
   const updated = request.services.flatMap((spec) => {
     const old = view.byName('service', spec.name)
     const isRolledBack = request.rolledBackServices?.includes(spec.name)

@@ -14,7 +14,7 @@ import { AddressForecast } from './address-forecast.js'
 import { removalRisksData, updateRisksData, warnOfAnonymousDatabases } from './data-risks.js'
 import { forecastTasks, isIdle, isLive, type TaskChanges } from './task-forecast.js'
 import { ClusterWarnings } from '../orchestrator/cluster-warnings.js'
-import { volumeRisksOf } from '../control/volume-warnings.js'
+import { volumeRisksOf, warnOfReplacedDirectories } from '../control/volume-warnings.js'
 import { warnOfRivals } from '../data/rules/rival-writers.js'
 import { VolumeHomes } from '../data/rules/volume-homes.js'
 import { groupBySlot, isGlobal, type Slot } from '../orchestrator/slots.js'
@@ -113,6 +113,7 @@ export class Forecast {
     change.warnings.push(...warnOfRivals(this.after, service))
     if (!old || replaced.length > 0) change.warnings.push(...warnOfAnonymousDatabases(service))
     if (old && change.hasVolumes && updateRisksData(this.after, old, tasks)) change.risksData = true
+    if (!old && warnOfReplacedDirectories(this.after, service).length > 0) change.risksData = true
     if (tasks.afterCanary !== undefined) change.afterCanary = tasks.afterCanary
     const defaults = summarizeDefaults(service.spec)
     const isNews = !old || replaced.length > 0 || !deepEqual(defaults, summarizeDefaults(old.spec))

@@ -135,7 +135,7 @@ function warnOfDirectories(tx: ReadTx, service: Service): string[] {
 }
 
 /** Warns of a new bind of a directory whose data has gone into a volume, as when a removed stack is deployed again. */
-function warnOfReplacedDirectories(tx: ReadTx, service: Service): string[] {
+export function warnOfReplacedDirectories(tx: ReadTx, service: Service): string[] {
   const { spec, previousSpec } = service
   const user = volumeUserOf(service, 1)
   if (boundPathsOf(user).length === 0) return []

@@ -5,6 +5,7 @@ import { dataOnNode } from '#manager/data/rules/node-data.js'
 import { listRunningVersions } from '#manager/stacks/running-versions.js'
 import type { VolumeMove } from '#model/data/volume-move.js'
 import type { TaskSpec } from '#model/service.js'
+import { emptyChangeRequest } from '#model/stacks/change-plan.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
 import { bindMount, PathsFixture, replicas, specOf, volumeMount } from './paths-fixture.js'
@@ -111,6 +112,8 @@ describe('turning a directory into a volume', () => {
     await start()
     await swarm.settle()
     await swarm.control.removeService('export')
+    const { changes } = await swarm.control.plan({ ...emptyChangeRequest(), services: [specOf('export', [dumps])] })
+    assert.equal(changes[0]?.risksData, true)
     await swarm.put('export', [dumps])
     const warnings = await swarm.control.volumeWarnings({ serviceId: 'export' })
     assert.match(
