@@ -371,9 +371,11 @@ export class ContainerController implements Controller {
       this.listening = listening
       changed()
     }
-    this.deps.routedPorts?.watchLaterPorts(container, this.listening, onChange, signal).catch((err: unknown) => {
-      if (!signal.aborted) this.deps.log.warn('cannot read the ports of a task', { task: this.task.id, err })
-    })
+    this.deps.routedPorts
+      ?.watchLaterPorts(this.task, container, this.listening, onChange, signal)
+      .catch((err: unknown) => {
+        if (!signal.aborted) this.deps.log.warn('cannot read the ports of a task', { task: this.task.id, err })
+      })
   }
 
   /** Removes the task from every node's tables, and lets proxies finish their requests, so that none is lost. */

@@ -60,7 +60,7 @@ export interface TaskPorts {
   /**
    * Resolves when the ports accept connections. `inspect` returns the task's container, and throws if the wait has to
    * end. `onProblem` gets the reason of a long wait. Throws if the container ends, or a port stays closed for too long.
-   * Returns the open ports of a task that is ready by its port.
+   * Returns the open ports of a task that is ready by its port. Such a task may also have to answer its pages.
    */
   waitUntilOpen(
     task: Task,
@@ -68,8 +68,9 @@ export interface TaskPorts {
     onProblem: (text: string) => void,
     signal: AbortSignal,
   ): Promise<ListeningPorts | undefined>
-  /** Calls `onChange` whenever the program has opened another port, for a limited time. */
+  /** Calls `onChange` whenever the program has opened another port or answered another page, for a limited time. */
   watchLaterPorts(
+    task: Task,
     container: ContainerInspectResponse,
     known: ListeningPorts,
     onChange: (listening: ListeningPorts) => void,

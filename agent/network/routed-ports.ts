@@ -5,7 +5,7 @@ import { Nft } from '#engine/kernel/nft.js'
 import { readTcpSockets, TcpState, type TcpSocket } from '#engine/kernel/tcp-sockets.js'
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import { httpAddressOf, isHttpNetwork } from '#model/http/http-network.js'
-import { parseHttpRoutes } from '#model/http/http-route.js'
+import { parseHttpRoutes, type HttpRoute } from '#model/http/http-route.js'
 import { sessionPorts } from '#model/networks/known-ports.js'
 import { isReadyByPort } from '#model/services/readiness.js'
 import { mayBeAwaited } from '#model/services/sleep.js'
@@ -14,6 +14,8 @@ import type { ListeningPorts, Task } from '#model/task.js'
 import { openWithinMs } from './readiness/awaited-port.js'
 import { explainClosedPort } from './readiness/closed-port-cause.js'
 import { waitForAnswers } from './readiness/open-requests.js'
+import { waitForPages, watchLaterPages } from './readiness/page-readiness.js'
+import { listPages, type Page } from './readiness/pages.js'
 import { pauseAfter } from './readiness/pause.js'
 import {
   explainAfterMs,
@@ -55,8 +57,12 @@ export class RoutedPorts {
   ): Promise<ListeningPorts | undefined> {
     const wait = { inspect, onProblem, signal }
     const routed = httpAddressOf(task)
-    if (isReadyByPort(task))
-      return waitUntilAnswering(this.deps, task, () => (routed === undefined ? [] : this.portsOf(task)), wait)
+    if (isReadyByPort(task)) {
+      const listRouted = (): number[] | undefined => (routed === undefined ? [] : this.portsOf(task))
+      const ports = await waitUntilAnswering(this.deps, task, listRouted, wait)
+      const pages = ports && (await waitForPages(this.deps, task, () => this.pagesOf(task), wait))
+      return ports && { ...ports, ...(pages && { pages }) }
+    }
     if (routed !== undefined) await this.waitForPorts(routed, () => this.portsOf(task), wait)
     if (!mayBeAwaited(task)) return undefined
     const [ingress] = task.networks.find(({ network }) => network.spec.ingress)?.addresses[0]?.split('/') ?? []
@@ -68,13 +74,29 @@ export class RoutedPorts {
     return undefined
   }
 
-  watchLaterPorts(
+  async watchLaterPorts(
+    task: Task,
     container: ContainerInspectResponse,
     known: ListeningPorts,
     onChange: (listening: ListeningPorts) => void,
     signal: AbortSignal,
   ): Promise<void> {
-    return watchLaterPorts(this.deps.clock, container, known, onChange, signal)
+    const { clock } = this.deps
+    const { pages, ...ports } = known
+    let latest = known
+    const report = (news: Partial<ListeningPorts>): void => {
+      latest = { ...latest, ...news }
+      onChange(latest)
+    }
+    const watches = [watchLaterPorts(clock, container, ports, report, signal)]
+    // A restarted version gets no request, because a program may crash on one while its database is down.
+    const before = task.listenedBefore?.pages
+    if (pages && (!before || before.areAwaited)) {
+      const netns = container.NetworkSettings?.SandboxKey ?? ''
+      const asked = { known: pages, listPages: (): Page[] => this.pagesOf(task) }
+      watches.push(watchLaterPages(clock, netns, asked, (found) => report({ pages: found }), signal))
+    }
+    await Promise.all(watches)
   }
 
   private async waitForPorts(
@@ -139,8 +161,20 @@ export class RoutedPorts {
     }
   }
 
-  /** Undefined until the tables have the task. They arrive apart from it, and its service's row is not later. */
-  private portsOf({ id, serviceId, networks }: Task): number[] | undefined {
+  private portsOf(task: Task): number[] | undefined {
+    const routes = this.routesOf(task)
+    return routes && [...new Set(routes.map(({ port }) => port))]
+  }
+
+  private pagesOf(task: Task): Page[] {
+    return listPages(task, this.routesOf(task) ?? [])
+  }
+
+  /**
+   * The routes with the ports on which the task listens. Undefined until the tables have the task. They arrive apart from
+   * it, and its service's row is not later.
+   */
+  private routesOf({ id, serviceId, networks }: Task): HttpRoute[] | undefined {
     const table = this.deps.tables.networks.get(
       networks.find(({ network }) => isHttpNetwork(network.spec))?.network.id ?? '',
     )
@@ -149,7 +183,7 @@ export class RoutedPorts {
     const label = table.services.get(serviceId)?.http?.label
     return label === undefined
       ? []
-      : [...new Set(parseHttpRoutes(label).map(({ port }) => portOfTask(row.ownPorts, port)))]
+      : parseHttpRoutes(label).map((route) => ({ ...route, port: portOfTask(row.ownPorts, route.port) }))
   }
 
   private async findClosedPort(

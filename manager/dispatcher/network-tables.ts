@@ -408,7 +408,7 @@ export function endpointsOf(task: Task, nodeAddress: string): NetworkEndpoint[] 
   if (task.desiredState === TaskState.ready && task.networks.some(({ macAddress }) => macAddress !== undefined))
     return []
   const serving = isServing(task)
-  const listening = task.status.container?.listening
+  const { ports = [], ipv4Only = [] } = task.status.container?.listening ?? {}
   return task.networks
     .filter(({ network, addresses }) => addresses.length > 0 && isOverlay(network))
     .map(({ network, addresses, aliases, macAddress }) => ({
@@ -422,7 +422,7 @@ export function endpointsOf(task: Task, nodeAddress: string): NetworkEndpoint[] 
       aliases,
       serving,
       ...(macAddress !== undefined && { macAddress }),
-      ...(network.spec.ingress && listening && listening.ipv4Only.length > 0 && { listening }),
+      ...(network.spec.ingress && ipv4Only.length > 0 && { listening: { ports, ipv4Only } }),
     }))
 }
 

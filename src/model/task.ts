@@ -55,6 +55,16 @@ export interface ListeningPorts {
   ports: number[]
   /** Those among them that have no listener for IPv6. */
   ipv4Only: number[]
+  /** Absent for a task without a page that skep can ask for. */
+  pages?: AnsweredPages
+}
+
+/** The first pages of a task's routes and published web ports that its version has answered without a server error. */
+export interface AnsweredPages {
+  /** The address of a route, or `:80` for the target of a published port. */
+  names: string[]
+  /** Only in `listenedBefore`: the version before has answered them, and this task is not ready until it does too. */
+  areAwaited?: boolean
 }
 
 /**

@@ -2,10 +2,12 @@ import { strict as assert } from 'node:assert'
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
+import { createServer as createWebServer, type IncomingMessage } from 'node:http'
 import { createServer, Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ContainerController } from '#agent/executor/container-controller.js'
+import { answerWithinMs } from '#agent/network/ask-port.js'
 import { RoutedPorts } from '#agent/network/routed-ports.js'
 import { ClusterTables } from '#agent/network/tables/cluster-tables.js'
 import type { Clock } from '#base/clock.js'
@@ -17,7 +19,7 @@ import { readListeners } from '#engine/kernel/tcp-sockets.js'
 import type { ContainerSpec } from '#model/containers/container-spec.js'
 import { httpNetworkName, internalLabel } from '#model/http/http-network.js'
 import type { NetworkEndpoint } from '#model/networks/network-table.js'
-import type { Task } from '#model/task.js'
+import type { AnsweredPages, Task } from '#model/task.js'
 import { taskOf } from '#test/support/cluster/agent-task.js'
 import { eventually } from '#test/support/eventually.js'
 import { FakeEngine } from '#test/support/cluster/fake-engine.js'
@@ -45,7 +47,8 @@ describe('a task with routes', () => {
     monotonicMs: () => nowMs,
     setTimer: (delayMs, callback) => {
       timers++
-      const timer = setTimeout(callback, Math.min(delayMs, 20))
+      // A request's time limit must not end it on a slow machine.
+      const timer = setTimeout(callback, delayMs === answerWithinMs ? 60_000 : Math.min(delayMs, 20))
       return { cancel: () => clearTimeout(timer) }
     },
   }
@@ -273,12 +276,12 @@ describe('a task with routes', () => {
   })
 
   describe('that is ready by its port', () => {
-    const byPort = (before?: number[]): ContainerController =>
+    const byPort = (before?: number[], pages?: AnsweredPages): ContainerController =>
       controllerOf(
         {},
         {
           serviceAnnotations: { name: 'web', labels: { 'skep.ready': 'port' } },
-          ...(before && { listenedBefore: { ports: before, ipv4Only: [] } }),
+          ...(before && { listenedBefore: { ports: before, ipv4Only: [], ...(pages && { pages }) } }),
         },
       )
 
@@ -303,7 +306,68 @@ describe('a task with routes', () => {
       closers.push(() => server.close())
       assert.equal(reason, 'waiting for port 80: the program listens on it, but accepts no connection')
       await started
-      assert.deepEqual((await controller.observe()).container?.listening, { ports: [80], ipv4Only: [80] })
+      assert.deepEqual((await controller.observe()).container?.listening, {
+        ports: [80],
+        ipv4Only: [80],
+        pages: { names: [] },
+      })
+    })
+
+    /** Returns the requests that have arrived. */
+    const serve = async (statusOf: (request: IncomingMessage) => number): Promise<IncomingMessage[]> => {
+      const requests: IncomingMessage[] = []
+      const server = createWebServer((request, response) => {
+        requests.push(request)
+        response.writeHead(statusOf(request), { location: '/login' }).end()
+      })
+      closers.push(() => server.close())
+      inNetns(netns, () => server.listen(80))
+      await once(server, 'listening')
+      return requests
+    }
+    const pagesOf = async (controller: ContainerController) => (await controller.observe()).container?.listening?.pages
+
+    it('asks once, as the proxy would, for each page that the version before has answered', async () => {
+      route('a.test/api=80 strip-prefix, broken.test=80')
+      const requests = await serve(({ headers }) => (headers.host === 'a.test' ? 404 : 500))
+      const { controller, started } = await start(byPort([80], { names: ['a.test/api'], areAwaited: true }))
+      await started
+      assert.deepEqual(
+        requests.map(({ url, headers }) => [url, headers['x-forwarded-prefix'], headers['x-forwarded-proto']]),
+        [['/', '/api', 'https']],
+      )
+      assert.deepEqual(await pagesOf(controller), { names: ['a.test/api'] })
+    })
+
+    it('fails if such a page leads to status 500 for too long, however busy it is', async () => {
+      route('a.test=80')
+      isBusy = true
+      const requests = await serve(({ url }) => (url === '/' ? 302 : 500))
+      const { started, reasonAfter } = await start(byPort([80], { names: ['a.test'], areAwaited: true }))
+      await eventually('the task is asked', () => requests.length > 0)
+      assert.equal(await reasonAfter(19_000), 'waiting for the route a.test: it answers with status 500')
+      nowMs += 1_000
+      await assert.rejects(started, /the route a\.test still answers with status 500 after 20 s/)
+    })
+
+    it('may answer with status 503 for as long as it works on its start', async () => {
+      route('a.test=80')
+      isBusy = true
+      let status = 503
+      const requests = await serve(() => status)
+      const { started, reasonAfter } = await start(byPort([80], { names: ['a.test'], areAwaited: true }))
+      await eventually('the task is asked', () => requests.length > 0)
+      assert.match((await reasonAfter(100_000)) ?? '', /status 503$/)
+      status = 200
+      await started
+    })
+
+    it('is not asked for a page when its version is only restarted', async () => {
+      route('a.test=80')
+      const requests = await serve(() => 500)
+      const { controller, started } = await start(byPort([80], { names: ['a.test'] }))
+      await started
+      assert.deepEqual([requests.length, await pagesOf(controller)], [0, { names: ['a.test'] }])
     })
 
     it('waits for the port of its predecessor without a connection to a database', async () => {

@@ -37,7 +37,7 @@ const isOfRuntime = (port: number): boolean => [4369, 1099, 9010].includes(port)
 /** Kubernetes' progress deadline is as long. */
 export const openWithinMs = 600_000
 
-const patience = {
+export const patience = {
   /** The program has opened a port, but not where it is needed. */
   misplaced: { idleMs: 20_000, maxMs: openWithinMs },
   /** Requests may be waiting, so the failure and the rollback have to fit into `clientsHeldForMs`. */

@@ -37,7 +37,7 @@ const pauseMinMs = 10
 /** Requests may be waiting for this task, so it is looked at more often than others. */
 const pauseShare = 0.03
 /** The pauses between the looks for ports that open after the task is ready. They add up to a minute. */
-const laterLooksMs = [1_000, 3_000, 11_000, 45_000]
+export const laterLooksMs = [1_000, 3_000, 11_000, 45_000]
 const reportedPortsMax = 64
 
 const withMoreTime = 'If it needs longer, give it a health check with a start_period'

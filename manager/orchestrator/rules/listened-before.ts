@@ -2,6 +2,7 @@ import { taskSpecsEqual } from '#model/schema/equality.js'
 import { isReadyByPort } from '#model/services/readiness.js'
 import type { ListeningPorts, Task } from '#model/task.js'
 import type { ReadTx } from '../../store/store.js'
+import { findAnsweredPages } from './answered-pages.js'
 import { othersInSlot } from './slot-tasks.js'
 
 /**
@@ -12,7 +13,9 @@ export function findListenedBefore(tx: ReadTx, task: Task): ListeningPorts | und
   if (!isReadyByPort(task)) return undefined
   const others = othersInSlot(tx, task).sort((a, b) => b.meta.createdAtMs - a.meta.createdAtMs)
   const same = others.find(({ spec, status }) => status.container?.listening && taskSpecsEqual(spec, task.spec))
-  return (same ? [same] : others)
+  const found = (same ? [same] : others)
     .map(({ status, listenedBefore }) => status.container?.listening ?? listenedBefore)
     .find(Boolean)
+  const pages = findAnsweredPages(tx, task, others)
+  return found && { ports: found.ports, ipv4Only: found.ipv4Only, ...(pages && { pages }) }
 }

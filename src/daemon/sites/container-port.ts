@@ -1,12 +1,8 @@
-import { Socket } from 'node:net'
-import { familyOf } from '#base/ip-family.js'
-import { inNetns } from '#engine/kernel/netns.js'
-import { openSocket } from '#engine/kernel/socket.js'
+import { askPort, connectIn, type AskDeps } from '#agent/network/ask-port.js'
 import { listListeningAddresses } from '#engine/kernel/tcp-sockets.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import type { PortQuery, PortReply } from '#model/monitoring/site.js'
 import { sessionPorts } from '#model/networks/known-ports.js'
-import { askPort, type AskDeps } from './ask-port.js'
 
 /**
  * Asks a port from inside the container's network namespace. That passes by relays, which accept every connection, and by
@@ -24,9 +20,7 @@ export async function askContainerPort(
   if (!request && sessionPorts.has(port) && listListeningAddresses(netns, port).some(isReachable))
     return { result: 'accepted' }
   for (const address of addresses.filter((one) => one !== '')) {
-    const kind = { protocol: 'tcp', family: familyOf(address) } as const
-    const open = (): Socket => new Socket({ fd: inNetns(netns, () => openSocket(kind)) }).connect(port, address)
-    const reply = await askPort(deps, open, request)
+    const reply = await askPort(deps, () => connectIn(netns, address, port), request)
     if (reply.result !== 'refused') return reply
   }
   return { result: 'refused' }

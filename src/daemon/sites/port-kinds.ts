@@ -1,19 +1,13 @@
-import type { SiteVerdict, WebRequest } from '#model/monitoring/site.js'
+import type { SiteVerdict } from '#model/monitoring/site.js'
 import { debuggerPorts } from '#model/networks/known-ports.js'
 import { addressPrefix, boundAddressOf } from '#model/networks/port-access.js'
 import type { PortConfig } from '#model/service.js'
-import { unchecked } from './ask-port.js'
+import { unchecked } from './verdicts.js'
 
 export type Port = Pick<PortConfig, 'protocol' | 'publishedPort' | 'targetPort' | 'access'>
 
-/** Programs on these ports nearly always speak HTTP. All others get only a connection, because a request may confuse them. */
-const webPorts = [80, 3000, 8000, 8080]
 /** Programs open the ports of a range only when they need them, as an FTP server does. */
 const rangeLengthMin = 5
-
-export function requestFor({ publishedPort, targetPort }: Port, isKnownWeb = false): WebRequest | undefined {
-  return isKnownWeb || webPorts.includes(targetPort) ? { host: `localhost:${publishedPort}`, path: '/' } : undefined
-}
 
 /** Files often publish 443 beside 80, or a debugger's port, although nothing listens there. */
 export function isOftenUnused({ targetPort }: Port, all: readonly Port[]): boolean {

@@ -1,14 +1,16 @@
 import { connect } from 'node:net'
 import { hostname } from 'node:os'
+import { askPort } from '#agent/network/ask-port.js'
 import { httpRoutesOf } from '#model/http/http-route.js'
 import type { SiteVerdict } from '#model/monitoring/site.js'
+import { requestFor } from '#model/monitoring/site-requests.js'
 import { sessionPorts } from '#model/networks/known-ports.js'
 import { proxyProtocolLabelPrefix } from '#model/networks/network-table.js'
 import { admitsClient, isOpenAt, portName } from '#model/networks/port-access.js'
 import type { PortConfig, Service } from '#model/service.js'
 import { maySleep } from '#model/services/sleep.js'
-import { askPort, fails, judgeReply } from './ask-port.js'
-import { groupPorts, isOftenUnused, requestFor } from './port-kinds.js'
+import { fails, judgeReply } from './verdicts.js'
+import { groupPorts, isOftenUnused } from './port-kinds.js'
 import {
   askTasks,
   describeService,

@@ -5,8 +5,9 @@ import type { Protocol } from '#engine/network/types.js'
 import { serviceNameLabel } from '#model/hosts/migration.js'
 import { projectOfContainer } from '#model/hosts/moved-containers.js'
 import type { PortQuery, PortReply, SiteVerdict } from '#model/monitoring/site.js'
-import { fails, judgeReply } from './ask-port.js'
-import { groupPorts, isOftenUnused, requestFor, type Port } from './port-kinds.js'
+import { requestFor } from '#model/monitoring/site-requests.js'
+import { fails, judgeReply } from './verdicts.js'
+import { groupPorts, isOftenUnused, type Port } from './port-kinds.js'
 import { hasExpectedErrors, type SiteCheck } from './site-check.js'
 
 interface ProjectCheckDeps {

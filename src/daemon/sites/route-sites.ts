@@ -1,19 +1,21 @@
 import type { X509Certificate } from 'node:crypto'
 import { connect, type Socket } from 'node:net'
 import { hostname } from 'node:os'
+import { askPort } from '#agent/network/ask-port.js'
 import { checkGreeting } from '#agent/http/proxy-checks.js'
 import { httpSettingsIn } from '#manager/http/rules/http-settings.js'
-import { listRoutes, routeStatuses, type ServiceRoute } from '#manager/http/status.js'
-import { isAddressName, type HttpRoute } from '#model/http/http-route.js'
+import { listRoutes, routeStatuses } from '#manager/http/status.js'
+import { isAddressName } from '#model/http/http-route.js'
 import { routeUrl } from '#model/http/http-settings.js'
 import type { HttpRouteWithoutTasks } from '#model/http/http-status.js'
-import type { SiteVerdict, WebRequest } from '#model/monitoring/site.js'
+import type { SiteVerdict } from '#model/monitoring/site.js'
+import { askedNameOf, firstPathOf, taskRequestOf, visitorRequestOf } from '#model/monitoring/site-requests.js'
 import { containsAddress, parseSubnet } from '#model/networks/subnet.js'
 import type { Service } from '#model/service.js'
 import { maySleep } from '#model/services/sleep.js'
 import { findRoute } from '../http/route-checks.js'
 import { portsOf, visitPort, type Site, type VisitDeps } from '../http/visit.js'
-import { askPort, fails, judgeReply, unchecked } from './ask-port.js'
+import { fails, judgeReply, unchecked } from './verdicts.js'
 import {
   askTasks,
   describeService,
@@ -31,8 +33,6 @@ export interface RouteCheckDeps extends ServiceCheckDeps, VisitDeps {
 }
 
 const loopback = '127.0.0.1'
-/** It stands for the star of a wildcard. */
-const wildcardLabel = 'skep-status'
 
 /** The routes are asked at this node's proxy, so the answer depends on no name server. Doctor follows the names. */
 export function listRouteChecks(deps: RouteCheckDeps, isSelected: (service: Service) => boolean): SiteCheck[] {
@@ -44,7 +44,7 @@ export function listRouteChecks(deps: RouteCheckDeps, isSelected: (service: Serv
     .filter(({ service }) => isSelected(service))
     .map(({ service, route }) => {
       const Address = routeUrl(route, settings)
-      const name = route.name.replace(/^\*/, wildcardLabel)
+      const name = askedNameOf(route)
       const site: Site = { service, route, routes, name, usesTls: route.https !== 'off' }
       return {
         site: { Kind: 'route', Address, ...describeService(service) },
@@ -63,8 +63,6 @@ async function checkRoute(
   const [ofProxy, ofTasks] = await Promise.all([checkProxy(deps, site, status), checkTasks(deps, site, status)])
   return ofTasks.State === 'fails' && ofProxy?.State !== 'fails' ? ofTasks : (ofProxy ?? ofTasks)
 }
-
-const firstPathOf = ({ path, addsSlash }: HttpRoute): string => (path === '' || addsSlash ? `${path}/` : path)
 
 /** A request must never reach another route, whose service may sleep or belong to somebody else. */
 const leadsTo = ({ routes, name, route }: Site, path: string): boolean => findRoute(routes, name, path)?.route === route
@@ -101,22 +99,22 @@ async function checkTasks(
   site: Site,
   status: HttpRouteWithoutTasks | undefined,
 ): Promise<SiteVerdict> {
-  const { service, route, name, usesTls } = site
+  const { service, route } = site
   if (route.redirectsTo !== undefined) return { State: 'answers', Detail: `redirects to ${route.redirectsTo}` }
   if (status?.Maintenance) return { State: 'maintenance', Detail: '' }
   const withoutTasks = judgeWithoutTasks(deps.view, service)
   if (withoutTasks) return withoutTasks
-  const request = { host: name.includes(':') ? `[${name}]` : name, path: firstPathOf(route), isHttps: usesTls }
+  const direct = { port: route.port, request: taskRequestOf(route) }
   // A request from the proxy would keep the service awake.
-  if (maySleep(service.spec)) return askTasks(deps, service, directQuery(site, request))
+  if (maySleep(service.spec)) return askTasks(deps, service, direct)
   const open = (): Socket => {
     const socket = connect(deps.proxy.checkSocket)
     socket.write(checkGreeting)
     return socket
   }
   const [reply, ofReplica] = await Promise.all([
-    askPort(deps, open, request, (path) => leadsTo(site, path)),
-    findBadReplica(deps, service, directQuery(site, request)),
+    askPort(deps, open, visitorRequestOf(route), (path) => leadsTo(site, path)),
+    findBadReplica(deps, service, direct),
   ])
   if (reply.result === 'refused' || reply.result === 'accepted') return fails(`the proxy on ${hostname()} fails`)
   if (ofReplica) return ofReplica
@@ -126,9 +124,4 @@ async function checkTasks(
   const ofPort = await askTasks(deps, service, { port: route.port })
   // Some gRPC servers reset the stream of any other request, which the proxy reports as 502.
   return ofPort.State === 'fails' || (route.usesHttp2 && reply.status === 502) ? ofPort : verdict
-}
-
-function directQuery({ route }: ServiceRoute, request: WebRequest): { port: number; request?: WebRequest } {
-  if (route.usesHttp2 || route.usesTls) return { port: route.port }
-  return { port: route.port, request: route.stripsPrefix ? { ...request, path: '/' } : request }
 }

@@ -1,3 +1,4 @@
+import { type AskDeps } from '#agent/network/ask-port.js'
 import type { ReadTx } from '#manager/store/store.js'
 import type { PortQuery, PortReply, Site, SiteVerdict } from '#model/monitoring/site.js'
 import { NodeState } from '#model/node.js'
@@ -9,7 +10,7 @@ import { serviceSettings } from '#model/settings/service-settings.js'
 import { valueOf } from '#model/settings/setting.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import type { Task } from '#model/task.js'
-import { fails, judgeReply, unchecked, type AskDeps } from './ask-port.js'
+import { fails, judgeReply, unchecked } from './verdicts.js'
 
 /** A site, and the way to learn its state. */
 export interface SiteCheck {

@@ -39,7 +39,13 @@ export interface WebRequest {
   host: string
   path: string
   isHttps?: boolean | undefined
+  /** The prefix that the proxy would have stripped from the path. */
+  prefix?: string | undefined
 }
+
+/** 501 only says that the program does not know the request. */
+export const isServerError = (status: number | undefined): boolean =>
+  status !== undefined && status >= 500 && status !== 501
 
 /** How a connection has ended, with its request if it had one. `accepted`: it was opened, and no HTTP came back. */
 export interface PortReply {
@@ -57,7 +63,7 @@ export interface PortQuery {
 export const portQuery = complete<PortQuery>({
   containerId: text,
   port: count,
-  request: maybe(complete<WebRequest>({ host: text, path: text, isHttps: maybe(flag) })),
+  request: maybe(complete<WebRequest>({ host: text, path: text, isHttps: maybe(flag), prefix: maybe(text) })),
 })
 
 export const portReply = complete<PortReply>({

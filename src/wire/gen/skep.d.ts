@@ -14568,6 +14568,9 @@ export namespace skep {
             /** ListeningPorts ipv4Only. */
             ipv4Only: number[];
 
+            /** ListeningPorts pages. */
+            pages?: (skep.v1.AnsweredPages.$Properties|null);
+
             /**
              * Creates a new ListeningPorts instance using the specified properties.
              * @param [properties] Properties to set
@@ -14606,12 +14609,86 @@ export namespace skep {
                 /** ListeningPorts ipv4Only */
                 ipv4Only?: (number[]|null);
 
+                /** ListeningPorts pages */
+                pages?: (skep.v1.AnsweredPages.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a ListeningPorts. */
             type $Shape = skep.v1.ListeningPorts.$Properties;
+        }
+
+        /**
+         * Properties of an AnsweredPages.
+         * @deprecated Use skep.v1.AnsweredPages.$Properties instead.
+         */
+        interface IAnsweredPages extends skep.v1.AnsweredPages.$Properties {
+        }
+
+        /** Represents an AnsweredPages. */
+        class AnsweredPages {
+
+            /**
+             * Constructs a new AnsweredPages.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.AnsweredPages.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** AnsweredPages names. */
+            names: string[];
+
+            /** AnsweredPages areAwaited. */
+            areAwaited?: (boolean|null);
+
+            /**
+             * Creates a new AnsweredPages instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns AnsweredPages instance
+             */
+            static create(properties: skep.v1.AnsweredPages.$Shape): skep.v1.AnsweredPages & skep.v1.AnsweredPages.$Shape;
+            static create(properties?: skep.v1.AnsweredPages.$Properties): skep.v1.AnsweredPages;
+
+            /**
+             * Encodes the specified AnsweredPages message. Does not implicitly {@link skep.v1.AnsweredPages.verify|verify} messages.
+             * @param message AnsweredPages message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.AnsweredPages.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an AnsweredPages message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.AnsweredPages & skep.v1.AnsweredPages.$Shape} AnsweredPages
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AnsweredPages & skep.v1.AnsweredPages.$Shape;
+        }
+
+        namespace AnsweredPages {
+
+            /** Properties of an AnsweredPages. */
+            interface $Properties {
+
+                /** AnsweredPages names */
+                names?: (string[]|null);
+
+                /** AnsweredPages areAwaited */
+                areAwaited?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an AnsweredPages. */
+            type $Shape = skep.v1.AnsweredPages.$Properties;
         }
 
         /**

@@ -22541,6 +22541,7 @@ export const skep = $root.skep = (() => {
 
             ListeningPorts.prototype.ports = $util.emptyArray;
             ListeningPorts.prototype.ipv4Only = $util.emptyArray;
+            ListeningPorts.prototype.pages = null;
 
             ListeningPorts.create = function(properties) {
                 return new ListeningPorts(properties);
@@ -22557,6 +22558,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(10).uint32s(message.ports);
                 if (message.ipv4Only != null && message.ipv4Only.length)
                     writer.uint32(18).uint32s(message.ipv4Only);
+                if (message.pages != null)
+                    $root.skep.v1.AnsweredPages.encode(message.pages, writer.uint32(26).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22570,7 +22573,7 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message;
+                let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -22618,6 +22621,12 @@ export const skep = $root.skep = (() => {
                             message.ipv4Only.push(reader.uint32());
                             continue;
                         }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.pages = $root.skep.v1.AnsweredPages.decode(reader, reader.size(), $undefined, _depth + 1, message.pages);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -22636,6 +22645,111 @@ export const skep = $root.skep = (() => {
             };
 
             return ListeningPorts;
+        })();
+
+        v1.AnsweredPages = (function() {
+
+            const AnsweredPages = function (properties) {
+                this.names = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            AnsweredPages.prototype.names = $util.emptyArray;
+            AnsweredPages.prototype.areAwaited = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(AnsweredPages.prototype, "_areAwaited", {
+                get: $util.oneOfGetter($oneOfFields = ["areAwaited"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            AnsweredPages.create = function(properties) {
+                return new AnsweredPages(properties);
+            };
+
+            AnsweredPages.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.names != null && message.names.length)
+                    for (let i = 0; i < message.names.length; ++i)
+                        writer.uint32(10).string(message.names[i]);
+                if (message.areAwaited != null)
+                    writer.uint32(16).bool(message.areAwaited);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            AnsweredPages.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.AnsweredPages();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.names && message.names.length))
+                                message.names = [];
+                            message.names.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            message.areAwaited = reader.bool();
+                            message._areAwaited = "areAwaited";
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return AnsweredPages;
         })();
 
         v1.ContainerData = (function() {

@@ -94,6 +94,32 @@ describe('services that are ready by their port', function () {
     assert.deepEqual(await findFailuresDuring(() => updateBoth('rollback_completed', ...flags)), [])
   })
 
+  it('keeps visitors from a version that answers with status 500', async () => {
+    const program = "require('http').createServer((_, response) => response.writeHead(500).end()).listen(3000)"
+    const tryVersion = async (): Promise<void> => {
+      await host.skep(
+        'service',
+        'update',
+        '-d',
+        '--update-order',
+        'start-first',
+        '--args',
+        `/node -e "${program}"`,
+        'site',
+      )
+      const isHeld = async (): Promise<boolean> =>
+        (await tasks(host, 'site')).some(({ Status }) =>
+          /app\.internal: it answers with status 500/.test(Status.Err ?? ''),
+        )
+      await eventually('the new task waits', isHeld, { timeoutMs: 60_000 })
+      await host.skep('service', 'rollback', '-d', 'site')
+      await updateState(host, 'site', 'rollback_completed')
+    }
+    // The task of this update is ready only when it has answered, so the next version is compared with it.
+    await host.skep('service', 'update', '--env-add', 'VERSION=2', 'site')
+    assert.deepEqual(await findFailuresDuring(tryVersion), [])
+  })
+
   it('serves IPv6 clients of a program that listens only on IPv4', async () => {
     await host.skep('service', 'update', '-d', '--force', '--args', 'httpd -f -p 0.0.0.0:3000', 'site')
     const isServed = async (): Promise<boolean> => /<\/html>/i.test(await ask(lab.outside.netns, host.ipv6, 8080, '/'))

@@ -2,6 +2,8 @@ import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import { servicesOf } from '#manager/dispatcher/network-tables.js'
 import type { ServiceSpec } from '#model/service.js'
+import { TaskState } from '#model/task-state.js'
+import type { AnsweredPages, Task, TaskStatus } from '#model/task.js'
 import { TestManager } from '#test/support/cluster/manager-loops.js'
 import { network, networkSpec, taskSpec } from '#test/support/cluster/objects.js'
 
@@ -38,6 +40,54 @@ describe('a service that is ready by its port', () => {
     assert.deepEqual(await deploy(2), [80])
     await report([80, 443])
     assert.deepEqual(await deploy(0), [80])
+  })
+
+  describe('that has answered a page', () => {
+    const names = ['a.test']
+    const [awaited, inherited] = [{ names, areAwaited: true }, { names }]
+    const withVersion = (spec: ServiceSpec): ServiceSpec => ({
+      ...spec,
+      task: { ...spec.task, container: { ...must(spec.task.container, 'it has one'), env: ['VERSION=2'] } },
+    })
+    const withLabel = (label: string) => (spec: ServiceSpec) =>
+      withVersion({ ...spec, labels: { ...spec.labels, [label]: 'true' } })
+    const forced = (spec: ServiceSpec): ServiceSpec => ({ ...spec, task: { ...spec.task, forceUpdate: 1 } })
+    const cases: [string, (spec: ServiceSpec) => ServiceSpec, AnsweredPages | undefined][] = [
+      ['has a new version wait for it', withVersion, awaited],
+      ['has a forced update inherit it', forced, inherited],
+      ['holds no version whose errors are expected', withLabel('skep.http.expect-errors'), undefined],
+    ]
+    async function startAnswering(): Promise<TestManager> {
+      const manager = await startDatabase({ 'skep.ready': 'port' })
+      await report(manager, {})
+      return manager
+    }
+    const current = (manager: TestManager): Task => must(manager.running('db')[0], 'a task runs')
+    const report = (manager: TestManager, over: Partial<TaskStatus>) =>
+      manager.store.update((tx) => {
+        const listening = { ports: [80], ipv4Only: [], pages: { names } }
+        const container = { containerId: 'c', pid: 1, exitCode: 0, listening }
+        tx.update('task', { ...current(manager), status: { ...current(manager).status, container, ...over } })
+      })
+
+    for (const [name, change, expected] of cases)
+      it(name, async () => {
+        await using manager = await startAnswering()
+        await manager.updateSpec('db', change)
+        await manager.pass(6_000, 1_000)
+        assert.deepEqual(current(manager).listenedBefore, {
+          ports: [80],
+          ipv4Only: [],
+          ...(expected && { pages: expected }),
+        })
+      })
+
+    it('does not hold the task that replaces a crashed one', async () => {
+      await using manager = await startAnswering()
+      await report(manager, { state: TaskState.failed })
+      await manager.pass(10_000, 1_000)
+      assert.deepEqual(current(manager).listenedBefore?.pages, inherited)
+    })
   })
 
   it('holds its clients, unless it has no replicas, or they have to try another member', async () => {

@@ -1,9 +1,12 @@
 import { once } from 'node:events'
 import { request as sendRequest, type IncomingMessage } from 'node:http'
-import type { Socket } from 'node:net'
+import { Socket } from 'node:net'
 import { finished } from 'node:stream/promises'
 import { TimeLimit, type Clock } from '#base/clock.js'
-import type { PortReply, SiteVerdict, WebRequest } from '#model/monitoring/site.js'
+import { familyOf } from '#base/ip-family.js'
+import { inNetns } from '#engine/kernel/netns.js'
+import { openSocket } from '#engine/kernel/socket.js'
+import type { PortReply, WebRequest } from '#model/monitoring/site.js'
 import { version } from '#sys/version.js'
 
 /** A program that needs longer than this for its first page has lost its visitors. */
@@ -73,7 +76,7 @@ async function askOnce(
 async function get(
   clock: Clock,
   socket: Socket,
-  { host, path, isHttps }: WebRequest,
+  { host, path, isHttps, prefix }: WebRequest,
   signal: AbortSignal,
 ): Promise<Reply> {
   const headers = {
@@ -81,6 +84,7 @@ async function get(
     'User-Agent': `skep/${version}`,
     Accept: '*/*',
     ...(isHttps !== undefined && forwardingHeaders(host, isHttps)),
+    ...(prefix !== undefined && { 'X-Forwarded-Prefix': prefix }),
   }
   // The proxy and browsers accept headers of up to 256 kB, and lines that end without CR, as those of CGI scripts do.
   const lenient = { maxHeaderSize: 512 * 1024, insecureHTTPParser: true }
@@ -98,24 +102,13 @@ function forwardingHeaders(host: string, isHttps: boolean): Record<string, strin
     'X-Forwarded-Host': host,
     'X-Forwarded-Proto': isHttps ? 'https' : 'http',
     'X-Forwarded-Port': isHttps ? '443' : '80',
+    'X-Real-IP': '127.0.0.1',
+    Forwarded: `for=127.0.0.1;proto=${isHttps ? 'https' : 'http'}`,
   }
 }
 
-export const fails = (Detail: string): SiteVerdict => ({ State: 'fails', Detail })
-export const unchecked = (Detail: string): SiteVerdict => ({ State: 'unchecked', Detail })
-
-/** With `expectsErrors`, the user has said that failures are intended. With `mayBeUnused`, a closed port is none. */
-export function judgeReply({ result, status }: PortReply, expectsErrors: boolean, mayBeUnused = false): SiteVerdict {
-  if (result === 'refused' && mayBeUnused) return unchecked('nothing listens on it')
-  const Status = status === undefined ? {} : { Status: status }
-  // 501 only says that the program does not know the request.
-  const isError = status !== undefined && status >= 500 && status !== 501
-  if (result === 'accepted' || (result === 'answered' && !isError))
-    return { State: 'answers', ...Status, Detail: status !== undefined && status >= 400 ? `status ${status}` : '' }
-  const cause = {
-    answered: `status ${status}`,
-    refused: 'the port is closed',
-    silent: `timeout after ${answerWithinMs / 1000} s`,
-  }[result]
-  return { ...(expectsErrors ? unchecked(`${cause}, as its label expects`) : fails(cause)), ...Status }
+/** Connects from inside a network namespace. Throws if there is no namespace. */
+export function connectIn(netns: string, address: string, port: number): Socket {
+  const fd = inNetns(netns, () => openSocket({ protocol: 'tcp', family: familyOf(address) }))
+  return new Socket({ fd }).connect(port, address)
 }

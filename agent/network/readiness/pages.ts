@@ -1,0 +1,64 @@
+import type { Clock } from '#base/clock.js'
+import { errnoOf } from '#base/errors.js'
+import { httpAddressOf } from '#model/http/http-network.js'
+import { routeAddress, type HttpRoute } from '#model/http/http-route.js'
+import type { WebRequest } from '#model/monitoring/site.js'
+import { requestFor, taskRequestOf } from '#model/monitoring/site-requests.js'
+import { proxyProtocolLabelPrefix } from '#model/networks/network-table.js'
+import { publishedPortsOf } from '#model/networks/port-access.js'
+import type { Task } from '#model/task.js'
+import { askPort, connectIn } from '../ask-port.js'
+
+/** The first page of a route or of a published web port, and the way to ask a task for it. */
+export interface Page {
+  /** As in `AnsweredPages`. */
+  name: string
+  /** For messages. */
+  title: string
+  address: string
+  port: number
+  request: WebRequest
+  /** The paths to which redirects are followed begin with this. Absent if the task's paths are not the visitors'. */
+  within?: string
+}
+
+/** A service may have a thousand routes, and a version that is broken as a whole shows on any of them. */
+const pagesMax = 8
+
+/** `routes` have the ports on which this task listens. A port with a route is asked only in the route's name. */
+export function listPages(task: Task, routes: readonly HttpRoute[]): Page[] {
+  const routed = httpAddressOf(task)
+  const ofRoutes = routes.flatMap((route): Page[] => {
+    const request = route.redirectsTo === undefined ? taskRequestOf(route) : undefined
+    if (!request || routed === undefined) return []
+    const name = routeAddress(route)
+    const within = route.stripsPrefix ? {} : { within: `${route.path}/` }
+    return [{ name, title: `the route ${name}`, address: routed, port: route.port, request, ...within }]
+  })
+  const [address] = task.networks.find(({ network }) => network.spec.ingress)?.addresses[0]?.split('/') ?? []
+  const ofPorts = publishedPortsOf(task.endpoint).flatMap((published): Page[] => {
+    const { protocol, publishMode, publishedPort, targetPort: port } = published
+    const request = protocol === 'tcp' && publishMode === 'ingress' ? requestFor(published) : undefined
+    if (!request || address === undefined || routes.some((route) => route.port === port)) return []
+    if (`${proxyProtocolLabelPrefix}${publishedPort}` in task.serviceAnnotations.labels) return []
+    return [{ name: `:${port}`, title: `port ${port}`, address, port, request, within: '/' }]
+  })
+  return [...new Map([...ofRoutes, ...ofPorts].map((page) => [page.name, page])).values()].slice(0, pagesMax)
+}
+
+/** The status of the task's answer. Undefined if it gives none. Rejects if aborted. */
+export async function askPage(
+  clock: Clock,
+  netns: string,
+  { address, port, request, within }: Page,
+  signal: AbortSignal,
+): Promise<number | undefined> {
+  const mayFollow = (path: string): boolean => within !== undefined && path.startsWith(within)
+  try {
+    return (await askPort({ clock, signal }, () => connectIn(netns, address, port), request, mayFollow)).status
+  } catch (thrown) {
+    // The container has just ended, and its namespace with it.
+    if (['ENOENT', 'EINVAL'].includes(errnoOf(thrown) ?? '')) return undefined
+    throw thrown
+  }
+}

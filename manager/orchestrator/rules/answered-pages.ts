@@ -1,0 +1,41 @@
+import { taskSpecsEqual } from '#model/schema/equality.js'
+import { UpdateState, type Service } from '#model/service.js'
+import { clusterOf } from '#model/services/service-cluster.js'
+import { trafficCheckOf } from '#model/services/traffic.js'
+import { serviceSettings } from '#model/settings/service-settings.js'
+import { valueOf } from '#model/settings/setting.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import type { AnsweredPages, Task } from '#model/task.js'
+import { isInMaintenance } from '../../stacks/rules/maintenance.js'
+import type { ReadTx } from '../../store/store.js'
+
+/**
+ * What a new task is told about its pages. `others` are the other tasks of its slot, the newest first. Only the task that
+ * brings another version has to answer as its predecessor did. The errors of a restarted one say nothing about its
+ * version, because a database may be down, so it inherits what is known.
+ */
+export function findAnsweredPages(tx: ReadTx, task: Task, others: readonly Task[]): AnsweredPages | undefined {
+  const wereReady = others.filter(({ status }) => status.container?.listening)
+  const [last] = wereReady
+  // A forced update only restarts the version.
+  const isSameVersion = ({ spec }: Task): boolean =>
+    taskSpecsEqual({ ...spec, forceUpdate: task.spec.forceUpdate }, task.spec)
+  const service = tx.get('service', task.serviceId)
+  const before = last && !isSameVersion(last) ? pagesOf(last) : undefined
+  if (before && before.names.length > 0 && service && isOnTrial(tx, service, task))
+    return { names: before.names, areAwaited: true }
+  return pagesOf(wereReady.find(isSameVersion))
+}
+
+const pagesOf = (task: Task | undefined): AnsweredPages | undefined => task?.status.container?.listening?.pages
+
+/** Whether the task belongs to an update that is under way, and errors would speak against its version. */
+function isOnTrial(tx: ReadTx, service: Service, task: Task): boolean {
+  const { spec, specVersion, updateStatus } = service
+  if (updateStatus?.state !== UpdateState.updating || task.specVersion !== specVersion) return false
+  // The rollback of a stack is an update for each of its services.
+  if (tx.get('stack', spec.labels[stackLabel] ?? '')?.revisions.at(-1)?.cause === 'rollback') return false
+  if (valueOf(serviceSettings.expectsErrors, spec.labels) === true || isInMaintenance(tx, service)) return false
+  // Such tasks answer with errors while they wait for their peers, or for their turn to get traffic.
+  return !clusterOf(spec) && !trafficCheckOf(task)
+}

@@ -1,0 +1,19 @@
+import { answerWithinMs } from '#agent/network/ask-port.js'
+import { isServerError, type PortReply, type SiteVerdict } from '#model/monitoring/site.js'
+
+export const fails = (Detail: string): SiteVerdict => ({ State: 'fails', Detail })
+export const unchecked = (Detail: string): SiteVerdict => ({ State: 'unchecked', Detail })
+
+/** With `expectsErrors`, the user has said that failures are intended. With `mayBeUnused`, a closed port is none. */
+export function judgeReply({ result, status }: PortReply, expectsErrors: boolean, mayBeUnused = false): SiteVerdict {
+  if (result === 'refused' && mayBeUnused) return unchecked('nothing listens on it')
+  const Status = status === undefined ? {} : { Status: status }
+  if (result === 'accepted' || (result === 'answered' && !isServerError(status)))
+    return { State: 'answers', ...Status, Detail: status !== undefined && status >= 400 ? `status ${status}` : '' }
+  const cause = {
+    answered: `status ${status}`,
+    refused: 'the port is closed',
+    silent: `timeout after ${answerWithinMs / 1000} s`,
+  }[result]
+  return { ...(expectsErrors ? unchecked(`${cause}, as its label expects`) : fails(cause)), ...Status }
+}
