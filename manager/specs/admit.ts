@@ -164,7 +164,7 @@ export function admit(tx: WriteTx, { spec: given, owner, actor, isFromFile, ...r
   const ofSecrets = old && rest.isRollback ? olderSecretWarnings(tx, old, spec) : []
   const before = old && withPrivatePorts(old)
   const losses = [
-    ...(before ? [...lostSettings(before, spec), ...lostRestrictions(before, spec)] : []),
+    ...(before ? [...lostSettings(before, spec, isFromFile), ...lostRestrictions(before, spec)] : []),
     ...gained,
     ...ofSecrets,
   ]

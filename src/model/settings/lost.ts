@@ -10,14 +10,16 @@ import { limited } from './warnings.js'
 const sampledRunsMax = 30
 
 /** A sentence for each route or protection that the service has with `old` and lacks with `next`, and how to keep it. */
-export function lostSettings(old: ServiceSpec, next: ServiceSpec): string[] {
+export function lostSettings(old: ServiceSpec, next: ServiceSpec, isFromFile = false): string[] {
   const [before, after] = [labelSetsOf(old), labelSetsOf(next)]
+  // The next deployment would undo a flag, and the client that sends whole files knows skep's keys.
+  const isOnlyInFile = isFromFile && next.defaults !== undefined
   const sentences = settings.flatMap((setting) => {
     if (!setting.lost) return []
     const nextLabels = labelsWith(setting, after)
     return [...labelsWith(setting, before)].flatMap(([volume, labels]) =>
       (setting.lost?.(valueOf(setting, labels), valueOf(setting, nextLabels.get(volume)), labels) ?? []).map(
-        (what) => `${what}${volume === undefined ? '' : ` of volume ${volume}`}. ${howToKeep(setting)}`,
+        (what) => `${what}${volume === undefined ? '' : ` of volume ${volume}`}. ${howToKeep(setting, isOnlyInFile)}`,
       ),
     )
   })
@@ -73,8 +75,9 @@ function labelsWith(setting: Setting, sets: readonly LabelSet[]): Map<string | u
   return found
 }
 
-function howToKeep(setting: Setting): string {
+function howToKeep(setting: Setting, isOnlyInFile: boolean): string {
   const { composeKey: key } = setting
+  if (isOnlyInFile) return `To keep that, put it back into ${key ? `"${key}"` : labelInFile(setting)}`
   const forDocker = key ? `. "docker stack deploy" ignores "${key}", and needs ${labelInFile(setting)}` : ''
   return `To keep that, ${howToSet(setting)}${forDocker}`
 }

@@ -220,6 +220,13 @@ describe('the losses of a change', () => {
     ])
   })
 
+  it('name only the key of the file, if that is deployed with the defaults', () => {
+    const renamed = { ...specOf(routed('store.test=80')), defaults: { silent: [] } }
+    assert.deepEqual(lostSettings(specOf(routed('shop.test=80')), renamed, true), [
+      'service db loses the HTTP route shop.test. To keep that, put it back into "x-http"',
+    ])
+  })
+
   it('name what guarded a route that stays', () => {
     assert.deepEqual(
       lost(
