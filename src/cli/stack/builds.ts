@@ -88,7 +88,11 @@ export class StackBuilds implements AsyncDisposable {
       await buildService(shown, { ...project, services }, key, {
         quiet: quiet && !isSideBySide,
         tag: nameOf(image),
-        more: ['--for-services', ...(registries ? [`--only-logins=${registries.join(',')}`] : [])],
+        more: [
+          '--for-services',
+          ...(isSideBySide && !context.stdout.isTTY ? ['--brief'] : []),
+          ...(registries ? [`--only-logins=${registries.join(',')}`] : []),
+        ],
       })
       if (this.tagging === 'own') for (const name of names) this.namesToRemove.add(nameOf(name))
       for (const name of names) await this.addTagged(name, nameOf(name))

@@ -91,6 +91,19 @@ describe('the display of a build', () => {
     )
   })
 
+  it('can leave out the steps that are cached, or end at once in silence', () => {
+    const display = new PlainDisplay(screen as OutputStream, clock, true)
+    showStep(display, 'a', { starts: 'FROM busybox' })
+    showStep(display, 'a', { cached: true })
+    showStep(display, 'a', { starts: 'COPY . .' })
+    showStep(display, 'a', { starts: 'RUN make' })
+    output(display, 'a', 'one\n')
+    showStep(display, 'a', { starts: 'RUN sleep 1d' })
+    clock.jump(1000)
+    display.refresh()
+    assert.equal(screen.text(), '#1 RUN make\n#1 0.000 one\n#1 DONE 0.0s\n\n#2 RUN sleep 1d\n')
+  })
+
   it('prints every line of a burst of output', async () => {
     const display = new PlainDisplay(screen as OutputStream, clock)
     let printed = ''

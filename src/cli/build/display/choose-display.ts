@@ -20,7 +20,11 @@ export function progressKind(flag: string, quiet: boolean, environment: NodeJS.P
 }
 
 /** Shows the progress on standard error, so that standard output has only results. */
-export function createDisplay(kind: ProgressKind, { stderr, clock, environment }: Context): BuildDisplay {
+export function createDisplay(
+  kind: ProgressKind,
+  { stderr, clock, environment }: Context,
+  isBrief = false,
+): BuildDisplay {
   if (kind === 'tty' && !stderr.isTTY)
     throw invalid('--progress tty needs a terminal as standard error: use plain or auto')
   if (kind === 'quiet') {
@@ -38,6 +42,6 @@ export function createDisplay(kind: ProgressKind, { stderr, clock, environment }
       end: () => undefined,
     }
   return kind === 'plain' || !stderr.isTTY
-    ? new PlainDisplay(stderr, clock)
+    ? new PlainDisplay(stderr, clock, isBrief && kind === 'auto')
     : new TerminalDisplay(stderr, clock, environment)
 }

@@ -15,6 +15,8 @@ const transferMs = 5000
 const transferPart = 0.05
 /** Lines of a failed step's output that are repeated at the end. */
 const failedLinesMax = 10
+/** A brief display leaves out the steps that end silently in less than this. */
+const briefStepMs = 1000
 
 interface Printed {
   index: number
@@ -30,18 +32,22 @@ export class PlainDisplay implements BuildDisplay {
   private readonly printed = new Map<BuildStep, Printed>()
   /** Steps with something to print. */
   private readonly waiting = new Set<BuildStep>()
+  private readonly firstSeenMs = new Map<BuildStep, number>()
   private current: BuildStep | undefined
   private turnStartedMs = 0
   private refreshedMs = -Infinity
 
+  /** With `isBrief`, a build that finds everything in the cache prints nothing. */
   constructor(
     private readonly out: OutputStream,
     private readonly clock: Clock,
+    private readonly isBrief = false,
   ) {}
 
   update(status: SolveStatus): void {
     for (const step of this.steps.update(status)) {
       this.waiting.add(step)
+      if (!this.firstSeenMs.has(step)) this.firstSeenMs.set(step, this.clock.monotonicMs())
       // A burst of output cannot wait for its turn, because the step keeps only its last lines.
       if (step.linesCount - (this.printed.get(step)?.lines ?? 0) > keptLinesMax) this.print(step)
     }
@@ -69,7 +75,18 @@ export class PlainDisplay implements BuildDisplay {
     )
   }
 
+  private isLeftOut(step: BuildStep): boolean {
+    if (!this.isBrief || this.printed.has(step) || step.failed || step.linesCount + step.warnings.length > 0)
+      return false
+    const tookMs = step.completed ? step.durationMs(0) : this.clock.monotonicMs() - (this.firstSeenMs.get(step) ?? 0)
+    return tookMs < briefStepMs
+  }
+
   private print(step: BuildStep): void {
+    if (this.isLeftOut(step)) {
+      if (step.completed) this.waiting.delete(step)
+      return
+    }
     this.waiting.delete(step)
     const printed = this.printed.get(step) ?? {
       index: this.printed.size + 1,

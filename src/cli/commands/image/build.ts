@@ -58,6 +58,7 @@ const flags = {
   network: flag.string('Set the networking mode for the RUN instructions during build', { default: 'default' }),
   'no-cache': flag.bool('Do not use cache when building the image'),
   'no-cache-filter': flag.list('Do not use the cache for these stages'),
+  brief: flag.bool('Without a terminal, leave out the steps that end at once and print nothing', { hidden: true }),
   'only-logins': flag.string('Send only the logins of these registries, separated by commas', { hidden: true }),
   output: flag.list('Output destination (format: "type=local,dest=path")', { short: 'o' }),
   platform: flag.list('Set target platforms for build (e.g., "linux/amd64,linux/arm64")'),
@@ -95,7 +96,7 @@ export const build = verb({
     const { createDisplay, progressKind } = await import('../../build/display/choose-display.js')
     const kind = progressKind(values.progress, values.quiet, environment)
     const quiet = kind === 'quiet'
-    const display = createDisplay(kind, context)
+    const display = createDisplay(kind, context, values.brief)
     const outputs = parseOutputs([...values.output, ...(values.push ? ['type=registry'] : [])])
     refuseTerminal(context, outputs)
     const secrets = parseSecrets(values.secret, environment)
