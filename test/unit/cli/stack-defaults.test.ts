@@ -327,6 +327,17 @@ secrets: {key: {environment: KEY}}\nconfigs: {site: {content: text}}`
     assert.equal(view().get('stackGrants', 'shop'), undefined)
   })
 
+  it('promise no readiness for a worker of 0.4.0, if a task may run there', async () => {
+    await turnOn()
+    const { description, ...rest } = testNode('old')
+    await daemon.manager.store.update((tx) =>
+      tx.create('node', { ...rest, description: { ...description!, engineVersion: '0.4.0' } }),
+    )
+    assert.match(await plan('db: {image: redis, expose: [6379]}'), /requests wait meanwhile \(not on older nodes\)$/m)
+    const elsewhere = 'deploy: {placement: {constraints: ["node.id != old"]}}'
+    assert.match(await plan(`db: {image: redis, expose: [6379], ${elsewhere}}`), /requests wait meanwhile$/m)
+  })
+
   describe('beside a manager of 0.4.0', () => {
     const addOldManager = (leader: boolean): Promise<unknown> => {
       const { spec, description, ...rest } = testNode('old')
