@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { once } from 'node:events'
 import { connect, createServer, type AddressInfo } from 'node:net'
-import { askPort } from '#daemon/sites/ask-port.js'
+import { askPort } from '#agent/network/ask-port.js'
 import type { PortReply } from '#model/monitoring/site.js'
 import { systemClock } from '#sys/system-clock.js'
 
