@@ -2,6 +2,7 @@ import { invalid } from '#base/errors.js'
 import { verb } from '../../command.js'
 import { flag } from '#base/flags.js'
 import { prompt, tokenFrom } from '../../prompt.js'
+import { retryUpdate } from '../../retry-update.js'
 import { checkRights } from '../../rights.js'
 import { warnOfProxies } from '../../route-urls.js'
 import { warnOfCronjobZone } from './cronjob-flags.js'
@@ -59,17 +60,21 @@ export const update = verb({
   async run({ context, flags, given }) {
     const { api, stdout } = context
     if (given.size === 0) throw invalid('nothing to update: give at least one flag (see `skep swarm update --help`)')
-    const current = await api.swarm.inspect()
-    const spec = structuredClone(current.Spec ?? {})
-    applySwarmFlags(spec, flags, given, context.stderr)
     warnOfCronjobZone(context, flags['cronjob-zone'])
-    await api.swarm.update(current.Version?.Index ?? 0, spec)
+    let oldPort: number | undefined
+    // The leader writes to the swarm's object too, as for the first stack that needs this release.
+    await retryUpdate(async () => {
+      const { Spec: spec = {}, Version: version } = await api.swarm.inspect()
+      oldPort = spec.Skep?.API?.Port
+      applySwarmFlags(spec, flags, given, context.stderr)
+      await api.swarm.update(version?.Index ?? 0, spec)
+    })
     stdout.write('Swarm updated.\n')
     const mtu = flags['data-path-mtu']
     if (mtu !== undefined) context.stderr.write(mtuWarnings(await api.nodes.list(), mtu))
     if (given.has('http-port') || given.has('https-port'))
       warnOfProxies(context, await api.http.listProxyProblems({ ports: true }).catch(() => []))
-    const [oldPort, port] = [current.Spec?.Skep?.API?.Port, flags['api-port']]
+    const port = flags['api-port']
     if (oldPort && port && port !== oldPort)
       context.stderr.write(
         `WARNING: users' contexts and keys still have port ${oldPort}. They need "skep context update CONTEXT --docker host=tcp://HOST:${port}", or that address in SKEP_HOST.\n`,
