@@ -1,6 +1,7 @@
 import { invalid } from '#base/errors.js'
 import { verb } from '../../command.js'
 import { flag } from '#base/flags.js'
+import type { SwarmSpec } from '#model/engine-api/swarm.js'
 import { prompt, tokenFrom } from '../../prompt.js'
 import { retryUpdate } from '../../retry-update.js'
 import { checkRights } from '../../rights.js'
@@ -61,11 +62,12 @@ export const update = verb({
     const { api, stdout } = context
     if (given.size === 0) throw invalid('nothing to update: give at least one flag (see `skep swarm update --help`)')
     warnOfCronjobZone(context, flags['cronjob-zone'])
-    let oldPort: number | undefined
+    let before: SwarmSpec | undefined
     // The leader writes to the swarm's object too, as for the first stack that needs this release.
     await retryUpdate(async () => {
-      const { Spec: spec = {}, Version: version } = await api.swarm.inspect()
-      oldPort = spec.Skep?.API?.Port
+      const { Spec: current, Version: version } = await api.swarm.inspect()
+      before = current
+      const spec = structuredClone(current ?? {})
       applySwarmFlags(spec, flags, given, context.stderr)
       await api.swarm.update(version?.Index ?? 0, spec)
     })
@@ -74,12 +76,12 @@ export const update = verb({
     if (mtu !== undefined) context.stderr.write(mtuWarnings(await api.nodes.list(), mtu))
     if (given.has('http-port') || given.has('https-port'))
       warnOfProxies(context, await api.http.listProxyProblems({ ports: true }).catch(() => []))
-    const port = flags['api-port']
+    const [oldPort, port] = [before?.Skep?.API?.Port, flags['api-port']]
     if (oldPort && port && port !== oldPort)
       context.stderr.write(
         `WARNING: users' contexts and keys still have port ${oldPort}. They need "skep context update CONTEXT --docker host=tcp://HOST:${port}", or that address in SKEP_HOST.\n`,
       )
-    if (flags.autolock && !current.Spec?.EncryptionConfig?.AutoLockManagers) {
+    if (flags.autolock && !before?.EncryptionConfig?.AutoLockManagers) {
       const key = await api.swarm.unlockKey()
       stdout.write(unlockKeyText(key))
     }
