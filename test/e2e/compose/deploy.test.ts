@@ -88,7 +88,7 @@ describe('skep deploy', function () {
   })
 
   it("creates the swarm, builds twins once, and serves under the directory's name", async () => {
-    const output = await deploy(0, ['--yes'])
+    const output = await deploy(0, ['--yes'], { env: { BUILDKIT_PROGRESS: 'plain' } })
     assert.match(output, /^Created a swarm/m)
     assert.equal(output.match(/RUN mkdir/g)?.length, 1, output)
     assert.match(output, /^web: new/m)
