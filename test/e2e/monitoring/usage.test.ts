@@ -58,12 +58,11 @@ describe('the usage of services and nodes', () => {
     assert.match((await worker.trySkep('node', 'stats', '--no-stream')).stderr, /not a swarm manager/)
   })
 
-  it('points from the stats and logs of a container to those of the service', async () => {
-    for (const verb of ['stats', 'logs']) {
-      const { code, stderr } = await follower.trySkep(verb, 'hot')
-      assert.equal(code, 1)
-      assert.match(stderr, new RegExp(`No such container: hot\\nhot is a service.* Use "skep service ${verb} hot"`))
-    }
+  it('points from the stats of a container to those of the service, and prints its logs', async () => {
+    const { code, stderr } = await follower.trySkep('stats', 'hot')
+    assert.equal(code, 1)
+    assert.match(stderr, /No such container: hot\nhot is a service.* Use "skep service stats hot"/)
+    assert.equal(await follower.skep('logs', 'hot'), await follower.skep('service', 'logs', 'hot'))
   })
 
   it('has the load and disk of each whole host, also of one without tasks', async () => {
