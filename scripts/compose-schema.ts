@@ -7,7 +7,7 @@ import { composeFile } from '#compose/specification.js'
 import type { Carrier, Setting } from '#model/settings/setting.js'
 import { settings } from '#model/settings/settings.js'
 
-/** Where a file has the labels of each kind of object. `*` is any name, and `[]` any item of a list. */
+/** The places of each kind of object's labels in a Compose file. `*` is any name, and `[]` any item of a list. */
 const labelPaths: Record<Carrier, string[]> = {
   service: ['services.*.deploy.labels'],
   container: ['services.*.labels'],

@@ -15,7 +15,7 @@ interface PathStateDeps {
   clock: Clock
 }
 
-/** What this host has at each path. A file server that hangs costs only the answers about its own paths. */
+/** Examines each path on this host. A file server that hangs costs only the answers about its own paths. */
 export function examinePaths(deps: PathStateDeps, paths: readonly string[]): Promise<PathState[]> {
   if (paths.length > askedPathsMax) throw invalid(`a question may have up to ${askedPathsMax} paths`)
   return Promise.all(

@@ -23,7 +23,7 @@ export type DataVerdict = WritesVerdict | 'in-use'
 /** A task that has just started may be about to fail too. Its trial is over by then. */
 const endWaitMaxMs = defaultMonitorMs
 
-/** Whether the task's program may run now, or start without another word from the managers. */
+/** Whether the task's program may be running, or may start without a further order from the managers. */
 const isActive = (task: Task): boolean => isPlaced(task) && task.desiredState >= TaskState.running
 
 function hasRun({ status: { state, container } }: Task): boolean {
@@ -31,10 +31,10 @@ function hasRun({ status: { state, container } }: Task): boolean {
   return state !== TaskState.shutdown || container !== undefined
 }
 
-/** The nodes' word on whether a failed deployment has changed data. One of these serves one attempt at a rollback. */
+/** Asks the nodes whether a failed deployment has changed data. Each attempt at a rollback has its own instance. */
 export class DataEvidence {
   private readonly verdicts = new Map<string, Promise<DataVerdict>>()
-  /** By the name of a service whose data is unchanged: its earlier spec, and the tasks that the nodes have cleared. */
+  /** The services whose data is unchanged, by name, each with its earlier spec and the tasks that the nodes have cleared. */
   private readonly cleared = new Map<string, { spec: ServiceSpec; taskIds: Set<string> }>()
 
   /** Without `asksNodes`, only data that no task has opened counts as unchanged. */

@@ -86,7 +86,7 @@ export class ServiceLoop implements LoopHandler {
   private readonly changedNodes = new Set<string>()
   /** Their tasks may be waiting for room on a node that is still looking for a manager. */
   private readonly unreachableNodes = new Set<string>()
-  /** Their tasks may be waiting for a node with their paths. */
+  /** The tasks of these services may be waiting for a node with their paths. */
   private readonly drainedNodes = new Set<string>()
   /** All services of this kind. */
   private readonly services = new Set<ServiceId>()

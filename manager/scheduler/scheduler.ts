@@ -49,7 +49,7 @@ import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '..
 interface SchedulerDeps extends LoopDeps {
   /** Without it, a waking service is placed like any other. */
   holdersOf?: ImageHolders
-  /** Without it, no node is asked for the paths that a task binds. */
+  /** If this is absent, no node is asked for the paths that a task binds. */
   askNode?: AskNode
 }
 

@@ -70,7 +70,7 @@ export function withProjectMounts(
   }
 }
 
-/** What the stack mounts for the project's path that the bind stands for, and for the project's paths within that. */
+/** Finds the stack's mounts for the project's path that the bind stands for, and for the project's paths below it. */
 function findProjectMounts(deployed: readonly ServiceSpec[], spec: ServiceSpec, bind: MountSpec): Kept[] | undefined {
   const target = cleanPath(bind.target)
   const own = deployed.filter((one) => one.name === spec.name && mountAt(one, target))

@@ -22,7 +22,7 @@ export function flagHelp(flags: FlagTable, width = helpWidth): string {
   )
 }
 
-/** As `flagHelp`, in the given order. */
+/** Formats the flags as `flagHelp` does, but keeps their order. */
 export function flagRows(flags: readonly (readonly [string, Flag])[], width = helpWidth): string {
   const rows = flags
     .filter(([, spec]) => !spec.hidden)

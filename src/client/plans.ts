@@ -42,7 +42,7 @@ export interface Changes {
    * It names the services whose profiles are not active, which stay, and those that have `expose`.
    */
   File?: { InactiveServices?: string[]; ExposedServices?: string[] }
-  /** Where the project is. Only a stack with the defaults stores it. */
+  /** The location of the project. Only a stack with the defaults stores it. */
   Origin?: StackOriginJson
   /** In place of objects: see `StacksClient.prepareRollback`. */
   RollbackTo?: number

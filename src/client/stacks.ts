@@ -45,7 +45,7 @@ export class StacksClient {
     return { Stack: name, RollbackTo: number }
   }
 
-  /** Of the ids of shipped paths, those whose files no manager has. */
+  /** Returns the ids of the shipped paths whose files no manager has. */
   async listMissingFiles(name: string, ids: readonly string[]): Promise<string[]> {
     const answer = await this.client
       .json<{ IDs: string[] }>('POST', `/skep/v1/stacks/${encodeURIComponent(name)}/files/missing`, {

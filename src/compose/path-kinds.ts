@@ -2,7 +2,7 @@ import { absolutePath } from './paths.js'
 import { free, oneOf, type Shape } from './shapes.js'
 import type { YamlNode } from './yaml-nodes.js'
 
-/** What a bind mount of a project's path can become in a stack. */
+/** In a stack, a bind mount of a project's path becomes one of these kinds. */
 export const pathKinds = ['ship', 'volume', 'host'] as const
 export type PathKind = (typeof pathKinds)[number]
 

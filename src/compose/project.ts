@@ -142,7 +142,7 @@ function defaultFiles(folder: string): string[] {
   return dirname(folder) === folder ? [] : defaultFiles(dirname(folder))
 }
 
-/** Where a project has its name from. `files` includes the variable `COMPOSE_PROJECT_NAME`. */
+/** The source of a project's name. `files` includes the variable `COMPOSE_PROJECT_NAME`. */
 export type NameSource = 'argument' | 'files' | 'directory'
 
 /**

@@ -221,7 +221,7 @@ export interface Node {
   httpAddress?: string
   /** When it was lost the last few times, the oldest first. Planned absences do not count. */
   outages?: { timesMs: number[] }
-  /** What the leader has found out about the paths that services bind. Only services with a gap on some node are listed. */
+  /** The leader's findings about the paths that services bind. Only services with a gap on some node are listed. */
   paths?: { findings: PathFinding[] }
 }
 

@@ -46,14 +46,14 @@ export interface Task {
   attempts?: number
   /** Its service's, when the task was created. */
   confinement?: Confinement
-  /** What an earlier task of its slot has reported. Absent if none has, or the task is not ready by its port. */
+  /** The ports that an earlier task of its slot has reported. Absent if none has, or the task is not ready by its port. */
   listenedBefore?: ListeningPorts
 }
 
 /** The TCP ports on which others can reach a task's program, in ascending order. */
 export interface ListeningPorts {
   ports: number[]
-  /** Those among them that have no listener for IPv6. */
+  /** The ports among `ports` that have no listener for IPv6. */
   ipv4Only: number[]
   /** Absent for a task without a page that skep can ask for. */
   pages?: AnsweredPages

@@ -54,7 +54,7 @@ export class DirectoryCopies {
     return cleanPath(found.path)
   }
 
-  /** A bind mount follows any link, but a part of a volume must lie within that. */
+  /** A bind mount follows any link, but a volume's subpath must not lead out of the volume. */
   private async checkPart(directory: string, part: string): Promise<void> {
     try {
       await this.deps.files.findBelow('/', directory, part)

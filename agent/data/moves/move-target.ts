@@ -33,7 +33,7 @@ export class MoveTarget {
 
   constructor(private readonly deps: MoveDeps) {}
 
-  /** Throws what `prepare` would, if other moves had taken so much room. */
+  /** Throws the errors that `prepare` would throw if other moves had taken this much room. */
   async check(moveId: string, details: readonly VolumeDetails[], takenBytes: number): Promise<void> {
     const { volumes, environment } = this.deps
     await checkRsync(environment)

@@ -1,9 +1,9 @@
 import { decodeAttributes, readU32 } from './netlink-message.js'
 import { diagHeader as header, dumpTcpSockets, TcpState } from './tcp-sockets.js'
 
-/** What the kernel knows about the traffic of a connection. Before any data, the times count from its beginning. */
+/** The kernel's figures for the traffic of a connection. Before any data, the times count from its beginning. */
 export interface TcpConnection {
-  /** Made of its addresses and ports. */
+  /** Identifies the connection by its addresses and ports. */
   id: string
   /** The local port. */
   port: number

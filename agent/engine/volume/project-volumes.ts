@@ -3,11 +3,11 @@ import { replacedPathLabel } from '#model/stacks/project-paths.js'
 import type { VolumeContentsDeps } from './volume-contents.js'
 import type { VolumeRecord } from './volume-record.js'
 
-/** How a container is about to mount a volume. */
+/** A container's mount of a volume, just before it is made. */
 export interface ProjectMount {
   subpath: string
   isWritable: boolean
-  /** Who should own the files. Undefined if the container is root's, which can change owners by itself. */
+  /** Finds the right owner for the files. Undefined if the container runs as root, and so can change owners by itself. */
   findOwner(): FileOwner | undefined
 }
 

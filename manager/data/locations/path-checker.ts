@@ -19,7 +19,7 @@ const idleTicks = 30
 const bindsPaths = (service: Service): boolean => boundPathsOf(volumeUserOf(service, 1)).length > 0
 const listRecordedIds = ({ paths }: Node): string[] => paths?.findings.map(({ serviceId }) => serviceId) ?? []
 
-/** Keeps the gaps of nodes current for those who do not ask first: drains that wait, the balancer and standby copies. */
+/** Keeps the nodes' gaps current for the parts that do not ask first: drains that wait, the balancer and standby copies. */
 class PathChecker implements LoopHandler {
   readonly name = 'path checker'
   readonly ignoresTasks = true

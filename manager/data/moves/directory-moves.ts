@@ -40,7 +40,7 @@ export function directoryMoveOf(
   return directory === undefined || !node ? undefined : { id, directory, volume: volumes[0] ?? '', node }
 }
 
-/** The services that bind the directory or a path in it. Those that have their own on another node are left out. */
+/** The services that bind the directory or a path in it. A service whose own directory is on another node is left out. */
 export function listDirectoryUsers(tx: ReadTx, { directory, node }: DirectoryMove): Service[] {
   return tx.list('service').filter((service) => {
     const tasks = tx.tasksByService(service.id).filter(({ spec }) => listBoundParts(spec, directory).length > 0)
@@ -60,7 +60,7 @@ export function listUserNames(tx: ReadTx, move: DirectoryMove): string[] {
     .sort()
 }
 
-/** What the node has to find in the directory, and the labels of the new volume. */
+/** Lists the paths that the node has to find in the directory, and the labels of the new volume. */
 export function describeNewVolume(
   tx: ReadTx,
   move: DirectoryMove,
@@ -77,7 +77,7 @@ export function describeNewVolume(
   }
 }
 
-/** Why the directory cannot become this volume, with the remedy. Undefined if it can. */
+/** Explains why the directory cannot become this volume, with the remedy. Undefined if it can. */
 export function findDirectoryProblem(tx: ReadTx, move: DirectoryMove): string | undefined {
   const { directory, volume, node } = move
   const name = nodeName(node)

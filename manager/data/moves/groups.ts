@@ -67,7 +67,7 @@ export function slotHasTask(tx: ReadTx, serviceId: string, slot: number): boolea
   return tx.tasksBySlot(serviceId, slot).some((task) => isWanted(task) && task.status.state <= TaskState.running)
 }
 
-/** Why the group's tasks cannot start on the node with their paths, and the remedy. Undefined if they can. */
+/** Explains which bound path keeps the group's tasks from starting on the node, with the remedy. Undefined if none does. */
 export function findPathProblem({ slots }: VolumeGroup, node: Node): string | undefined {
   for (const { service, slot } of slots) {
     const gap = findPathGap(node, volumeUserOf(service, slot))

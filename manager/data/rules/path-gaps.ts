@@ -16,7 +16,7 @@ import { matchesPlacement } from '../../orchestrator/rules/placement.js'
 import { nodeReference } from '../../store/resolve.js'
 import type { ReadTx } from '../../store/store.js'
 
-/** By node and path. A node that is not ready has no entry, and one of an older release has `old`. */
+/** The states of paths, by node and path. A node that is not ready has no entry, and one of an older release has `old`. */
 export type PathAnswers = ReadonlyMap<string, ReadonlyMap<string, PathState | 'old'>>
 
 /** A path of a service, with a task that binds it. */
@@ -59,7 +59,7 @@ export function judgePaths(tx: ReadTx, service: Service, answers: PathAnswers): 
 class PathJudge {
   private readonly runningIds: ReadonlySet<string>
   private readonly startedIds: ReadonlySet<string>
-  /** By slot, the node of its last task with this path. */
+  /** The node of each slot's last task with this path. */
   private readonly lastIds = new Map<number, string>()
   /** Whether a slot's last task with this path was on a node that is lost. */
   private readonly hasLostNode: boolean = false

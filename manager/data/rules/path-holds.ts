@@ -5,7 +5,7 @@ import { Availability, nodeName, NodeState, type Node } from '#model/node.js'
 import type { Task } from '#model/task.js'
 import type { ReadTx } from '../../store/store.js'
 
-/** Another node than `ownId` that its paths keep the task from, with the reason. A node that takes tasks comes first. */
+/** Finds a node other than `ownId` that lacks the task's paths, with the reason. A node that takes tasks comes first. */
 export function findLackingNode(tx: ReadTx, task: VolumeUser, ownId: string): { node: Node; gap: PathGap } | undefined {
   const { mounts = [], devices = [] } = task.spec.container ?? {}
   if (mounts.length + devices.length === 0) return undefined
@@ -18,7 +18,7 @@ export function findLackingNode(tx: ReadTx, task: VolumeUser, ownId: string): { 
   return found.find(({ node }) => takesTasks(node)) ?? found[0]
 }
 
-/** Why the task cannot leave its node, and the remedy. Undefined if its paths keep it from no other node. */
+/** Returns the reason why the task cannot leave its node, and the remedy. Undefined if its paths keep it from no other node. */
 export function explainHold(tx: ReadTx, task: Task): [string, string] | undefined {
   const found = findLackingNode(tx, task, task.nodeId)
   return found && explainGap(task.serviceAnnotations.name, nodeName(found.node), found.gap)

@@ -18,7 +18,7 @@ export type SurveyDeps = AskDeps & { store: Store }
 
 /** The paths of a service that may run on more nodes are not checked. */
 const nodesMax = 100
-/** How often a survey begins anew, because a service has got other paths meanwhile. */
+/** A survey begins anew if a service has got other paths meanwhile. This limits the number of rounds. */
 const roundsMax = 3
 
 /** Asks each node once about the paths of all these services that may run there. */

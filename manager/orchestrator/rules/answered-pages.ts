@@ -10,7 +10,7 @@ import { isInMaintenance } from '../../stacks/rules/maintenance.js'
 import type { ReadTx } from '../../store/store.js'
 
 /**
- * What a new task is told about its pages. `others` are the other tasks of its slot, the newest first. Only the task that
+ * Finds the answered pages that a new task inherits. `others` are the other tasks of its slot, newest first. Only the task that
  * brings another version has to answer as its predecessor did. The errors of a restarted one say nothing about its
  * version, because a database may be down, so it inherits what is known.
  */

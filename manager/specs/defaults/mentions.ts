@@ -14,7 +14,7 @@ export function strongerMention(a: Mention, b: Mention): Mention {
   return mentions.indexOf(a) >= mentions.indexOf(b) ? a : b
 }
 
-/** How the services of one stack refer to each other, by the names of those that are referred to. */
+/** Finds the strongest mention of each service by the other services of its stack. The keys are the services' names. */
 export function findMentions(specs: readonly ServiceSpec[]): Map<string, Mention> {
   const byHost = new Map<string, string[]>()
   for (const { name, task } of specs)

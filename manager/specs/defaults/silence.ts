@@ -4,7 +4,7 @@ import type { ServiceSpec } from '#model/service.js'
 import type { Silence } from '#model/services/defaults-record.js'
 import { isSilentAbout, readyLabel } from '#model/services/service-defaults.js'
 
-/** What a spec has for each setting. The first value is undefined if it has none, and the second is the one in effect. */
+/** Each reader returns a setting's written value, which is undefined if the spec has none, and the value in effect. */
 const readers: Record<Silence, (spec: ServiceSpec) => [written: unknown, effective: unknown]> = {
   update: ({ update }) => [update, update],
   'update-order': ({ update }) => [update?.order, (update ?? defaultUpdateConfig).order],

@@ -13,7 +13,7 @@ export interface FailedRevision {
   target: number | undefined
 }
 
-/** Following has made it, or a person has deployed it to a stack with the defaults. A scaling is not a version. */
+/** True for a revision that following has made, or that a person has deployed to a stack with the defaults, except a scaling. */
 export function isUndoneOnFailure({ actor, undoesFailure, isScaling }: StoredRevision): boolean {
   return actor.kind === 'follower' ? !isUndoActor(actor) : undoesFailure === true && !isScaling
 }

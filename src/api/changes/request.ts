@@ -148,7 +148,7 @@ export const sentChanges: Check<SentChanges> = (value, path) => {
   }
 }
 
-/** The managers store it. The copy through UTF-8 replaces half a surrogate pair. */
+/** The managers store the line. The copy through UTF-8 replaces half a surrogate pair. */
 function firstLineOf(lines: string, lengthMax: number): string {
   return Buffer.from(lines.slice(0, lengthMax).replace(/\n.*/s, '')).toString()
 }

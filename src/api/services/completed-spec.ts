@@ -38,7 +38,7 @@ export async function completeSpec(
   const wasUntold = !getsNotices && !stored?.previousSpec && stored?.spec.task.container?.mounts.length === 0
   const reader = spec.task.container && new ImageConfigReader(deps, spec.task.container, stored)
   const uncovered = reader ? await imageVolumeWarnings(deps, reader, spec, stored, wasUntold) : []
-  // Only the leader knows it for a single new service, whose image was just read anyway.
+  // Only the leader knows whether a single new service gets the defaults. Its image was just read anyway.
   const mayHaveDefaults = stored ? stored.spec.defaults !== undefined : stackLabel in spec.labels
   const needsTraits = reader && !intent.isRollback && (intent.hasDefaults ?? mayHaveDefaults)
   // A new service without mounts has no data yet, and no mount that misses the image's volume.

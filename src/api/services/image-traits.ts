@@ -12,7 +12,7 @@ import { serviceLogin } from '../registry-auth.js'
 
 type Deps = Pick<ApiDeps, 'images' | 'clock'>
 
-/** A deployment does not wait long for this. The nodes report an image's volumes once a task has started. */
+/** A deployment does not wait long for the registry, because nodes report an image's volumes once a task has started. */
 const lookUpTimeoutMs = 3_000
 
 export const referenceOf = ({ image, fixedImage }: ContainerSpec): string => fixedImage?.builds[0]?.id ?? image

@@ -6,7 +6,7 @@ import type { Site } from '#model/monitoring/site.js'
 import type { StatusReport } from '#model/monitoring/status-report.js'
 import type { RegistryAccess } from '../registry-auth.js'
 
-/** What a report is about. Nothing else gets a request or a look-up. */
+/** The stacks and services that a report covers. Nothing else gets a request or a look-up. */
 export interface Selection {
   /** The name of one stack or Compose project. */
   stack?: string | undefined

@@ -4,7 +4,7 @@ import type { Exchange } from '../exchange.js'
 import type { Handler, Route } from '../route.js'
 import type { Selection } from './backend.js'
 
-/** What the client may see. */
+/** Selects the stacks and projects that the client may see. */
 export function selectionOf({ scope }: Exchange): Selection {
   return {
     seesService: (id) => scope?.sees('service', id) ?? true,

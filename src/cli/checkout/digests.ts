@@ -122,7 +122,7 @@ export async function digestStack(
   ])
 }
 
-/** For the paths of the repository that services mount. It is empty without any, so the digests of other stacks stay. */
+/** Digests the repository's paths that services mount. The list is empty without any, so other stacks keep their digests. */
 export async function digestPaths(file: StackFile, root: string): Promise<unknown[]> {
   const sources = Object.values(file.services).flatMap(({ volumes = [] }) =>
     volumes.flatMap(({ type, source = '' }) => (type === 'bind' && isWithin(source, root) ? source : [])),

@@ -60,7 +60,7 @@ export async function describeSetback(context: Context, service: SwarmService, s
   ].join('\n')
 }
 
-/** As `describeOutput`, for the failure of a revision. Its task may be gone by now. */
+/** Reads the last output of a failed revision's task, in the form of `describeOutput`. The task may be gone by now. */
 export async function readOutput(context: Context, failure: Failure | undefined): Promise<string[]> {
   if (!failure) return []
   const { kind, output } = chainOf(failure).at(-1) ?? failure

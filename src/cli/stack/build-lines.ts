@@ -2,7 +2,7 @@ import { Writable } from 'node:stream'
 import type { Context } from '../context.js'
 import { ProgressLines } from '../progress/lines.js'
 
-/** How many lines of a failed build are shown afterwards. */
+/** At most this many lines of a failed build are shown afterwards. */
 const keptLinesMax = 100
 
 export interface BuildOutput {

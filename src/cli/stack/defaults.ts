@@ -45,7 +45,7 @@ export function checkHasServices(stack: string, { services, inactive }: StackFil
   throw invalid(`the Compose file has no services, so it would remove all of ${stack}: for that, use "skep stack rm"`)
 }
 
-/** What the defaults have to know about the file, and its specs do not say. */
+/** Collects the facts about the file that the defaults need, and that its specs do not contain. */
 export function describeFile(stack: string, { services, inactive }: StackFile): NonNullable<Changes['File']> {
   return {
     InactiveServices: inactive.map((key) => scopedName(stack, key)),

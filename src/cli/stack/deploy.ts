@@ -139,7 +139,7 @@ async function deployWith(
   const specs = prepared.targets.map(({ spec }) => spec)
   if (applied) {
     const unpinned = await findUnpinned(context, prepared)
-    // The plan has said all else.
+    // The plan has shown the rest already.
     if (options.brief) for (const warning of [...unpinned.values()].flat()) context.stderr.write(`${warning}\n`)
     else printChanges(context, applied, unpinned)
     return { stack, specs, applied, settled: findSettled(prepared, applied) }

@@ -26,7 +26,7 @@ export interface StackFile extends ComposeFile {
   subject?: string
   /** As they were written, by the absolute paths that they have become. */
   relativePaths: ReadonlyMap<string, string>
-  /** The same for the sources of binds that depend on where the project is, or who deploys it. */
+  /** The written sources of binds that depend on where the project is or who deploys it, by their absolute paths. */
   localBinds: ReadonlyMap<string, string>
   /** For a followed commit, the directory of the repository. */
   checkoutRoot?: string

@@ -4,7 +4,7 @@ import type { Context } from '../context.js'
 import { readGitCommit, readGitSubject } from './git-commit.js'
 import { loadStackFile, type StackFile, type StackOptions } from './load.js'
 
-/** How a command reads Compose files: in its directory, with its variables and its input. */
+/** A command reads Compose files in its own directory, with its own variables and input. */
 export function readSettingsOf(context: Context): StackOptions & { envFiles: readonly string[] } {
   let input: Promise<string> | undefined
   return {
@@ -14,7 +14,7 @@ export function readSettingsOf(context: Context): StackOptions & { envFiles: rea
     home: context.environment['HOME'],
     interpolate: true,
     resolvePaths: true,
-    // Only the reading of the whole files reports those, so that each is named once.
+    // Missing variables are reported only when the whole files are read, so that each is named once.
     onMissing: () => undefined,
     stdin: () => (input ??= readTextStream(context.stdin, 'standard input')),
   }

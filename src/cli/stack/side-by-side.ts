@@ -39,7 +39,7 @@ export function groupBuilds(builds: readonly ServiceBuild[]): BuildGroup[] {
   const groups: BuildGroup[] = []
   for (const one of builds) {
     const twin = groups.find((group) => inputsOf(group) === inputsOf(one) && !one.bases.includes(group.key))
-    // Of different builds with one name, the last one counts.
+    // If different builds have the same name, the last one counts.
     if (twin && !groups.some((group) => group !== twin && sharesName(group, one))) {
       twin.keys.push(one.key)
       twin.names = [...new Set([...one.names, ...twin.names])]

@@ -24,7 +24,7 @@ export interface ServiceCheckDeps extends AskDeps {
   askOnNode(nodeId: string, query: PortQuery): Promise<PortReply | undefined>
 }
 
-/** So many tasks of a service are asked directly. */
+/** At most this many tasks of a service are asked directly. */
 const askedTasksMax = 10
 
 export function describeService({ id, spec }: Service): Pick<Site, 'Service' | 'ServiceID' | 'Stack'> {

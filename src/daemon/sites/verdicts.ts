@@ -4,7 +4,7 @@ import { isServerError, type PortReply, type SiteVerdict } from '#model/monitori
 export const fails = (Detail: string): SiteVerdict => ({ State: 'fails', Detail })
 export const unchecked = (Detail: string): SiteVerdict => ({ State: 'unchecked', Detail })
 
-/** With `expectsErrors`, the user has said that failures are intended. With `mayBeUnused`, a closed port is none. */
+/** With `expectsErrors`, the user has said that failures are intended. With `mayBeUnused`, a closed port is no failure. */
 export function judgeReply({ result, status }: PortReply, expectsErrors: boolean, mayBeUnused = false): SiteVerdict {
   if (result === 'refused' && mayBeUnused) return unchecked('nothing listens on it')
   const Status = status === undefined ? {} : { Status: status }

@@ -44,7 +44,7 @@ export interface ProjectDataDeps {
   nowMs: number
 }
 
-/** What the containers of a Compose project write. Only scheduled backups are recorded for them. */
+/** Lists the data that the containers of a Compose project write. Only scheduled backups are recorded for them. */
 export function listProjectData(deps: ProjectDataDeps, containers: readonly Container[]): Promise<DataProtection[]> {
   const rows = containers.flatMap(({ name: Service, record }) =>
     record.mounts

@@ -2,14 +2,14 @@ import type { DoctorReport } from '#model/monitoring/doctor-report.js'
 import type { ProblemCode } from '#model/monitoring/problem-codes.js'
 import type { StatusFinding } from '#model/monitoring/status-report.js'
 
-/** What belongs to a stack, and what it needs. */
+/** The objects of a stack, and the nodes that it needs. */
 export interface StackParts {
   name: string
   serviceIds: ReadonlySet<string>
   volumes: ReadonlySet<string>
   /** The names of its routes, and those names with their paths. */
   routes: ReadonlySet<string>
-  /** By `portName`. */
+  /** Its published ports, as `portName` writes them. */
   ports: ReadonlySet<string>
   containerNames: ReadonlySet<string>
   /** The nodes of its tasks and its data. The id of a host without a swarm is empty. */

@@ -15,7 +15,7 @@ export type Actor =
 
 export const unknownActor: Actor = { kind: 'unknown' }
 
-/** Whether it is the leader rolling back a failed deployment: as a loop after an admin's, and otherwise as a follower. */
+/** The leader rolls back an admin's failed deployment as a loop, and any other as a follower. This recognizes both. */
 export function isUndoActor(actor: Actor): boolean {
   return (actor.kind === 'follower' || actor.kind === 'loop') && actor.name === 'rollback'
 }

@@ -16,7 +16,7 @@ export function partWithin(directory: string, path: string): string | undefined 
   return `${path}/`.startsWith(`${directory}/`) ? path.slice(directory.length + 1) : undefined
 }
 
-/** What the mount has of the directory, as `partWithin` gives it. */
+/** The mount's source relative to the directory, as `partWithin` gives it. */
 export function partOfMount(directory: string, mount: MountSpec): string | undefined {
   const path = boundPathOfMount(mount)
   const subpath = mount.type === 'volume' ? (mount.volume?.subpath ?? '') : ''

@@ -1,6 +1,6 @@
 import { joinWords } from '#base/words.js'
 
-/** What a node has at a path. A `directory` is on its own disk, a `share` is not, and both have contents. */
+/** The state of a path on a node. A `directory` is on its own disk, a `share` is not, and both have contents. */
 export type PathState = 'missing' | 'empty' | 'file' | 'directory' | 'share' | 'unknown'
 
 /** The most paths of one question, and the time after which a node calls a path `unknown`. */
@@ -35,7 +35,7 @@ export function adviseVolume(node: string, path: string): string {
   return `"skep volume move ${joinWords([`${node}:${path}`])} VOLUME"`
 }
 
-/** Why the service cannot go to the node, and then the remedy. Neither ends with a full stop. */
+/** Returns the reason why the service cannot go to the node, and the remedy. Neither ends with a full stop. */
 export function explainGap(service: string, node: string, { path, cause, holder }: PathGap): [string, string] {
   const toVolume = holder === undefined ? '' : `into a volume with ${adviseVolume(holder, path)}`
   const copy = `Copy it to ${node}${toVolume && `, or turn it ${toVolume}`}`

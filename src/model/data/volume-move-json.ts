@@ -193,7 +193,7 @@ export function moveName({ Volumes, SourceName, TargetName, Cause, Directory }: 
   return `the ${kind} of ${Volumes.join(', ')} from ${SourceName}${TargetName === '' ? '' : ` to ${TargetName}`}`
 }
 
-/** What holds if the move breaks off. */
+/** Says where the data is if the move breaks off. */
 export function describeUnmovedData({ Directory, SourceName }: VolumeMoveJson): string {
   return `the data stays ${Directory === undefined ? `on ${SourceName}` : 'in the directory'}`
 }
@@ -233,7 +233,10 @@ export function moveActivity(move: VolumeMoveJson): string {
   return `${activities[move.Phase]}${move.Error === '' || moveHasEnded(move) ? '' : `: ${move.Error}`}`
 }
 
-/** How much of the first pass is done, from 0 to 1. Undefined in other phases, and for a directory. The volume may grow meanwhile. */
+/**
+ * The finished share of the first pass, from 0 to 1. Undefined in other phases, and for a directory. The volume may
+ * grow meanwhile.
+ */
 export function copiedShare({ Phase, Error, CopiedBytes, TotalBytes, Directory }: VolumeMoveJson): number | undefined {
   if (Directory !== undefined) return undefined
   return Phase === 'copying' && Error === '' && TotalBytes > 0 ? Math.min(1, CopiedBytes / TotalBytes) : undefined

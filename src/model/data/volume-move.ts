@@ -103,7 +103,7 @@ export interface MeasuredMove extends PlannedMove {
   totalBytes?: number
 }
 
-/** How often a drain tries to move the same volumes. */
+/** A drain tries this many times to move the same volumes. */
 export const drainAttemptsMax = 3
 
 /** A user's request to move a volume. Nodes are references. */

@@ -9,7 +9,7 @@ import type { SpecFeature } from '../settings/setting.js'
 /** An older node would look for the mount's image by its name. */
 export const shippingFeature: SpecFeature = { name: 'a shipped path', since: '0.5.0', isForAgents: true }
 
-/** For one path. Directories and links count as files. */
+/** These limits apply to each shipped path. Directories and links count as files. */
 export const shippedLimits = { files: 50_000, bytes: 1024 ** 3 }
 
 /** The name of the file or directory in its image. */

@@ -3,7 +3,7 @@ import type { HttpRoute } from '../http/http-route.js'
 import type { PortConfig } from '../service.js'
 import type { WebRequest } from './site.js'
 
-/** It stands for the star of a wildcard. */
+/** This label replaces the star of a wildcard route. */
 const wildcardLabel = 'skep-status'
 /** Programs on these ports nearly always speak HTTP. All others get only a connection, because a request may confuse them. */
 const webPorts = [80, 3000, 8000, 8080]
@@ -18,7 +18,7 @@ export function visitorRequestOf(route: HttpRoute): WebRequest {
   return { host: name.includes(':') ? `[${name}]` : name, path: firstPathOf(route), isHttps: route.https !== 'off' }
 }
 
-/** That request as the proxy passes it on. Undefined if the tasks do not speak plain HTTP/1.1. */
+/** The request for a route's first page, as the proxy passes it on. Undefined if the tasks do not speak plain HTTP/1.1. */
 export function taskRequestOf(route: HttpRoute): WebRequest | undefined {
   if (route.usesHttp2 || route.usesTls) return undefined
   return { ...visitorRequestOf(route), ...(route.stripsPrefix && { path: '/', prefix: route.path }) }

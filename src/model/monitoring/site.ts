@@ -47,7 +47,7 @@ export interface WebRequest {
 export const isServerError = (status: number | undefined): boolean =>
   status !== undefined && status >= 500 && status !== 501
 
-/** How a connection has ended, with its request if it had one. `accepted`: it was opened, and no HTTP came back. */
+/** The outcome of a connection, and of its request if it had one. `accepted` means that it was opened, and no HTTP came back. */
 export interface PortReply {
   result: 'answered' | 'accepted' | 'refused' | 'silent'
   status?: number | undefined

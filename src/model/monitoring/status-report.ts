@@ -10,11 +10,11 @@ export interface StatusReport {
   Hostname: string
   /** Only a `manager` knows stacks. A `member` is a worker, or a manager that is locked or cannot start. */
   Role: 'manager' | 'member' | 'alone'
-  /** By name. */
+  /** The stacks are sorted by name. */
   Stacks: StackStatus[]
   /** The problems and warnings of doctor. For one stack, only its own, and the problems of the hosts that it needs. */
   Findings: StatusFinding[]
-  /** Why versions and copies may be out of date: there is no leader. */
+  /** Without a leader, this says that versions and copies may be out of date. */
   WhyStale?: string
 }
 
@@ -33,7 +33,7 @@ export interface StackStatus {
   Data: DataProtection[]
 }
 
-/** What some running tasks were made from. */
+/** A version from which running tasks were made. */
 export interface RunningVersion {
   /** Absent outside of stacks, and for tasks whose revision has left the history. */
   Revision?: number

@@ -22,7 +22,7 @@ export interface Question<Body, Answer> {
   /** How long to wait, if it is less than `answerWaitMaxMs`. */
   readonly timeoutMs?: number
   /**
-   * How long a node without a session is asked again. It begins a new one whenever its description changes, and that
+   * A node without a session is asked again for this long. It begins a new one whenever its description changes, and that
    * moment must not count as silence. Only for questions that may be repeated.
    */
   readonly sessionWaitMs?: number

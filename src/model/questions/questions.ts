@@ -73,7 +73,7 @@ export const questions = {
     body: json(complete<{ taskId: string; ports: number[] }>({ taskId: text, ports: listOf(count) })),
     answer: json(orNull(fraction, 0)),
   }),
-  /** What a port of a container answers from inside its own network namespace, which keeps no service awake. */
+  /** Asks a port of a container from inside its own network namespace, which keeps no service awake. */
   containerPort: question({
     kind: 'container-port',
     sessionWaitMs: 4_000,
@@ -239,7 +239,7 @@ export const questions = {
     body: json(listOf(data.dataWriter)),
     answer: json(listOf(listOf(text)), 512 * 1024),
   }),
-  /** What the node has at these paths, in the same order. */
+  /** Asks for the state of each path on the node. The answers have the order of the paths. */
   pathStates: question({
     kind: 'path-states',
     sessionWaitMs: 4_000,

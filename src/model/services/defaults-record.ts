@@ -1,16 +1,16 @@
 import { flag, oneOf, texts, listOf } from '../schema/kinds.js'
 import { field, message, optional, type ModelOf } from '../schema/message.js'
 
-/** What a client can leave to the defaults. `update` and `rollback` mean that the whole section is absent. */
+/** The settings that a client can leave to the defaults. `update` and `rollback` mean that the whole section is absent. */
 const silence = oneOf('update', 'update-order', 'failure-action', 'rollback', 'rollback-order', 'ready')
 export type Silence = ReturnType<typeof silence.zero>
 
-/** Why a service has its default order. Only `server` starts its new task first. */
+/** A service's role decides its default order. Only a `server` starts its new task first. */
 const role = oneOf('server', 'worker', 'job', 'data', 'single', 'host-port', 'address', 'device')
 export type ServiceRole = ReturnType<typeof role.zero>
 
 /**
- * How the other services of its stack refer to a service, from the weakest sign of requests to the strongest:
+ * The ways in which the other services of its stack refer to a service, from the weakest sign of requests to the strongest:
  * - `named`: one depends on it, or has its name as a host.
  * - `addressed`: one has its name with a port, or in a URL.
  * - `awaited`: one waits until it has completed, so it serves nobody.
@@ -18,7 +18,7 @@ export type ServiceRole = ReturnType<typeof role.zero>
 export const mentions = ['none', 'named', 'addressed', 'awaited'] as const
 export type Mention = (typeof mentions)[number]
 
-/** What the image says about a service. */
+/** The facts about a service that come from its image. */
 const imageTraits = message('ImageTraits', {
   /** The paths of its `VOLUME`s. */
   volumes: field(1, '', texts),
@@ -29,7 +29,7 @@ const imageTraits = message('ImageTraits', {
 export interface ImageTraits extends ModelOf<typeof imageTraits.fields> {}
 
 /**
- * Which values of a spec are defaults of `skep deploy`, and the facts from which they were chosen. The daemon that takes a
+ * Records which values of a spec are defaults of `skep deploy`, and the facts behind them. The daemon that takes a
  * request notes what it knows. The leader completes the record, or drops it if the stack has no defaults.
  */
 export const defaultsRecord = message('DefaultsRecord', {

@@ -18,7 +18,7 @@ export function readinessOf({ labels }: { labels: Labels }): Readiness | undefin
   return valueOf(serviceSettings.ready, labels)
 }
 
-/** How long clients wait after a service has lost its last serving task. A failed start and its rollback fit into it. */
+/** Clients wait this long after a service has lost its last serving task. A failed start and its rollback fit into that time. */
 export const clientsHeldForMs = 90_000
 
 export function isReadyByPort({ serviceAnnotations, jobIteration }: Task): boolean {

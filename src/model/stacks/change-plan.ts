@@ -47,7 +47,7 @@ export interface ChangeRequest {
    * data and the services of profiles that are not active.
    */
   file?: { inactiveServices: string[] }
-  /** Only a stack with the defaults stores it. */
+  /** The location of the project. Only a stack with the defaults stores it. */
   origin?: StackOrigin
   firstTasks?: FirstTask[]
   /** The ids of the nodes on which the client has filled new volumes, by their names. They are empty for a plan. */

@@ -1,4 +1,4 @@
-/** What has become of a stack after a failed deployment, in the words that commands, problems and alerts share. */
+/** Describes a stack after a failed deployment, in the words that commands, problems and alerts share. */
 
 /**
  * The leader's rollback:
@@ -24,7 +24,7 @@ export interface FailedDeployment {
   target?: number
   /** Sentences that say why services have not gone back. Empty if all have. */
   reason: string
-  /** Those that are meant to run all the time. */
+  /** The services that are meant to run all the time. */
   services: ServiceAfterFailure[]
 }
 
@@ -73,7 +73,7 @@ export function describeLeftServices({ Services: services }: FailedDeploymentJso
   return [...left.slice(0, namedMax).map(describeService), ...more].join(' ')
 }
 
-/** What a person can do about the services that have not gone back. Empty if all have, or the leader is not done. */
+/** Advises on the services that have not gone back. Empty if all have, or the leader is not done. */
 export function describeChoices(stack: string, { Rollback, Target, Reason }: FailedDeploymentJson): string {
   if (Rollback === 'pending' || Reason === '') return ''
   if (Target === undefined) return 'Deploy a corrected version.'

@@ -1,4 +1,4 @@
-/** What a swarm remembers of the paths of a stack's project, so that each clone of the project gets the same mounts. */
+/** A swarm remembers the paths of a stack's project, so that each clone of the project gets the same mounts. */
 import type { Mount } from '../engine-api/container.js'
 
 /** On a service: a JSON object with the project's path, such as `./data`, for each path in the container. */
@@ -54,7 +54,7 @@ export interface StackDataJson {
   Volumes: { Name: string; Node: string; Path?: string; IsUnusedCopy: boolean; CreatedAt?: string }[]
   /** The directories of nodes to which its services have written. */
   Directories: { Service: string; Node: string; Path: string; Target: string }[]
-  /** How its removed services have mounted data, newest first. `Path` is the project's path, unless the file has an absolute one. */
+  /** The data mounts of its removed services, newest first. `Path` is the project's path, unless the file has an absolute one. */
   PastMounts: { Service: string; Mount: Mount; Path?: string }[]
   /** Set if the stack has revisions, and none of them has worked. */
   HasNeverWorked?: true

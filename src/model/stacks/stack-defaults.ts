@@ -1,7 +1,7 @@
 /** The release that brought the defaults of `skep deploy`. Older managers would neither apply nor keep them. */
 export const defaultsSince = '0.5.0'
 
-/** Their name in refusals for older managers. */
+/** The name of the defaults in refusals for older managers. */
 export const defaultsFeature = '"skep deploy"'
 
 /** Each of `older` is the name of a manager with its release: `h2 (0.4.0)`. */
@@ -9,6 +9,6 @@ export function explainOlderManagers(older: readonly string[]): string {
   return `${defaultsFeature} needs skep ${defaultsSince} on all managers: first upgrade ${older.join(', ')}`
 }
 
-/** What the defaults mean for a stack as a whole. */
+/** Tells users what the defaults mean for a stack as a whole. */
 export const stackDefaultsText =
   'it goes back if a service fails, and what its file no longer has is removed, except data'

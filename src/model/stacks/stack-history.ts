@@ -113,7 +113,7 @@ export interface RevisionJson {
   EndedAt?: string
   /** Its services have run although it has not completed, so a rollback may lead to it. */
   HasWorked?: boolean
-  /** Why the leader has rolled back only a part of this failed revision, or none of it. */
+  /** The reason why the leader has rolled back only a part of this failed revision, or none of it. */
   WhyNotRolledBack?: string
   Summary: string
 }
@@ -141,7 +141,7 @@ export interface StackJson {
   Expiry?: ExpiryJson
   /** True if it has the defaults of `skep deploy`, whichever command deploys it. */
   Defaults?: boolean
-  /** Where `skep deploy` has last deployed it from. */
+  /** The project from which `skep deploy` has last deployed the stack. */
   Origin?: StackOriginJson
   /** Present after a failed deployment that the swarm rolls back by itself, until the next deployment. */
   FailedDeployment?: FailedDeploymentJson

@@ -1,8 +1,8 @@
-/** Where the project is that `skep deploy` has last deployed as a stack. It tells two projects of one name apart. */
+/** The location of the project that `skep deploy` has last deployed as a stack. It tells two projects of one name apart. */
 export interface StackOrigin {
   /** The host name of the client's machine. */
   machine: string
-  /** The project's directory there. */
+  /** The project's directory on that machine. */
   directory: string
   /** Its git remote and its directory in the repository, as `github.com/acme/shop/api`. Empty without one. */
   repository: string

@@ -71,7 +71,7 @@ describe('the defaults of a stack', () => {
     'stop-first stop-first port',
     'stop-first stop-first started',
   ]
-  /** As `docker service update`: it sends the inspected spec back, without the fields that it does not know. */
+  /** Like `docker service update`, this sends the inspected spec back without the fields that Docker does not know. */
   const editAsDocker = async (name: string, edit: (spec: ServiceSpecJson) => void): Promise<void> => {
     const { ID: id = '', Version: version, Spec = {} } = await api.services.inspect(`shop_${name}`)
     const { Skep: _, ...spec } = Spec

@@ -1,4 +1,4 @@
-/** What a node adds to the files that a stack ships, because their archive has neither times nor the container's user. */
+/** A node sets the times and owners of shipped files, because their archive has neither times nor the container's user. */
 import { lchownSync, lstatSync, lutimesSync, readdirSync, type Stats } from 'node:fs'
 import { TimeSlice } from '#base/time-slice.js'
 import type { FileOwner } from '#model/containers/id-mapping.js'

@@ -66,7 +66,7 @@ async function isFileMount(
   return found?.isFile() === true
 }
 
-/** The runtime cannot create it, because the outer mount is read-only by then. */
+/** The runtime cannot create the mount point, because the outer mount is read-only by then. */
 function makeMountPoint(root: string, outer: MountRecord, { destination }: MountRecord, isFile: boolean): void {
   try {
     const top = resolveInRoot(root, outer.subpath ?? '')

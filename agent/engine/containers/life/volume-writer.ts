@@ -7,7 +7,7 @@ import type { MountRecord } from '../container-record.js'
 import { readInRoot } from '../files/rootfs-path.js'
 
 /**
- * Who will write to a volume: the container's user. If that is root, its program mostly changes to the user who owns the mount
+ * Finds the user who will write to a volume. That is the container's user, but root mostly changes to the owner of the mount
  * point in the image. Undefined if both are root. With `mapping`, `rootfs` shows the owners as the host has them.
  */
 export function findWriter(

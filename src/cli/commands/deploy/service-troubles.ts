@@ -14,7 +14,7 @@ export interface Troubles {
   warnings: string[]
 }
 
-/** What is wrong with the services at this moment. They need their `ServiceStatus`. */
+/** Finds what is wrong with the services at this moment. They must have been listed with their `ServiceStatus`. */
 export async function findTroubles({ api, clock }: Context, services: readonly SwarmService[]): Promise<Troubles> {
   const troubles: Troubles = { failures: [], warnings: [] }
   const lacking = services.filter((service) => {

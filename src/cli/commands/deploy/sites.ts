@@ -63,7 +63,7 @@ export async function describeSites(context: Context, sites: readonly Site[]): P
   return lines.join('')
 }
 
-/** Why the routes that fail have no certificate, such as a name without a DNS record. */
+/** Explains why failing routes have no certificate, such as a name without a DNS record. */
 export async function explainCertificates({ api }: Context, sites: readonly Site[]): Promise<string[]> {
   const failing = sites.filter(({ Kind, State }) => Kind === 'route' && State === 'fails').map(({ Address }) => Address)
   // The sites' lines say enough without it.

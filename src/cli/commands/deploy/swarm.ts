@@ -1,4 +1,4 @@
-/** What is at the other end of `skep deploy`. */
+/** Inspects the host that `skep deploy` talks to, and offers to create a swarm there. */
 import { errorCodeOf, invalid, kindOf, StatusError } from '#base/errors.js'
 import { DaemonError } from '#client/http.js'
 import { isAtLeast } from '#model/release.js'

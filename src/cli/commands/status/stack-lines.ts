@@ -115,7 +115,7 @@ function sumUpVersions({ Kind, Versions }: StackStatus): string {
   return `#${version.Revision} ${hasFailed ? 'failed' : describeCommit(version)}`.trim()
 }
 
-/** The worst counts: data without a copy, or else the oldest copy. */
+/** Shows the worst case: data without a copy, or else the oldest copy. */
 function sumUpData({ Data }: StackStatus): string {
   const without = Data.filter(losesEverything).length
   if (Data.length === 0) return '-'

@@ -56,7 +56,7 @@ function locate(
   return { written: own, path: own === written ? path : real, real, place: 'project' }
 }
 
-/** The part that is missing stays as it is. */
+/** Resolves the links in a path. A part of it that does not exist stays as it is. */
 export function realPathOf(path: string): string {
   try {
     return realpathSync.native(path)

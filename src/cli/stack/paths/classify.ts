@@ -14,7 +14,7 @@ export interface Mistake {
   mistake: string
 }
 
-/** What a path becomes if neither `x-paths` nor an earlier deployment has decided that. */
+/** Decides what a path becomes if neither `x-paths` nor an earlier deployment has done so. */
 export function classify(path: BoundPath, state: GitState, whyUnknown: string): Decision | Doubt | Mistake {
   const { place, found } = path
   if (place === 'host') return { kind: 'host', reason: 'outside the project' }

@@ -1,4 +1,4 @@
-/** What a stack has made of its project's paths so far. That outweighs what one clone of the project looks like. */
+/** A stack's earlier decisions about its project's paths outweigh what one clone of the project looks like. */
 import type { Mount } from '#model/engine-api/container.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import { mayBeInClone, projectPathsOf, replacedPathLabel, type StackDataJson } from '#model/stacks/project-paths.js'
@@ -48,12 +48,12 @@ export class DeployedPaths {
     this.mounts = [...ofServices, ...ofProject]
   }
 
-  /** How the stack's services, or the containers of the project that it replaces, mount the path. */
+  /** Finds the path among the mounts of the stack's services, or of the containers of the project that it replaces. */
   find(path: BoundPath): DeployedPath | undefined {
     return this.findAmong(path, this.mounts)
   }
 
-  /** How a removed service of the stack has mounted the path. A volume that was removed since does not count. */
+  /** Finds the path among the mounts of the stack's removed services. A volume that was removed since does not count. */
   findPast(path: BoundPath, { PastMounts: past, Volumes: volumes }: StackDataJson): DeployedPath | undefined {
     const mounts = past
       .filter(({ Mount: { Type, Source } }) => Type === 'bind' || volumes.some(({ Name }) => Name === Source))

@@ -1,4 +1,4 @@
-/** What the names of a project's paths, and of their targets in containers, tell about them. */
+/** Guesses the purpose of a project's path from its name, and from its targets in containers. */
 import { posix } from 'node:path'
 
 /** Such files only keep a directory in git, or were left by a desktop. */

@@ -11,11 +11,11 @@ import { isWithin, type BoundPath } from './project-path.js'
  */
 export type GitState = 'tracked' | 'ignored' | 'untracked' | 'absent' | 'unknown'
 
-/** What git says about a project. */
+/** A project as git sees it. */
 export interface GitView {
   /** The real path of the repository, or without one that of the project. */
   root: string
-  /** Why a state is `unknown`. */
+  /** The reason that users read if a state is `unknown`. */
   whyUnknown: string
   stateOf(path: Pick<BoundPath, 'real' | 'found' | 'contents'>): Promise<GitState>
 }

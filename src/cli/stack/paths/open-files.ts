@@ -17,7 +17,7 @@ const listProc = (path: string): string[] => orElse(() => readdirSync(`/proc/${p
 const listProcesses = (): string[] => listProc('').filter((name) => /^\d+$/.test(name))
 const describeProcess = (pid: string): string => `${readProc(`${pid}/comm`).trim() || 'a program'} (process ${pid})`
 
-/** The same for all names of a file. The device's numbers are packed as in makedev(3). */
+/** All names of a file have the same id. The device's numbers are packed as in makedev(3). */
 function fileIdOf({ dev, ino }: BigIntStats): string {
   return `${(dev >> 8n) & 0xfffn}:${(dev & 0xffn) | ((dev >> 12n) & 0xfff00n)}:${ino}`
 }

@@ -12,7 +12,7 @@ export async function describeNewerData(path: ProjectPath, { data, mounted }: De
   const changedMs = await surveyData(path).then(
     (found) => found.changedMs,
     (thrown: unknown) => {
-      // It is in use, or cannot be read.
+      // The directory is in use, or cannot be read.
       if (kindOf(thrown) === 'invalid') return undefined
       throw thrown
     },

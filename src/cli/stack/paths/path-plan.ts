@@ -12,7 +12,7 @@ import { describeFormerData, describeNewerData } from './other-data.js'
 import { describePath, describeWrites } from './path-notes.js'
 import { hasData, type ProjectPath } from './project-path.js'
 
-/** What a deployment says about its project's paths, and the data that it copies into new volumes first. */
+/** A deployment's notes about its project's paths, and the data that it copies into new volumes first. */
 export class PathPlan {
   private constructor(
     private readonly context: Context,

@@ -17,11 +17,11 @@ export interface BoundPath {
   written: string
   /** The absolute path on this machine. */
   path: string
-  /** The same path without links. */
+  /** The absolute path with its links resolved. */
   real: string
   /** A `link` leads out of the project's repository, `outside` is a relative path that does, and `host` begins with `~` or `/`. */
   place: 'project' | 'link' | 'outside' | 'host'
-  /** What is there, after following links. */
+  /** The type of the file at the path, after following links. */
   found: 'file' | 'directory' | 'other' | 'missing'
   /** The most that a directory has. Placeholders, such as `.gitkeep`, do not count as files. */
   contents: 'none' | 'placeholders' | 'directories' | 'files'
@@ -34,7 +34,7 @@ export interface Decision {
   reason: string
 }
 
-/** Where a volume has the contents of a path. */
+/** The volume, and the directory in it, that holds the contents of a path. */
 export interface PathVolume {
   name: string
   subpath: string

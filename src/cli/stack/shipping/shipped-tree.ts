@@ -16,13 +16,13 @@ export interface ShippedFile {
 }
 
 export interface ShippedTree {
-  /** As `ProjectPath.written`. */
+  /** The path relative to the project's directory, as in `ProjectPath.written`. */
   written: string
   /** The path on this machine, without links. */
   root: string
-  /** In the order of their bytes, each directory before its content. */
+  /** The files are sorted by the bytes of their paths, each directory before its content. */
   files: ShippedFile[]
-  /** What stays out, or may not work in a container. These are paths below the shipped one, as text. */
+  /** The paths below the shipped one that stay out, or may not work in a container. */
   remarks: Record<'ignored' | 'special' | 'leavingLinks', string[]>
 }
 

@@ -71,7 +71,7 @@ export function Stacks({ value: report, error }: CallState<StatusReport>): VNode
   )
 }
 
-/** Those with problems come first. */
+/** Stacks with problems come first. */
 function listRows(statuses: readonly StackStatus[], listed: readonly StackJson[]): Row[] {
   const live = [...services.value].flatMap(([id, service]) => {
     const health = healthByService.value.get(id)

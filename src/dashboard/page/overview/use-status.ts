@@ -9,7 +9,7 @@ import { containers, findings, host, services } from '../live/state.js'
 const settledEveryMs = 30_000
 const unsettledEveryMs = 5_000
 
-/** What `skep status` shows, but for doctor's findings, which the page has live. */
+/** Loads the report of `skep status` without doctor's findings, which the page has live. */
 export function useStatus(): CallState<StatusReport> {
   const [everyMs, setEveryMs] = useState(settledEveryMs)
   const skip = !isAtLeast(host.value?.version ?? '', sitesSince)

@@ -68,7 +68,7 @@ export function DeploymentFacts({ stack }: { stack: StackJson }): VNode | null {
   )
 }
 
-/** For the stack's row on the overview. */
+/** Shows the deployment in the stack's row on the overview. */
 export function DeploymentLines({ stack }: { stack: StackJson }): VNode {
   const { Source: source, Hold: hold, Expiry: expiry } = stack
   return (

@@ -44,7 +44,7 @@ export function specOf(
 /** A leader with the nodes `n1` to `n3`, which answer about their paths and do the steps of moves at once. */
 export class PathsFixture implements AsyncDisposable {
   readonly control: Control
-  /** By `NODE:PATH`. Other paths are missing. */
+  /** The keys are `NODE:PATH`. Other paths are missing. */
   readonly paths = new Map<string, PathState>()
   /** Nodes that do not answer about their paths. */
   readonly silent = new Set<string>()
