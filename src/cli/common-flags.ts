@@ -1,6 +1,3 @@
-/** A help page with more flags than this shows the common ones first, under a heading of their own. */
-export const plainFlagsMax = 6
-
 const build = 'tag file build-arg target no-cache pull platform push'
 const container = 'name publish volume env env-file network restart rm interactive tty'
 const exec = 'interactive tty user workdir env'

@@ -9,7 +9,7 @@ export interface Section {
 }
 
 /** The ordinary way, by task, in the order in which people need it. It has at most 20 commands. */
-export const ordinaryCommands: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+const ordinaryCommands: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'Deploy an application': {
     deploy: 'Deploy the Compose project in this directory',
     status: 'Show whether the sites answer, what runs, and copies of the data',

@@ -41,7 +41,7 @@ export function directoryMoveOf(
 }
 
 /** The services that bind the directory or a path in it. A service whose own directory is on another node is left out. */
-export function listDirectoryUsers(tx: ReadTx, { directory, node }: DirectoryMove): Service[] {
+function listDirectoryUsers(tx: ReadTx, { directory, node }: DirectoryMove): Service[] {
   return tx.list('service').filter((service) => {
     const tasks = tx.tasksByService(service.id).filter(({ spec }) => listBoundParts(spec, directory).length > 0)
     if (tasks.some((task) => isPlaced(task) && task.nodeId === node.id)) return true

@@ -14,7 +14,7 @@ export interface FailedRevision {
 }
 
 /** True for a revision that following has made, or that a person has deployed to a stack with the defaults, except a scaling. */
-export function isUndoneOnFailure({ actor, undoesFailure, isScaling }: StoredRevision): boolean {
+function isUndoneOnFailure({ actor, undoesFailure, isScaling }: StoredRevision): boolean {
   return actor.kind === 'follower' ? !isUndoActor(actor) : undoesFailure === true && !isScaling
 }
 

@@ -75,7 +75,7 @@ export async function withImageTraits(
   return config ? withNotedFacts(spec, { image: traitsOf(config, container) }) : spec
 }
 
-export function traitsOf(config: DeclaredConfig, { command, args }: ContainerSpec): ImageTraits {
+function traitsOf(config: DeclaredConfig, { command, args }: ContainerSpec): ImageTraits {
   const ports = Object.keys(config.ExposedPorts ?? {}).map((port) => port.replace(/\/.*/, ''))
   const own = config.Cmd ?? []
   // A command that only adds options runs the same program. Another one may be a worker, unless it names the port.

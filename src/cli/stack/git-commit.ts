@@ -1,4 +1,4 @@
-import { exec } from '#sys/exec.js'
+import { runGit } from './run-git.js'
 
 /** A deployment goes on without its commit if git needs longer, as on a file system that hangs. */
 const gitTimeoutMs = 5_000
@@ -8,13 +8,8 @@ const gitTimeoutMs = 5_000
  * without git, a repository or a commit, and in the repository of another user, which git refuses to read.
  */
 export async function readGitCommit(folder: string, environment: NodeJS.ProcessEnv): Promise<string | undefined> {
-  // It neither locks the index nor starts the repository's file monitor.
-  const git = ['--no-optional-locks', '-c', 'core.fsmonitor=false', '-C', folder]
-  const result = await exec('git', [...git, 'status', '--porcelain=v2', '--branch', '--no-ahead-behind'], {
-    env: environment,
-    signal: AbortSignal.timeout(gitTimeoutMs),
-    outputBytesMax: 16 * 1024,
-  }).catch(() => undefined)
+  const args = ['status', '--porcelain=v2', '--branch', '--no-ahead-behind']
+  const result = await runGit(folder, args, { environment, timeoutMs: gitTimeoutMs, outputBytesMax: 16 * 1024 })
   if (result?.code !== 0) return undefined
   const commit = /^# branch\.oid ([0-9a-f]{40,64})$/m.exec(result.stdout)?.[1]
   // Each line but the headers names a file (git-status(1)).
@@ -24,9 +19,9 @@ export async function readGitCommit(folder: string, environment: NodeJS.ProcessE
 /** The first line of the message of a commit that `readGitCommit` has found. Empty if git cannot tell. */
 export async function readGitSubject(folder: string, commit: string, environment: NodeJS.ProcessEnv): Promise<string> {
   // Unlike "git log", it runs no program that the repository's settings name.
-  const args = ['-C', folder, 'rev-list', '--max-count=1', '--format=%s', commit.replace(/-dirty$/, ''), '--']
-  const options = { env: environment, signal: AbortSignal.timeout(gitTimeoutMs), outputBytesMax: 4 * 1024 }
-  const result = await exec('git', args, options).catch(() => undefined)
+  const args = ['rev-list', '--max-count=1', '--format=%s', commit.replace(/-dirty$/, ''), '--']
+  const options = { environment, timeoutMs: gitTimeoutMs, outputBytesMax: 4 * 1024 }
+  const result = await runGit(folder, args, options)
   return (result?.code === 0 && result.stdout.split('\n')[1]) || ''
 }
 
@@ -35,9 +30,9 @@ export async function readGitPlace(
   folder: string,
   environment: NodeJS.ProcessEnv,
 ): Promise<{ remote: string; prefix: string } | undefined> {
-  const options = { env: environment, signal: AbortSignal.timeout(gitTimeoutMs), outputBytesMax: 4 * 1024 }
+  const options = { environment, timeoutMs: gitTimeoutMs, outputBytesMax: 4 * 1024 }
   const read = async (...args: string[]): Promise<string | undefined> => {
-    const result = await exec('git', ['-C', folder, ...args], options).catch(() => undefined)
+    const result = await runGit(folder, args, options)
     return result?.code === 0 ? result.stdout.trim() : undefined
   }
   const remote = await read('config', '--local', '--get', 'remote.origin.url')

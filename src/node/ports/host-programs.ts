@@ -1,6 +1,7 @@
 /** Finds the program behind a socket in /proc (proc(5)). `root` is where the host's file system begins. */
 import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { orElse } from '#base/or-else.js'
 
 export interface HostProgram {
   pid: number
@@ -48,13 +49,4 @@ export function isUnitEnabled(root: string, unitPath: string): boolean {
 /** systemd removes the cgroup of a service that has stopped. With cgroup v1, it has a hierarchy of its own. */
 export function isUnitRunning(root: string, unitPath: string): boolean {
   return ['', 'systemd'].some((hierarchy) => existsSync(join(root, 'sys/fs/cgroup', hierarchy, unitPath)))
-}
-
-/** Processes end while they are read. */
-function orElse<T>(otherwise: T, read: () => T): T {
-  try {
-    return read()
-  } catch {
-    return otherwise
-  }
 }

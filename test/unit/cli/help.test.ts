@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import type { Noun, Verb } from '#cli/command.js'
-import { commonFlags, plainFlagsMax } from '#cli/common-flags.js'
+import { commonFlags } from '#cli/common-flags.js'
 import { sections } from '#cli/tree.js'
 import { FakeDaemon } from './support/fake-daemon.js'
 import { runLine } from './support/run-line.js'
@@ -14,6 +14,9 @@ function listVerbs(command: Verb | Noun, parent = ''): [path: string, verb: Verb
   if (command.kind === 'noun') return command.commands.flatMap((one) => listVerbs(one, path))
   return command.hidden ? [] : [[path, command]]
 }
+
+/** A help page with more flags than this has to show the common ones first, under a heading of their own. */
+const plainFlagsMax = 6
 
 describe('the help', () => {
   it('begins with at most 20 commands that exist, on lines that fit, and says how to see all', async () => {

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
-import { exec, type ExecResult } from '#sys/exec.js'
+import type { ExecResult } from '#sys/exec.js'
+import { runGit } from '../run-git.js'
 import { withSlashes } from '#sys/portable-files.js'
 import { isPlaceholder } from './file-names.js'
 import { isWithin, type BoundPath } from './project-path.js'
@@ -35,12 +36,8 @@ export function viewCheckout(root: string): GitView {
 export async function viewGit(folder: string, environment: NodeJS.ProcessEnv): Promise<GitView> {
   const root = findRepository(folder)
   if (root === undefined) return withoutGit(folder, 'the project is not in git')
-  // It neither locks the index nor starts the repository's file monitor.
   const git = (directory: string, ...args: string[]): Promise<ExecResult | undefined> =>
-    exec('git', ['--no-optional-locks', '-c', 'core.fsmonitor=false', '-C', directory, ...args], {
-      env: environment,
-      signal: AbortSignal.timeout(gitTimeoutMs),
-    }).catch(() => undefined)
+    runGit(directory, args, { environment, timeoutMs: gitTimeoutMs })
   const own = await git(folder, 'check-ignore', '--quiet', '--', root === folder ? '.git' : '.')
   if (!own) return withoutGit(root, 'git is not installed')
   // Git refuses the repository of another user, whose settings could run programs. That is not for skep to override.

@@ -1,19 +1,12 @@
 /** Finds the programs and containers that use files of this machine. It reads /proc (proc(5)), so it finds none on other systems. */
 import { readdirSync, readFileSync, readlinkSync, statSync, type BigIntStats } from 'node:fs'
 import { posix } from 'node:path'
+import { orElse } from '#base/or-else.js'
 import { isWithin } from './project-path.js'
 
-/** Processes come and go, and those of other users are closed to all but root. */
-function orElse<T>(read: () => T, otherwise: T): T {
-  try {
-    return read()
-  } catch {
-    return otherwise
-  }
-}
-
-const readProc = (path: string): string => orElse(() => readFileSync(`/proc/${path}`, 'utf8'), '')
-const listProc = (path: string): string[] => orElse(() => readdirSync(`/proc/${path}`), [])
+// Processes come and go, and those of other users are closed to all but root.
+const readProc = (path: string): string => orElse('', () => readFileSync(`/proc/${path}`, 'utf8'))
+const listProc = (path: string): string[] => orElse([], () => readdirSync(`/proc/${path}`))
 const listProcesses = (): string[] => listProc('').filter((name) => /^\d+$/.test(name))
 const describeProcess = (pid: string): string => `${readProc(`${pid}/comm`).trim() || 'a program'} (process ${pid})`
 
@@ -31,7 +24,7 @@ export function findFileUsers(): (file: BigIntStats) => string | undefined {
     for (const fd of listProc(`${pid}/fd`)) {
       // The last two bits are the access mode of open(2).
       if (!/^flags:\s*\d*[1256]$/m.test(readProc(`${pid}/fdinfo/${fd}`))) continue
-      const stat = orElse(() => statSync(`/proc/${pid}/fd/${fd}`, { bigint: true }), undefined)
+      const stat = orElse(undefined, () => statSync(`/proc/${pid}/fd/${fd}`, { bigint: true }))
       if (stat?.isFile()) pids.set(fileIdOf(stat), pid)
     }
   return (file) => {
@@ -65,7 +58,7 @@ export function findBinder(path: string): string | undefined {
     !own.some(({ device, target }) => device === mount.device && target === mount.target)
   const seen = new Set<string>()
   for (const pid of listProcesses()) {
-    const namespace = orElse(() => readlinkSync(`/proc/${pid}/ns/mnt`), pid)
+    const namespace = orElse(pid, () => readlinkSync(`/proc/${pid}/ns/mnt`))
     if (!seen.has(namespace) && readMounts(pid).some(isBind)) return describeProcess(pid)
     seen.add(namespace)
   }

@@ -1,4 +1,4 @@
-import { exec } from '#sys/exec.js'
+import { runGit } from '../run-git.js'
 
 const gitTimeoutMs = 60_000
 const listBytesMax = 64 * 1024 ** 2
@@ -8,10 +8,8 @@ const listBytesMax = 64 * 1024 ** 2
  * ignores the directory itself: a user who ships that one means all of it.
  */
 export async function listIgnored(directory: string, environment: NodeJS.ProcessEnv): Promise<string[]> {
-  const git = ['--no-optional-locks', '-c', 'core.fsmonitor=false', '-C', directory]
   const list = ['ls-files', '-z', '--others', '--ignored', '--exclude-standard', '--directory']
-  const options = { env: environment, signal: AbortSignal.timeout(gitTimeoutMs), outputBytesMax: listBytesMax }
-  const result = await exec('git', [...git, ...list], options).catch(() => undefined)
+  const result = await runGit(directory, list, { environment, timeoutMs: gitTimeoutMs, outputBytesMax: listBytesMax })
   const paths = result?.code === 0 ? result.stdout.split('\0').slice(0, -1) : []
   return paths.includes('./') ? [] : paths.map((path) => path.replace(/\/$/, ''))
 }
