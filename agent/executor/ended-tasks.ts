@@ -1,4 +1,4 @@
-/* What the leader asks about the tasks of a failed deployment, before it rolls the stack back. */
+/* Answers the leader's questions about the tasks of a failed deployment, which come before it rolls the stack back. */
 import { dirname } from 'node:path'
 import { unlessAborted } from '#base/abort.js'
 import { TimeLimit, type Clock } from '#base/clock.js'

@@ -1,4 +1,4 @@
-/* Which steps of a plan put data at stake, so that a person has to agree to them. */
+/* Finds the steps of a plan that put data at stake, so that a person has to agree to them. */
 import { isDatabaseDirectory } from '#model/data/data-writer.js'
 import { volumeUserOf } from '#model/data/local-volumes.js'
 import { dataOf, isOnNode, isSystemPath, keepsData, type DataUser, type TaskData } from '#model/data/task-data.js'

@@ -1,4 +1,4 @@
-/* What a stack with the defaults keeps although its file no longer has it, because it is data. */
+/* A stack with the defaults keeps its data, even if its file no longer has it. */
 import { listSome } from '#base/list-some.js'
 import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { findUncoveredPaths, imageVolumePathsOf, keepsData } from '#model/data/task-data.js'

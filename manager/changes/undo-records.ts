@@ -1,4 +1,4 @@
-/* What the leader writes down about a failed deployment, for those who come to look after its rollback. */
+/* The leader records facts about a failed deployment, because users may look only after its rollback. */
 import { isHelperJob } from '#model/jobs/helper-job.js'
 import { chainOf, outputOf, shortened, taskIdOf, type Failure } from '#model/monitoring/failure.js'
 import { failureMessage, messageFields } from '#model/monitoring/failure-message.js'

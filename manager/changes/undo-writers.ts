@@ -1,4 +1,4 @@
-/* Which tasks of a failed deployment may have written the data that the earlier version of a service would open. */
+/* Finds the tasks of a failed deployment that may have written the data which a service's earlier version would open. */
 import type { MountSpec } from '#model/containers/container-spec.js'
 import { cleanPath, dataOf, isSystemPath } from '#model/data/task-data.js'
 import { deepEqual } from '#model/schema/equality.js'

@@ -1,4 +1,4 @@
-/* Which revisions the running tasks were made from. A stack's newest revision may have failed, or may still be on its way. */
+/* Finds the revisions of the running tasks. A stack's newest revision may have failed, or may still be on its way. */
 import { rfc3339 } from '#base/clock.js'
 import { getOrCreate } from '#base/get-or-create.js'
 import { groupBy } from '#base/group.js'

@@ -21,7 +21,7 @@ import { directoryHomeOf } from '../rules/directory-homes.js'
 import { movesConcerning } from '../rules/moving-volumes.js'
 import { lastStarted } from '../rules/volume-homes.js'
 
-/* What the store says about turning a directory of a node into a volume. */
+/* Checks and records the move that turns a directory of a node into a volume. */
 
 export interface DirectoryMove {
   directory: string

@@ -1,4 +1,4 @@
-/* What a stack runs after a deployment that has failed. Commands, problems, alerts and the dashboard all read this. */
+/* Finds what a stack runs after a failed deployment. Commands, problems, alerts and the dashboard all read this. */
 import { isUndoActor } from '#model/access/actor.js'
 import { isJobMode, UpdateState, type Service, type ServiceSpec } from '#model/service.js'
 import { hasActivity } from '#model/services/activity.js'

@@ -1,4 +1,4 @@
-/* Which revisions the leader rolls back by itself, and to where. */
+/* Decides which revisions the leader rolls back by itself, and to which revision. */
 import { isUndoActor } from '#model/access/actor.js'
 import { UpdateState } from '#model/service.js'
 import { hasCompleted, type Stack, type StoredRevision } from '#model/stacks/stack-record.js'
