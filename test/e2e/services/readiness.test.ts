@@ -46,6 +46,13 @@ describe('services that are ready by their port', function () {
   /** Runs `change` under requests by the route, the published port and the virtual IP, and returns those that failed. */
   async function findFailuresDuring(change: () => Promise<unknown>): Promise<string[]> {
     const [caller, vip] = [must(await netnsOf(host, 'caller.'), 'it runs'), await virtualIp(host, 'api', 'back')]
+    const ways = [
+      [lab.outside.netns, host.ipv4, 8080],
+      [caller, vip, 3000],
+    ] as const
+    // The kernel's rules follow a task's state a moment later, and they refuse clients until the first task serves.
+    for (const [netns, address, port] of ways)
+      await eventually(`${address}:${port} answers`, async () => (await ask(netns, address, port, '/')) === 'echo:')
     const failures: string[] = []
     let isOver = false
     // The program ends at once on its stop signal, and a request is under way at nearly every moment.
@@ -57,7 +64,7 @@ describe('services that are ready by their port', function () {
       }
     }
     const routed = new HttpLoad([new KeptConnection(lab.outside, host, name)], 100)
-    const direct = [keepAsking(lab.outside.netns, host.ipv4, 8080), keepAsking(caller, vip, 3000)]
+    const direct = ways.map(([netns, address, port]) => keepAsking(netns, address, port))
     try {
       await change()
     } finally {
