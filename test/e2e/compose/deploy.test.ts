@@ -12,6 +12,8 @@ import { writeSshStandIn } from '../../support/hosts/ssh-stand-in.js'
 
 const quick = { stop_signal: 'SIGKILL', deploy: { update_config: { monitor: '500ms' } } }
 const sleeper = { ...quick, image: 'busybox', command: 'sleep 1d' }
+/** These waits cover the start of a command, its builds and a deployment. */
+const afterBuilds = { timeoutMs: 90_000 }
 
 describe('skep deploy', function () {
   this.timeout(300_000)
@@ -47,7 +49,7 @@ describe('skep deploy', function () {
       (): Outcome => ({ ...seen, code: child.exitCode, signal: child.signalCode }),
     )
     const prints = (pattern: RegExp): Promise<unknown> =>
-      eventually(`it prints ${pattern}`, () => pattern.test(seen.stdout))
+      eventually(`it prints ${pattern}`, () => pattern.test(seen.stdout), afterBuilds)
     return { child, ended, prints }
   }
   async function deploy(code: number, ...how: Parameters<typeof start>): Promise<string> {
@@ -56,7 +58,11 @@ describe('skep deploy', function () {
     return stdout + stderr
   }
   const waitForPage = (text: string): Promise<unknown> =>
-    eventually(`the site has ${text}`, async () => (await host.http(`http://${host.ipv4}:8000/`)).body === `${text}\n`)
+    eventually(
+      `the site has ${text}`,
+      async () => (await host.http(`http://${host.ipv4}:8000/`)).body === `${text}\n`,
+      afterBuilds,
+    )
   const listTasks = (): Promise<string> => host.skep('stack', 'ps', '-q', 'myapp')
   const listServices = async (): Promise<string[]> =>
     (await host.skep('service', 'ls', '--format', '{{.Name}}')).split('\n').sort()
@@ -179,7 +185,9 @@ describe('skep deploy', function () {
     await deploy(0, [])
     const id = await host.skep('ps', '-q', '--filter', 'name=myapp_once')
     await host.skep('kill', '--signal', 'USR1', id)
-    await eventually('the task has failed', async () => /Failed/.test(await host.skep('service', 'ps', 'myapp_once')))
+    await eventually('the leader has given the failed task up', async () =>
+      /Shutdown +Failed/.test(await host.skep('service', 'ps', 'myapp_once')),
+    )
     assert.match(await deploy(0, []), /^once: /m)
     assert.notEqual(await host.skep('ps', '-q', '--filter', 'name=myapp_once'), '')
 
