@@ -67,8 +67,8 @@ export interface Written {
 }
 
 /**
- * Admits a spec and stores it. Nothing else sets a service's `spec`, `previousSpec` or their versions. A spec that is not
- * admitted throws a `StatusError` before anything is written, so the transaction can go on.
+ * Admits a spec and stores it. Outside this file, only `replaceTaskSpecs` changes a service's `spec` or `previousSpec`. A
+ * spec that is not admitted throws a `StatusError` before anything is written, so the transaction can go on.
  */
 export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Written {
   const { actor, nowMs, alongside, takenOverNodes, file } = origin

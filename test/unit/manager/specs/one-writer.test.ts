@@ -4,6 +4,8 @@ import { join, resolve } from 'node:path'
 
 const root = resolve(import.meta.dirname, '../../../..')
 const writer = 'manager/specs/write-spec.ts'
+/** The last step of a directory's move swaps a mount and makes no version. Its layer may not import the writer. */
+const mountSwap = 'manager/specs/rules/replace-task-specs.ts'
 const specField = /[{,]\s*(?:spec|previousSpec|specVersion|previousSpecVersion|rollbackVersion)\s*[:,}]/
 
 /** Arguments that are no object literal, so that this test cannot see into them. Each was read: it keeps the spec. */
@@ -33,7 +35,7 @@ function writesOfSpecs(text: string): string[] {
 }
 
 describe('the specs of services', () => {
-  it('are written in one file only', () => {
+  it('are written in one file only, but for the mount that a move swaps', () => {
     const files = ['manager', 'src', 'agent'].flatMap((folder) =>
       readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map((file) => join(folder, file)),
     )
@@ -42,11 +44,11 @@ describe('the specs of services', () => {
       .map((file) => ({ file, writes: writesOfSpecs(readFileSync(join(root, file), 'utf8')) }))
       .filter(({ writes }) => writes.length > 0)
     assert.deepEqual(
-      writers.filter(({ file }) => file !== writer),
+      writers.filter(({ file }) => file !== writer && file !== mountSwap),
       [],
       `call writeSpec of ${writer} instead`,
     )
-    assert.equal(writers.length, 1)
+    assert.equal(writers.length, 2)
   })
 
   it('would show another writer', () => {

@@ -10,6 +10,7 @@ import { configSpec, secretSpec } from '#model/secret.js'
 import { serviceSpec } from '#model/service.js'
 import { ownLabels } from '#model/settings/own-labels.js'
 import { settings } from '#model/settings/settings.js'
+import { projectPathsLabel, replacedPathLabel } from '#model/stacks/project-paths.js'
 import { buildInputsLabel } from '#model/stacks/stack-source.js'
 import { admin, ci, refusalOf, specOf, startTeam } from './team.js'
 
@@ -39,7 +40,9 @@ describe('the access of deployers', () => {
     )
     // It only spares a build of the deployer's own stack, and a rollback has to bring it back.
     await control.createService(specOf({ labels: { [buildInputsLabel]: 'x' } }, 'app', 'built'), ci)
-    const closed = ownLabels.filter(({ label }) => label !== buildInputsLabel)
+    // The labels about project paths allow nothing: the mounts themselves still need their grants.
+    const open: string[] = [buildInputsLabel, projectPathsLabel, replacedPathLabel]
+    const closed = ownLabels.filter(({ label }) => !open.includes(label))
     for (const { label } of [...closed, { label: 'skep.future' }, { label: 'SKEP_backup.to' }])
       assert.match(
         await refusalOf(control.createService(specOf({ labels: { [label]: 'x' } }), ci)),
