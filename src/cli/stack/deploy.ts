@@ -61,8 +61,8 @@ export async function deployStack(
   if (hasDefaults) checkHasServices(stack, file)
   const deployed = await deployWith(context, stack, file, { ...options, hasDefaults }, builds).catch(
     (thrown: unknown) => {
-      // With the defaults, a bind that is left is meant for the nodes.
-      throw hasDefaults ? thrown : withConfigHints(thrown, stack, file)
+      // With the defaults, a bind that is left is meant for the nodes, unless it leads out of a followed repository.
+      throw hasDefaults && file.checkoutRoot === undefined ? thrown : withConfigHints(thrown, stack, file)
     },
   )
   if (typeof deployed !== 'number') builds.releasePlans()
