@@ -24,7 +24,7 @@ const jumpDays = 22
 async function runThirteenMonths({ servers, shop }: Life): Promise<void> {
   await servers.addSecondHost()
   for (let day = 0; day < 396; day += jumpDays) {
-    servers.passDays(jumpDays)
+    await servers.passDaysWhileRunning(jumpDays)
     const nextJumpEndMs = servers.first.wallClock.nowMs() + (jumpDays + 1) * dayMs
     const areRenewed = async (): Promise<boolean> => {
       using browser = servers.openBrowser(shop.browser.origin)

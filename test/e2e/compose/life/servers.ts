@@ -73,6 +73,20 @@ export class Servers {
     for (const { wallClock } of this.lab.hosts) wallClock.setDay(this.day)
   }
 
+  /**
+   * As `passDays`, while the daemons run. Each sees its new clock up to a second late. The manager goes first, because
+   * it would otherwise give a worker a certificate that begins before the jump.
+   */
+  async passDaysWhileRunning(days: number): Promise<void> {
+    const { first } = this
+    first.wallClock.setDay((this.day ?? 0) + days)
+    const jumpedMs = first.wallClock.nowMs()
+    const hasJumped = async (): Promise<boolean> =>
+      Date.parse((await first.getJson<{ SystemTime: string }>('/info')).SystemTime) >= jumpedMs
+    await eventually('the manager has the new time', hasJumped, { everyMs: 100 })
+    this.passDays(days)
+  }
+
   /** Cuts the power of all hosts, and turns them on again, at once or after some days. */
   async switchOff(days = 0): Promise<void> {
     await Promise.all(this.hosts.map((host) => powerCut(this.lab, host)))
