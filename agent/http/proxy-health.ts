@@ -13,8 +13,10 @@ const closedPort = 9
 /** Shorter than the `timeout connect` of the probes' listener, so that only a refusal ends a probe earlier. */
 const attemptMs = 600
 const resultValidMs = 1_000
-/** HAProxy may end a script with its request. The next request probes after this time. */
-const probeMaxMs = (witnessesMax + 2) * attemptMs
+/** With HAProxy 3.2, a silent attempt was measured to take a little over a second, despite its timeout. */
+const attemptMaxMs = 1_100
+/** HAProxy may end a script with its request. After this time, the waiting requests give up, and the next one probes. */
+const probeMaxMs = (witnessesMax + 2) * attemptMaxMs
 
 export const healthScriptFile = 'health.lua'
 
