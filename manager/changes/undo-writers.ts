@@ -20,8 +20,8 @@ export interface Writer {
 
 /**
  * The tasks of all versions after the failure's target that can write the data of `spec`, which a service is to get back.
- * Those of other services count too: a migration may have converted a SQLite file in the volume. Undefined if there may
- * have been tasks that the store no longer has.
+ * Tasks of other services count too, because a migration may have converted a SQLite file in the volume. Returns
+ * undefined if the store may have dropped some of these tasks.
  */
 export function listWriters(
   tx: ReadTx,

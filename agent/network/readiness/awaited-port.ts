@@ -1,6 +1,6 @@
 import { debuggerPorts } from '#model/networks/known-ports.js'
 
-/** What is known about the TCP ports of a task that is ready when its port answers. */
+/** The TCP ports of a task with `skep.ready=port`, from which the ports to wait for are chosen. */
 export interface PortFacts {
   routed: readonly number[]
   /** The targets of the published ports. */
@@ -24,7 +24,7 @@ export interface Patience {
 export interface AwaitedPort extends Patience {
   /** Undefined if any port will do. */
   port: number | undefined
-  /** Who needs the port. The task fails if it stays closed. Without this, the task is ready after the wait. */
+  /** Set if the task must fail when the port stays closed. If it is absent, the task is ready after the wait. */
   neededBy?: 'route' | 'publication' | 'callers'
 }
 

@@ -43,7 +43,7 @@ const reportedPortsMax = 64
 const withMoreTime = 'If it needs longer, give it a health check with a start_period'
 const withoutWait = `If it can do without the port at first, set the label ${serviceSettings.ready.label}=started`
 
-/** Who cannot reach a closed port, and what to do if its number is wrong. */
+/** The words for the message about a closed port: the client that is refused, and the remedy for a wrong number. */
 export const portUsers = {
   route: { client: 'the proxy', remedy: `correct the port in --http or the label ${httpLabel}` },
   publication: { client: 'clients', remedy: 'correct the target of the published port' },

@@ -51,7 +51,7 @@ export function withDefaults(given: ServiceSpec, context: FillContext): ServiceS
       (setting) => !setting.endsWith('-order') || findSilence(given, undefined).includes(setting),
     )
   const isSilent = (setting: (typeof silent)[number]): boolean => record.silent.includes(setting)
-  // Whoever has written `stop-first` for updates wants no two tasks in a rollback either.
+  // If the file asks for `stop-first` in updates, a rollback must not run two tasks at once either.
   const mayOverlap = isSilent('update-order') || spec.update?.order === UpdateOrder.startFirst
   for (const kind of ['update', 'rollback'] as const)
     if (role === 'server' && mayOverlap && isSilent(`${kind}-order`))

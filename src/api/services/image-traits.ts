@@ -20,7 +20,7 @@ export const referenceOf = ({ image, fixedImage }: ContainerSpec): string => fix
 /** Reads the configuration of one service's image. Registries limit their requests, so it asks at most once. */
 export class ImageConfigReader {
   private local: Promise<DeclaredConfig | undefined> | undefined
-  private remote: Promise<DeclaredConfig | undefined> | undefined
+  private fromRegistry: Promise<DeclaredConfig | undefined> | undefined
 
   constructor(
     private readonly deps: Deps,
@@ -38,10 +38,10 @@ export class ImageConfigReader {
 
   /** Undefined if the registry does not tell. */
   askRegistry(): Promise<DeclaredConfig | undefined> {
-    return (this.remote ??= this.lookUp().catch(() => undefined))
+    return (this.fromRegistry ??= this.readFromRegistry().catch(() => undefined))
   }
 
-  private async lookUp(): Promise<DeclaredConfig | undefined> {
+  private async readFromRegistry(): Promise<DeclaredConfig | undefined> {
     const { image, registryAuth } = this.container
     // Without a digest, the client was told not to ask the registry, or has asked it in vain.
     if (!image.includes('@')) return undefined

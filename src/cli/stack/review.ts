@@ -98,7 +98,7 @@ async function reviewBriefly(
   if (brief.quiet && concerns.length === 0) print(context.stderr, warnings)
   else print(context.stdout, [...(plan.Changes.length === 0 ? ['Nothing has changed.'] : []), ...lines])
   if (concerns.length === 0) return true
-  // Whoever names a plan has agreed to it.
+  // With --if-plan, the user has seen the plan and agreed to it.
   return confirm(context, { yes: yes || ifPlan !== undefined }, concerns.join('\n'), 'Deploy this?')
 }
 

@@ -117,7 +117,7 @@ function settleWithoutRegistry(target: Target): boolean {
   return true
 }
 
-/** Whoever has pushed a tag again would take a deployment without changes for that of the new image. */
+/** Notes the tags that were not looked up again. A user who has just pushed one would think that it was deployed. */
 export function withKeptTagsNote(plan: ChangePlanJson, targets: readonly Target[]): ChangePlanJson {
   const images = new Set(targets.flatMap(({ spec, keepsTag }) => (keepsTag ? (spec.Labels?.[imageLabel] ?? []) : [])))
   if (plan.Changes.length > 0 || images.size === 0) return plan

@@ -22,6 +22,7 @@ import { attempt, findShippedTree } from '#cli/stack/shipping/shipped-tree.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { isImageReference } from '#model/images/image-reference.js'
 import { digestOf } from '#sys/digest.js'
+import { asRoot } from '#test/support/skip.js'
 
 describe("shipping a project's paths", () => {
   let top: string
@@ -125,8 +126,7 @@ describe("shipping a project's paths", () => {
     assert.deepEqual(await list(await ship('./conf/key')), ['-rw------- 1000/1000 .'])
   })
 
-  it("ignores the project's owner, and keeps an owner that was chosen for a private file", async function () {
-    if (process.getuid?.() !== 0) this.skip()
+  asRoot(it)("ignores the project's owner, and keeps an owner that was chosen for a private file", async () => {
     write({ 'conf/key': 'secret', 'conf/open': '' })
     chmodSync(at('conf/key'), 0o600)
     const id = await idOf('./conf')

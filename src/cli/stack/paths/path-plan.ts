@@ -99,7 +99,7 @@ export class PathPlan {
     options: ReviewOptions,
   ): Promise<Pick<Changes, 'FilledVolumes'> | undefined> {
     const { context, copies } = this
-    // Whoever names a plan has agreed to it.
+    // With --if-plan, the user has seen the plan and agreed to it.
     const yes = options.yes || options.ifPlan !== undefined || options.decide !== undefined
     if (this.concerns.length > 0) {
       const statement = this.concerns.map((text) => `${text}.`).join('\n')
