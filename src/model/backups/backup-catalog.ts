@@ -1,0 +1,33 @@
+import type { BackupPlace } from './backup-place.js'
+import type { SavedImage, StackBackup, StackDescription } from './stack-backup.js'
+
+export interface SavedSwarm {
+  id: string
+  timeMs: number
+}
+
+/** The complete backups of one swarm, the oldest first. */
+export interface CatalogListing {
+  stacks: StackBackup[]
+  swarms: SavedSwarm[]
+  imageIds: string[]
+}
+
+/** The descriptions of stacks and the states of a swarm in a repository. It runs restic on this host. */
+export interface BackupCatalog {
+  /** Creates the repository if it is surely absent. */
+  ensureRepository(): Promise<void>
+  list(): Promise<CatalogListing>
+  saveStack(description: StackDescription): Promise<StackBackup>
+  readStack(id: string): Promise<StackDescription>
+  /** `file` is a backup of the swarm whose passphrase is the place's key. `images` are those of services outside stacks. */
+  saveSwarm(file: AsyncIterable<Uint8Array>, timeMs: number, images: readonly SavedImage[]): Promise<SavedSwarm>
+  readSwarm(id: string): AsyncIterable<Uint8Array>
+  /**
+   * Removes the backups that the retention no longer keeps, and the data and images that only they needed. Backups with
+   * one of `keptIds`, or with a snapshot of such an id, stay. Nothing is removed from a damaged repository.
+   */
+  checkAndExpire(keptIds: readonly string[]): Promise<void>
+}
+
+export type OpenCatalog = (place: BackupPlace, signal: AbortSignal) => BackupCatalog

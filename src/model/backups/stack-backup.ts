@@ -1,0 +1,101 @@
+/*
+ * A backup of a stack has three kinds of parts in one repository. Its data is in ordinary backups of volumes, which the
+ * nodes make. Its images are stored once, by their ids. Its description comes last, and marks the backup as complete.
+ */
+import type { NetworkSpec } from '../network.js'
+import type { ConfigSpec, SecretSpec } from '../secret.js'
+import type { ServiceSpec } from '../service.js'
+
+export const stackBackupsSince = '0.5.0'
+
+/** A backup of a stack as a list shows it. */
+export interface StackBackup {
+  id: string
+  stack: string
+  /** The id of the swarm that has made it. */
+  clusterId: string
+  timeMs: number
+  /** 0 if the stack had no history. */
+  revision: number
+  /** The size of the files of its data. */
+  bytes: number
+  isScheduled: boolean
+}
+
+/** The objects of a stack. Services refer to the others by name, so any swarm can deploy them. */
+export interface StackObjects {
+  services: ServiceSpec[]
+  /** These three lists also have what the stack uses without defining it. `external` names those. */
+  secrets: SecretSpec[]
+  configs: ConfigSpec[]
+  networks: NetworkSpec[]
+  external: string[]
+  /** The names of the services that run once and had completed, such as migrations. */
+  completed: string[]
+  /** Whether the stack has the defaults of `skep deploy`. */
+  hasDefaults: boolean
+  commit?: string
+}
+
+/** All that a restore has to know. It has the contents of secrets, so only managers can decrypt it. */
+export interface StackDescription extends Omit<StackBackup, 'id'> {
+  objects: StackObjects
+  data: SavedGroup[]
+  images: SavedImage[]
+  leftOut: LeftOut[]
+}
+
+/** A named volume, or a directory of the node. */
+export interface DataSource {
+  /** The volume's name, or `directoryNameOf(path)`. It is the top directory in the snapshot. */
+  name: string
+  /** The absolute path of a bound directory. */
+  path?: string | undefined
+}
+
+export interface SavedSource extends DataSource {
+  /** See `backupSeriesLabel`. Empty for a directory. */
+  series: string
+  bytes: number
+}
+
+/** The data that tasks on one node write together, from one moment. */
+export interface SavedGroup {
+  /** The id of restic's snapshot, as in `VolumeBackup.ID`. */
+  snapshotId: string
+  timeMs: number
+  nodeId: string
+  nodeName: string
+  sources: SavedSource[]
+  /** The tasks that mount it. The slot of a global service is 0. */
+  users: { service: string; slot: number }[]
+  /** For a member of a cluster, what it was at that moment. `member` stands for one that worked and was no primary. */
+  role?: 'primary' | 'member' | 'away'
+}
+
+/** An image that no registry has, or the files of a shipped path. */
+export interface SavedImage {
+  id: string
+  name: string
+  platform: string
+}
+
+export type LeftOutReason =
+  | 'opted-out'
+  | 'system'
+  | 'read-only'
+  | 'remote'
+  | 'unnamed'
+  | 'cache'
+  | 'unused'
+  | 'too-large'
+  | 'not-permitted'
+
+/** A mount whose contents a backup does not have. */
+export interface LeftOut {
+  service: string
+  /** The volume's name or the host's path. It is empty for a volume without a name. */
+  source: string
+  target: string
+  reason: LeftOutReason
+}
