@@ -2,6 +2,7 @@ import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http'
 import { Readable, type Duplex } from 'node:stream'
 import { invalid } from '#base/errors.js'
 import type { ApiUser } from '#model/access/api-user.js'
+import { recoveryHeader } from '#model/backups/recovery-file.js'
 import { credentialsHeader } from '#model/data/volume-backup.js'
 import { passphraseHeader } from '#model/data/swarm-backup.js'
 import { signInPath } from '#model/access/issuer-json.js'
@@ -51,6 +52,7 @@ const secretHeaders: readonly string[] = [
   'x-registry-config',
   credentialsHeader,
   passphraseHeader,
+  recoveryHeader,
 ]
 
 /** The review of one request and its answer. */

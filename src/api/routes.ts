@@ -3,6 +3,7 @@ import { refusalRoutes } from './access/handlers.js'
 import { alertRoutes } from './alerts/handlers.js'
 import { auditRoutes } from './audit/handlers.js'
 import type { ApiDeps } from './backends.js'
+import { backupRoutes } from './backups/routes.js'
 import { buildRoutes } from './build/handlers.js'
 import { changeRoutes } from './changes/handlers.js'
 import { configRoutes } from './configs/handlers.js'
@@ -63,6 +64,7 @@ export function apiRoutes(deps: ApiDeps): Route[] {
     ...userRoutes(deps),
     ...refusalRoutes(deps),
     ...swarmBackupRoutes(deps),
+    ...backupRoutes(deps),
     ...nodeRoutes(deps),
     ...serviceRoutes(deps, loggedTasks),
     ...taskRoutes(deps, loggedTasks),

@@ -3,6 +3,7 @@ import { topLevelVerb, topLevelVerbs, type Noun, type Verb } from './command.js'
 /** Modules of nouns. Each is loaded for its own commands alone, because loading all takes longer than most commands run. */
 const nouns: Readonly<Record<string, () => Promise<Noun>>> = {
   alert: async () => (await import('./commands/alert/noun.js')).alert,
+  backup: async () => (await import('./commands/backup/noun.js')).backup,
   builder: async () => (await import('./commands/builder/noun.js')).builder,
   compose: async () => (await import('./commands/compose/noun.js')).compose,
   config: async () => (await import('./commands/data/noun.js')).config,

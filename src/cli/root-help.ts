@@ -18,7 +18,8 @@ const ordinaryCommands: Readonly<Record<string, Readonly<Record<string, string>>
     service: 'Scale or restart a service, or run a command in it',
   },
   'Keep data and secrets': {
-    volume: 'Back up, restore and move volumes',
+    backup: 'Back up everything, and restore a stack or a file',
+    volume: 'Move volumes, and list their copies',
     secret: 'Store passwords and keys',
     http: 'List domains and their certificates',
   },
@@ -28,7 +29,7 @@ const ordinaryCommands: Readonly<Record<string, Readonly<Record<string, string>>
     alert: 'Be told of problems by mail, chat or webhook',
   },
   'Set up hosts and people': {
-    swarm: 'Create, back up and configure the swarm',
+    swarm: 'Create, recover and configure the swarm',
     node: 'Add, drain and upgrade hosts',
     context: 'Choose the swarm that commands go to',
     user: 'Give people and CI jobs access',
@@ -38,7 +39,6 @@ const ordinaryCommands: Readonly<Record<string, Readonly<Record<string, string>>
     migrate: 'Move Compose projects and stacks, with their data',
     compose: 'Run a Compose project on one host',
     run: 'Run a single container',
-    ps: 'List containers',
   },
 }
 

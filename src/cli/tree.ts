@@ -1,5 +1,6 @@
 import { topLevelVerbs, type Noun, type Verb } from './command.js'
 import { alert } from './commands/alert/noun.js'
+import { backup } from './commands/backup/noun.js'
 import { builder } from './commands/builder/noun.js'
 import { compose } from './commands/compose/noun.js'
 import { container } from './commands/container/noun.js'
@@ -32,7 +33,7 @@ import { completion } from './completion/entries.js'
 import type { Section } from './root-help.js'
 
 const management: Noun[] = [builder, compose, container, context, image, network, plugin, system, volume]
-const cluster: Noun[] = [alert, config, http, issuer, migrate, node, secret, service, stack, swarm, user]
+const cluster: Noun[] = [alert, backup, config, http, issuer, migrate, node, secret, service, stack, swarm, user]
 const shorthands: Verb[] = [
   ...topLevelVerbs([...management, ...cluster]),
   audit,
