@@ -64,6 +64,10 @@ export const errorCodes = [
   'pause-limit',
   /** A running container is in the way of a restore. */
   'volume-in-use',
+  /** A copy or a restore does not fit on the node's disk. */
+  'no-room',
+  /** The node has no staged data for the restore, so it has to be staged again. */
+  'not-staged',
   'repository-gone',
   'repository-password',
   'repository-damaged',

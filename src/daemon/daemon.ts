@@ -2,6 +2,7 @@ import { closeSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { readFile, statfs } from 'node:fs/promises'
+import { BackupJobTable } from '#agent/data/backups/backup-job-table.js'
 import { OrderedRestores } from '#agent/data/backups/ordered-restores.js'
 import { markSuperseded } from '#agent/data/moves/superseded.js'
 import { stopProxyWithHost } from '#agent/http/proxy-shutdown.js'
@@ -254,6 +255,8 @@ export async function startDaemon(
       }),
     )
     agent.answers.set(questions.volumeRestore, (order) => restores.answer(order))
+    const backupJobs = scope.use(new BackupJobTable(clock))
+    agent.answers.set(questions.backupJob, (job) => backupJobs.answer(job))
 
     const copies = new DaemonCopies({ parts, swarm, answers: agent.answers, backups, schedules, ids, clock })
     const standbys = standbysBackend({ volumes: parts.volumes, swarm, agent, clock })

@@ -1,9 +1,9 @@
-import { delay, type Clock, type Timer } from '#base/clock.js'
-import { unavailable } from '#base/errors.js'
+import type { Clock } from '#base/clock.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
 import { backupSeriesLabel } from '#model/data/volume-backup.js'
 import type { BackupSource, RestoreOrder, RestoreReport } from '#model/data/volume-restore.js'
 import type { FoundBackup, HostBackups } from './host-backups.js'
+import { PolledJobs } from './polled-jobs.js'
 
 export interface OrderedRestoresDeps {
   backups: Pick<HostBackups, 'findLast' | 'restore'>
@@ -11,16 +11,6 @@ export interface OrderedRestoresDeps {
   /** Has `doctor` name a volume that was set aside for a backup of that moment. */
   markSuperseded(name: string, momentMs: number, signal: AbortSignal): Promise<unknown>
   clock: Clock
-}
-
-const answerAfterMs = 1_000
-/** Longer than an election takes. */
-const abandonAfterMs = 30_000
-
-interface Job {
-  result: Promise<RestoreReport>
-  aborter: AbortController
-  timer?: Timer
 }
 
 /** A backup, and the volumes of an order for which it is the newest. */
@@ -31,45 +21,23 @@ interface Choice extends FoundBackup {
 
 /** Provides the volumes that the leader of a restored swarm orders: from this host's own data, or from their backups. */
 export class OrderedRestores implements AsyncDisposable {
-  private readonly jobs = new Map<string, Job>()
+  private readonly jobs: PolledJobs<RestoreReport>
   /** The finished restores, by `restoredKey`. A repeated order must not download a volume again. */
   private readonly restored = new Set<string>()
 
-  constructor(private readonly deps: OrderedRestoresDeps) {}
+  constructor(private readonly deps: OrderedRestoresDeps) {
+    this.jobs = new PolledJobs(deps.clock)
+  }
 
-  /** Answers `questions.volumeRestore`. Once it has returned a result or an error, asking again starts a new job. */
+  /** Answers `questions.volumeRestore`. */
   async answer(order: RestoreOrder): Promise<RestoreReport> {
-    const { clock } = this.deps
     const key = `${order.sourceId} ${order.volumes.join()}`
-    const job = this.jobs.get(key) ?? this.startJob(order)
-    this.jobs.set(key, job)
-    const endJob = (): void => {
-      job.timer?.cancel()
-      job.aborter.abort(unavailable('the managers no longer ask for the restore'))
-      if (this.jobs.get(key) === job) this.jobs.delete(key)
-    }
-    job.timer?.cancel()
-    job.timer = clock.setTimer(abandonAfterMs, endJob)
-    const hasEnded = job.result.then(
-      () => true,
-      () => true,
-    )
-    if (!(await Promise.race([hasEnded, delay(clock, answerAfterMs)]))) return { isDone: false }
-    endJob()
-    return job.result
+    const { result } = await this.jobs.poll(key, ({ signal }) => this.provideVolumes(order, signal))
+    return result ?? { isDone: false }
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    for (const { timer, aborter } of this.jobs.values()) {
-      timer?.cancel()
-      aborter.abort(unavailable('the daemon is stopping'))
-    }
-    await Promise.allSettled([...this.jobs.values()].map(({ result }) => result))
-  }
-
-  private startJob(order: RestoreOrder): Job {
-    const aborter = new AbortController()
-    return { aborter, result: this.provideVolumes(order, aborter.signal) }
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.jobs[Symbol.asyncDispose]()
   }
 
   private async provideVolumes(order: RestoreOrder, signal: AbortSignal): Promise<RestoreReport> {

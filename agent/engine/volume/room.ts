@@ -13,7 +13,10 @@ const reservedBytesMax = 5 * 1024 ** 3
 /** A copy does not fit. Its kind is not `exhausted`, because callers try again after that. */
 export class NoRoomError extends StatusError {
   constructor(problem: string, cause?: unknown) {
-    super('conflict', `${problem}: free space with "skep system prune", or enlarge the disk`, { cause })
+    super('conflict', `${problem}: free space with "skep system prune", or enlarge the disk`, {
+      cause,
+      errorCode: 'no-room',
+    })
   }
 }
 

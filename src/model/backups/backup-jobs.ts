@@ -2,7 +2,7 @@
  * The long work that the leader orders from a node for the backups of stacks. The leader repeats its question until the job
  * has ended, and the node gives up a job about which nobody asks. Each job may be repeated after a crash.
  */
-import type { RepositoryAccess, VolumeBackup } from '../data/volume-backup.js'
+import type { BackupCall, BackupProgress, RepositoryAccess, VolumeBackup } from '../data/volume-backup.js'
 import type { DataSource, LeftOutReason, SavedImage, SavedSource } from './stack-backup.js'
 
 /** Where a restore puts one source of a snapshot. */
@@ -48,3 +48,12 @@ export interface BackupJobs {
 export type BackupJobKind = keyof BackupJobs
 export type OrderOf<Kind extends BackupJobKind> = BackupJobs[Kind]['order']
 export type ResultOf<Kind extends BackupJobKind> = BackupJobs[Kind]['result']
+
+/** What both ends of a job get beside its order. */
+export type JobCall = Pick<BackupCall, 'signal' | 'onProgress'>
+
+/** A node's answer about a job. It has the result once the job has ended. */
+export interface JobReport<Result> {
+  result?: Result | undefined
+  progress?: BackupProgress | undefined
+}

@@ -11,6 +11,8 @@ import type { HeldStackVolume } from '../stacks/project-paths.js'
 import { buildLogsSince, type BuildLogPart } from '../stacks/source-build.js'
 import type { VolumeRemoval } from '../stacks/stack.js'
 import { maintenanceSince, type MaintenanceState } from '../stacks/stack-maintenance.js'
+import { stackBackupsSince } from '../backups/stack-backup.js'
+import { jobOrder, jobReport } from './backup-job-shapes.js'
 import * as copies from './copy-shapes.js'
 import * as data from './data-shapes.js'
 import * as host from './host-shapes.js'
@@ -277,6 +279,14 @@ export const questions = {
     kind: 'volume-restore',
     body: json(data.restoreOrder),
     answer: json(data.restoreReport),
+  }),
+  /** Starts or joins one of `BackupJobs`. The answer comes within a second. `runBackupJob` asks until it has ended. */
+  backupJob: question({
+    kind: 'backup-job',
+    since: stackBackupsSince,
+    sessionWaitMs: 15_000,
+    body: json(jobOrder),
+    answer: json(jobReport, 1024 * 1024),
   }),
   /** What the node has of the volume with this name. */
   volumeCopies: question({

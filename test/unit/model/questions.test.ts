@@ -119,6 +119,7 @@ const released: Record<keyof typeof questions, [kind: string, body: string, answ
     '{"volumes":["a"],"sourceId":"n","backupTimeMs":1,"targetId":"t","sources":[{"volume":"a","repository":"/r","credentials":""}]}',
     '{"isDone":true,"lacking":[],"momentMs":1}',
   ],
+  backupJob: ['backup-job', '{"kind":"swap","order":{"restoreId":"r"}}', '{"result":{"kept":[]}}'],
   backupSchedules: [
     'backup-schedules',
     `[{"volume":"a","state":{${settings},"secretId":"i",${progress},"isOverdue":false},"credentials":""}]`,

@@ -1,0 +1,74 @@
+import type { Clock, Timer } from '#base/clock.js'
+import { unavailable } from '#base/errors.js'
+import type { JobCall, JobReport } from '#model/backups/backup-jobs.js'
+import type { BackupProgress } from '#model/data/volume-backup.js'
+
+const answerAfterMs = 1_000
+/** Longer than an election takes. */
+const abandonAfterMs = 30_000
+
+interface Job<Result> {
+  result: Promise<Result>
+  aborter: AbortController
+  state: { hasEnded: boolean; progress?: BackupProgress }
+  /** Wakes the questions that wait for the end. */
+  waiters: Set<() => void>
+  timer?: Timer
+}
+
+/** Work that outlasts a question. The leader asks until it has ended, and it is given up when nobody asks any more. */
+export class PolledJobs<Result> implements AsyncDisposable {
+  private readonly jobs = new Map<string, Job<Result>>()
+
+  constructor(private readonly clock: Clock) {}
+
+  /** Starts or joins the job with this key. Once it has returned a result or an error, asking again starts a new job. */
+  async poll(key: string, work: (call: JobCall) => Promise<Result>): Promise<JobReport<Result>> {
+    const job = this.jobs.get(key) ?? startJob(work)
+    this.jobs.set(key, job)
+    const endJob = (): void => {
+      job.timer?.cancel()
+      job.aborter.abort(unavailable('the managers no longer ask for the backup or restore'))
+      if (this.jobs.get(key) === job) this.jobs.delete(key)
+    }
+    job.timer?.cancel()
+    job.timer = this.clock.setTimer(abandonAfterMs, endJob)
+    if (!job.state.hasEnded) await this.waitBriefly(job)
+    if (!job.state.hasEnded) return { progress: job.state.progress }
+    endJob()
+    return { result: await job.result }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const { timer, aborter } of this.jobs.values()) {
+      timer?.cancel()
+      aborter.abort(unavailable('the daemon is stopping'))
+    }
+    await Promise.allSettled([...this.jobs.values()].map(({ result }) => result))
+  }
+
+  private waitBriefly({ waiters }: Job<Result>): Promise<void> {
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        timer.cancel()
+        waiters.delete(wake)
+        resolve()
+      }
+      const timer = this.clock.setTimer(answerAfterMs, wake)
+      waiters.add(wake)
+    })
+  }
+}
+
+function startJob<Result>(work: (call: JobCall) => Promise<Result>): Job<Result> {
+  const aborter = new AbortController()
+  const state: Job<Result>['state'] = { hasEnded: false }
+  const waiters = new Set<() => void>()
+  const result = work({ signal: aborter.signal, onProgress: (progress) => (state.progress = progress) })
+  const noteEnd = (): void => {
+    state.hasEnded = true
+    for (const wake of waiters) wake()
+  }
+  result.then(noteEnd, noteEnd)
+  return { result, aborter, state, waiters }
+}

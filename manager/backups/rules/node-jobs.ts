@@ -1,0 +1,26 @@
+import { delay } from '#base/clock.js'
+import type { BackupJobKind, JobCall, OrderOf, ResultOf } from '#model/backups/backup-jobs.js'
+import { backupJobShapes } from '#model/questions/backup-job-shapes.js'
+import { ask, type AskDeps } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
+
+/** The node holds each question for a while. This only keeps a faulty one from causing a busy loop. */
+const pollDelayMs = 20
+
+/**
+ * Has a node carry out a job, and waits for its end. The same order joins the job that is running, also under a new
+ * leader. After an abort, the node goes on for half a minute. Rejects as `ask` does.
+ */
+export async function runBackupJob<Kind extends BackupJobKind>(
+  deps: AskDeps,
+  nodeId: string,
+  kind: Kind,
+  order: OrderOf<Kind>,
+  { signal, onProgress }: JobCall,
+): Promise<ResultOf<Kind>> {
+  for (; ; await delay(deps.clock, pollDelayMs, signal)) {
+    const { result, progress } = await ask(deps, nodeId, questions.backupJob, { kind, order }, signal)
+    if (result) return backupJobShapes[kind].result(result, 'result')
+    if (progress) onProgress?.(progress)
+  }
+}
