@@ -30,6 +30,7 @@ import { stopOnDisconnectMs } from '#model/services/stop-on-disconnect.js'
 import { writtenSources, type Task } from '#model/task.js'
 import type { Issuer, UsedToken } from '#model/access/issuer.js'
 import type { User } from '#model/access/user.js'
+import type { StackRestore } from '#model/backups/stack-restore.js'
 import type { Volume } from '#model/volume.js'
 import type { skep } from '#wire/gen/skep.js'
 import { storedTask } from './stored-task.js'
@@ -214,6 +215,7 @@ const tables = {
   acmeAccount: table<AcmeAccount>(),
   httpAuthority: table<HttpAuthority>(),
   stack: table<Stack>(),
+  stackRestore: table<StackRestore>(),
   stackEntry: table<StackEntry>(),
   stackGrants: table<StackGrants>(),
   stackSource: table<StackSource>(),

@@ -9592,6 +9592,659 @@ export namespace skep {
         }
 
         /**
+         * Properties of a BackupPlace.
+         * @deprecated Use skep.v1.BackupPlace.$Properties instead.
+         */
+        interface IBackupPlace extends skep.v1.BackupPlace.$Properties {
+        }
+
+        /** Represents a BackupPlace. */
+        class BackupPlace {
+
+            /**
+             * Constructs a new BackupPlace.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.BackupPlace.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BackupPlace repository. */
+            repository: string;
+
+            /** BackupPlace credentials. */
+            credentials: string;
+
+            /** BackupPlace clusterId. */
+            clusterId: string;
+
+            /** BackupPlace key. */
+            key: string;
+
+            /**
+             * Creates a new BackupPlace instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BackupPlace instance
+             */
+            static create(properties: skep.v1.BackupPlace.$Shape): skep.v1.BackupPlace & skep.v1.BackupPlace.$Shape;
+            static create(properties?: skep.v1.BackupPlace.$Properties): skep.v1.BackupPlace;
+
+            /**
+             * Encodes the specified BackupPlace message. Does not implicitly {@link skep.v1.BackupPlace.verify|verify} messages.
+             * @param message BackupPlace message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.BackupPlace.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupPlace message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.BackupPlace & skep.v1.BackupPlace.$Shape} BackupPlace
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BackupPlace & skep.v1.BackupPlace.$Shape;
+        }
+
+        namespace BackupPlace {
+
+            /** Properties of a BackupPlace. */
+            interface $Properties {
+
+                /** BackupPlace repository */
+                repository?: (string|null);
+
+                /** BackupPlace credentials */
+                credentials?: (string|null);
+
+                /** BackupPlace clusterId */
+                clusterId?: (string|null);
+
+                /** BackupPlace key */
+                key?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BackupPlace. */
+            type $Shape = skep.v1.BackupPlace.$Properties;
+        }
+
+        /**
+         * Properties of a StackRestore.
+         * @deprecated Use skep.v1.StackRestore.$Properties instead.
+         */
+        interface IStackRestore extends skep.v1.StackRestore.$Properties {
+        }
+
+        /** Represents a StackRestore. */
+        class StackRestore {
+
+            /**
+             * Constructs a new StackRestore.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StackRestore.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StackRestore id. */
+            id: string;
+
+            /** StackRestore meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** StackRestore stack. */
+            stack: string;
+
+            /** StackRestore original. */
+            original: string;
+
+            /** StackRestore backupId. */
+            backupId: string;
+
+            /** StackRestore actor. */
+            actor?: (skep.v1.Actor.$Properties|null);
+
+            /** StackRestore isDrill. */
+            isDrill: boolean;
+
+            /** StackRestore place. */
+            place?: (skep.v1.BackupPlace.$Properties|null);
+
+            /** StackRestore restoreId. */
+            restoreId: string;
+
+            /** StackRestore phase. */
+            phase: string;
+
+            /** StackRestore error. */
+            error: string;
+
+            /** StackRestore backupTimeMs. */
+            backupTimeMs: number;
+
+            /** StackRestore startedAtMs. */
+            startedAtMs: number;
+
+            /** StackRestore changedAtMs. */
+            changedAtMs: number;
+
+            /** StackRestore revision. */
+            revision: number;
+
+            /** StackRestore parts. */
+            parts: skep.v1.RestorePart.$Properties[];
+
+            /** StackRestore kept. */
+            kept: skep.v1.KeptData.$Properties[];
+
+            /** StackRestore leftovers. */
+            leftovers: skep.v1.RestoreLeftover.$Properties[];
+
+            /** StackRestore recovery. */
+            recovery?: (skep.v1.RestoreInRecovery.$Properties|null);
+
+            /**
+             * Creates a new StackRestore instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StackRestore instance
+             */
+            static create(properties: skep.v1.StackRestore.$Shape): skep.v1.StackRestore & skep.v1.StackRestore.$Shape;
+            static create(properties?: skep.v1.StackRestore.$Properties): skep.v1.StackRestore;
+
+            /**
+             * Encodes the specified StackRestore message. Does not implicitly {@link skep.v1.StackRestore.verify|verify} messages.
+             * @param message StackRestore message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StackRestore.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StackRestore message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StackRestore & skep.v1.StackRestore.$Shape} StackRestore
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackRestore & skep.v1.StackRestore.$Shape;
+        }
+
+        namespace StackRestore {
+
+            /** Properties of a StackRestore. */
+            interface $Properties {
+
+                /** StackRestore id */
+                id?: (string|null);
+
+                /** StackRestore meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** StackRestore stack */
+                stack?: (string|null);
+
+                /** StackRestore original */
+                original?: (string|null);
+
+                /** StackRestore backupId */
+                backupId?: (string|null);
+
+                /** StackRestore actor */
+                actor?: (skep.v1.Actor.$Properties|null);
+
+                /** StackRestore isDrill */
+                isDrill?: (boolean|null);
+
+                /** StackRestore place */
+                place?: (skep.v1.BackupPlace.$Properties|null);
+
+                /** StackRestore restoreId */
+                restoreId?: (string|null);
+
+                /** StackRestore phase */
+                phase?: (string|null);
+
+                /** StackRestore error */
+                error?: (string|null);
+
+                /** StackRestore backupTimeMs */
+                backupTimeMs?: (number|null);
+
+                /** StackRestore startedAtMs */
+                startedAtMs?: (number|null);
+
+                /** StackRestore changedAtMs */
+                changedAtMs?: (number|null);
+
+                /** StackRestore revision */
+                revision?: (number|null);
+
+                /** StackRestore parts */
+                parts?: (skep.v1.RestorePart.$Properties[]|null);
+
+                /** StackRestore kept */
+                kept?: (skep.v1.KeptData.$Properties[]|null);
+
+                /** StackRestore leftovers */
+                leftovers?: (skep.v1.RestoreLeftover.$Properties[]|null);
+
+                /** StackRestore recovery */
+                recovery?: (skep.v1.RestoreInRecovery.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StackRestore. */
+            type $Shape = skep.v1.StackRestore.$Properties;
+        }
+
+        /**
+         * Properties of a RestoreInRecovery.
+         * @deprecated Use skep.v1.RestoreInRecovery.$Properties instead.
+         */
+        interface IRestoreInRecovery extends skep.v1.RestoreInRecovery.$Properties {
+        }
+
+        /** Represents a RestoreInRecovery. */
+        class RestoreInRecovery {
+
+            /**
+             * Constructs a new RestoreInRecovery.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RestoreInRecovery.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RestoreInRecovery keptSources. */
+            keptSources: string[];
+
+            /**
+             * Creates a new RestoreInRecovery instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RestoreInRecovery instance
+             */
+            static create(properties: skep.v1.RestoreInRecovery.$Shape): skep.v1.RestoreInRecovery & skep.v1.RestoreInRecovery.$Shape;
+            static create(properties?: skep.v1.RestoreInRecovery.$Properties): skep.v1.RestoreInRecovery;
+
+            /**
+             * Encodes the specified RestoreInRecovery message. Does not implicitly {@link skep.v1.RestoreInRecovery.verify|verify} messages.
+             * @param message RestoreInRecovery message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RestoreInRecovery.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RestoreInRecovery message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RestoreInRecovery & skep.v1.RestoreInRecovery.$Shape} RestoreInRecovery
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RestoreInRecovery & skep.v1.RestoreInRecovery.$Shape;
+        }
+
+        namespace RestoreInRecovery {
+
+            /** Properties of a RestoreInRecovery. */
+            interface $Properties {
+
+                /** RestoreInRecovery keptSources */
+                keptSources?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RestoreInRecovery. */
+            type $Shape = skep.v1.RestoreInRecovery.$Properties;
+        }
+
+        /**
+         * Properties of a RestorePart.
+         * @deprecated Use skep.v1.RestorePart.$Properties instead.
+         */
+        interface IRestorePart extends skep.v1.RestorePart.$Properties {
+        }
+
+        /** Represents a RestorePart. */
+        class RestorePart {
+
+            /**
+             * Constructs a new RestorePart.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RestorePart.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RestorePart snapshotId. */
+            snapshotId: string;
+
+            /** RestorePart nodeId. */
+            nodeId: string;
+
+            /** RestorePart nodeName. */
+            nodeName: string;
+
+            /** RestorePart state. */
+            state: string;
+
+            /** RestorePart bytes. */
+            bytes: number;
+
+            /** RestorePart stagedBytes. */
+            stagedBytes: number;
+
+            /** RestorePart names. */
+            names: string[];
+
+            /** RestorePart users. */
+            users: skep.v1.ServiceSlot.$Properties[];
+
+            /** RestorePart lateUsers. */
+            lateUsers: skep.v1.ServiceSlot.$Properties[];
+
+            /**
+             * Creates a new RestorePart instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RestorePart instance
+             */
+            static create(properties: skep.v1.RestorePart.$Shape): skep.v1.RestorePart & skep.v1.RestorePart.$Shape;
+            static create(properties?: skep.v1.RestorePart.$Properties): skep.v1.RestorePart;
+
+            /**
+             * Encodes the specified RestorePart message. Does not implicitly {@link skep.v1.RestorePart.verify|verify} messages.
+             * @param message RestorePart message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RestorePart.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RestorePart message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RestorePart & skep.v1.RestorePart.$Shape} RestorePart
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RestorePart & skep.v1.RestorePart.$Shape;
+        }
+
+        namespace RestorePart {
+
+            /** Properties of a RestorePart. */
+            interface $Properties {
+
+                /** RestorePart snapshotId */
+                snapshotId?: (string|null);
+
+                /** RestorePart nodeId */
+                nodeId?: (string|null);
+
+                /** RestorePart nodeName */
+                nodeName?: (string|null);
+
+                /** RestorePart state */
+                state?: (string|null);
+
+                /** RestorePart bytes */
+                bytes?: (number|null);
+
+                /** RestorePart stagedBytes */
+                stagedBytes?: (number|null);
+
+                /** RestorePart names */
+                names?: (string[]|null);
+
+                /** RestorePart users */
+                users?: (skep.v1.ServiceSlot.$Properties[]|null);
+
+                /** RestorePart lateUsers */
+                lateUsers?: (skep.v1.ServiceSlot.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RestorePart. */
+            type $Shape = skep.v1.RestorePart.$Properties;
+        }
+
+        /**
+         * Properties of a ServiceSlot.
+         * @deprecated Use skep.v1.ServiceSlot.$Properties instead.
+         */
+        interface IServiceSlot extends skep.v1.ServiceSlot.$Properties {
+        }
+
+        /** Represents a ServiceSlot. */
+        class ServiceSlot {
+
+            /**
+             * Constructs a new ServiceSlot.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ServiceSlot.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ServiceSlot service. */
+            service: string;
+
+            /** ServiceSlot slot. */
+            slot: number;
+
+            /**
+             * Creates a new ServiceSlot instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ServiceSlot instance
+             */
+            static create(properties: skep.v1.ServiceSlot.$Shape): skep.v1.ServiceSlot & skep.v1.ServiceSlot.$Shape;
+            static create(properties?: skep.v1.ServiceSlot.$Properties): skep.v1.ServiceSlot;
+
+            /**
+             * Encodes the specified ServiceSlot message. Does not implicitly {@link skep.v1.ServiceSlot.verify|verify} messages.
+             * @param message ServiceSlot message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ServiceSlot.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ServiceSlot message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ServiceSlot & skep.v1.ServiceSlot.$Shape} ServiceSlot
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ServiceSlot & skep.v1.ServiceSlot.$Shape;
+        }
+
+        namespace ServiceSlot {
+
+            /** Properties of a ServiceSlot. */
+            interface $Properties {
+
+                /** ServiceSlot service */
+                service?: (string|null);
+
+                /** ServiceSlot slot */
+                slot?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ServiceSlot. */
+            type $Shape = skep.v1.ServiceSlot.$Properties;
+        }
+
+        /**
+         * Properties of a KeptData.
+         * @deprecated Use skep.v1.KeptData.$Properties instead.
+         */
+        interface IKeptData extends skep.v1.KeptData.$Properties {
+        }
+
+        /** Represents a KeptData. */
+        class KeptData {
+
+            /**
+             * Constructs a new KeptData.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.KeptData.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** KeptData nodeName. */
+            nodeName: string;
+
+            /** KeptData name. */
+            name: string;
+
+            /** KeptData keptAs. */
+            keptAs: string;
+
+            /**
+             * Creates a new KeptData instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns KeptData instance
+             */
+            static create(properties: skep.v1.KeptData.$Shape): skep.v1.KeptData & skep.v1.KeptData.$Shape;
+            static create(properties?: skep.v1.KeptData.$Properties): skep.v1.KeptData;
+
+            /**
+             * Encodes the specified KeptData message. Does not implicitly {@link skep.v1.KeptData.verify|verify} messages.
+             * @param message KeptData message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.KeptData.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a KeptData message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.KeptData & skep.v1.KeptData.$Shape} KeptData
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.KeptData & skep.v1.KeptData.$Shape;
+        }
+
+        namespace KeptData {
+
+            /** Properties of a KeptData. */
+            interface $Properties {
+
+                /** KeptData nodeName */
+                nodeName?: (string|null);
+
+                /** KeptData name */
+                name?: (string|null);
+
+                /** KeptData keptAs */
+                keptAs?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a KeptData. */
+            type $Shape = skep.v1.KeptData.$Properties;
+        }
+
+        /**
+         * Properties of a RestoreLeftover.
+         * @deprecated Use skep.v1.RestoreLeftover.$Properties instead.
+         */
+        interface IRestoreLeftover extends skep.v1.RestoreLeftover.$Properties {
+        }
+
+        /** Represents a RestoreLeftover. */
+        class RestoreLeftover {
+
+            /**
+             * Constructs a new RestoreLeftover.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RestoreLeftover.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RestoreLeftover nodeId. */
+            nodeId: string;
+
+            /** RestoreLeftover restoreId. */
+            restoreId: string;
+
+            /**
+             * Creates a new RestoreLeftover instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RestoreLeftover instance
+             */
+            static create(properties: skep.v1.RestoreLeftover.$Shape): skep.v1.RestoreLeftover & skep.v1.RestoreLeftover.$Shape;
+            static create(properties?: skep.v1.RestoreLeftover.$Properties): skep.v1.RestoreLeftover;
+
+            /**
+             * Encodes the specified RestoreLeftover message. Does not implicitly {@link skep.v1.RestoreLeftover.verify|verify} messages.
+             * @param message RestoreLeftover message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RestoreLeftover.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RestoreLeftover message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RestoreLeftover & skep.v1.RestoreLeftover.$Shape} RestoreLeftover
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RestoreLeftover & skep.v1.RestoreLeftover.$Shape;
+        }
+
+        namespace RestoreLeftover {
+
+            /** Properties of a RestoreLeftover. */
+            interface $Properties {
+
+                /** RestoreLeftover nodeId */
+                nodeId?: (string|null);
+
+                /** RestoreLeftover restoreId */
+                restoreId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RestoreLeftover. */
+            type $Shape = skep.v1.RestoreLeftover.$Properties;
+        }
+
+        /**
          * Properties of a StackEntry.
          * @deprecated Use skep.v1.StackEntry.$Properties instead.
          */
@@ -11007,8 +11660,11 @@ export namespace skep {
             /** StoreAction usedToken. */
             usedToken?: (skep.v1.UsedToken.$Properties|null);
 
+            /** StoreAction stackRestore. */
+            stackRestore?: (skep.v1.StackRestore.$Properties|null);
+
             /** StoreAction object. */
-            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"stackSource"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"deploymentReport"|"event"|"directoryLocation"|"user"|"issuer"|"usedToken");
+            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"stackSource"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"deploymentReport"|"event"|"directoryLocation"|"user"|"issuer"|"usedToken"|"stackRestore");
 
             /**
              * Creates a new StoreAction instance using the specified properties.
@@ -11144,8 +11800,11 @@ export namespace skep {
                 /** StoreAction usedToken */
                 usedToken?: (skep.v1.UsedToken.$Properties|null);
 
+                /** StoreAction stackRestore */
+                stackRestore?: (skep.v1.StackRestore.$Properties|null);
+
                 /** StoreAction object */
-                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"stackSource"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"deploymentReport"|"event"|"directoryLocation"|"user"|"issuer"|"usedToken");
+                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"stackSource"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"deploymentReport"|"event"|"directoryLocation"|"user"|"issuer"|"usedToken"|"stackRestore");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -11187,9 +11846,10 @@ export namespace skep {
               user?: skep.v1.User.$Shape|null;
               issuer?: skep.v1.Issuer.$Shape|null;
               usedToken?: skep.v1.UsedToken.$Shape|null;
+              stackRestore?: skep.v1.StackRestore.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "volumeStandby"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby: skep.v1.VolumeStandby.$Shape; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "httpCertificate"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate: skep.v1.HttpCertificate.$Shape; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "acmeAccount"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount: skep.v1.AcmeAccount.$Shape; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "httpAuthority"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority: skep.v1.HttpAuthority.$Shape; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "progress"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress: skep.v1.TaskProgress.$Shape; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "stack"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack: skep.v1.Stack.$Shape; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "stackEntry"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry: skep.v1.StackEntry.$Shape; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "stackGrants"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants: skep.v1.StackGrants.$Shape; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "stackSource"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource: skep.v1.StackSource.$Shape; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "problem"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem: skep.v1.Problem.$Shape; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "serviceRestarts"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts: skep.v1.ServiceRestarts.$Shape; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "alertChannel"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel: skep.v1.AlertChannel.$Shape; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "alertSilence"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence: skep.v1.AlertSilence.$Shape; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "alert"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert: skep.v1.Alert.$Shape; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "deploymentReport"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport: skep.v1.DeploymentReport.$Shape; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "event"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event: skep.v1.StoredEvent.$Shape; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null }|{ object?: "directoryLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation: skep.v1.DirectoryLocation.$Shape; user?: null; issuer?: null; usedToken?: null }|{ object?: "user"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user: skep.v1.User.$Shape; issuer?: null; usedToken?: null }|{ object?: "issuer"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer: skep.v1.Issuer.$Shape; usedToken?: null }|{ object?: "usedToken"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken: skep.v1.UsedToken.$Shape })
+              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "volumeStandby"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby: skep.v1.VolumeStandby.$Shape; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "httpCertificate"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate: skep.v1.HttpCertificate.$Shape; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "acmeAccount"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount: skep.v1.AcmeAccount.$Shape; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "httpAuthority"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority: skep.v1.HttpAuthority.$Shape; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "progress"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress: skep.v1.TaskProgress.$Shape; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "stack"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack: skep.v1.Stack.$Shape; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "stackEntry"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry: skep.v1.StackEntry.$Shape; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "stackGrants"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants: skep.v1.StackGrants.$Shape; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "stackSource"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource: skep.v1.StackSource.$Shape; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "problem"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem: skep.v1.Problem.$Shape; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "serviceRestarts"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts: skep.v1.ServiceRestarts.$Shape; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "alertChannel"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel: skep.v1.AlertChannel.$Shape; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "alertSilence"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence: skep.v1.AlertSilence.$Shape; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "alert"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert: skep.v1.Alert.$Shape; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "deploymentReport"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport: skep.v1.DeploymentReport.$Shape; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "event"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event: skep.v1.StoredEvent.$Shape; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "directoryLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation: skep.v1.DirectoryLocation.$Shape; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "user"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user: skep.v1.User.$Shape; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "issuer"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer: skep.v1.Issuer.$Shape; usedToken?: null; stackRestore?: null }|{ object?: "usedToken"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken: skep.v1.UsedToken.$Shape; stackRestore?: null }|{ object?: "stackRestore"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore: skep.v1.StackRestore.$Shape })
             );
         }
 

@@ -1,0 +1,69 @@
+import type { SavedGroup, StackDescription } from '#model/backups/stack-backup.js'
+import type { ServiceSlot } from '#model/backups/stack-restore.js'
+import { volumeUserOf } from '#model/data/local-volumes.js'
+import { writtenDataOf } from '#model/data/task-data.js'
+import type { ServiceId } from '#model/ids.js'
+import type { ServiceSpec } from '#model/service.js'
+import { clusterOf, isOneMember } from '#model/services/service-cluster.js'
+import { trafficCheckOf } from '#model/services/traffic.js'
+
+export interface SavedMember extends ServiceSlot {
+  group: SavedGroup
+}
+
+export interface MemberChoice {
+  cluster: string
+  newest: SavedMember
+  /** The other members, with the names of the sources that start empty. */
+  emptied: (SavedMember & { names: string[] })[]
+}
+
+/**
+ * The members of a cluster are backed up at different moments. If all got their data back, the first to start could become
+ * the primary, and rewind the newer ones. So only the primary gets its data, or else the newest member that was not away.
+ * The others start empty, and copy it.
+ *
+ * A cluster without a primary gets no choice, and all of its data: its members may be shards, and a quorum needs the votes
+ * and identities of most of them. So does one whose members were all away, because nothing tells which was ahead.
+ */
+export function chooseNewestMembers({ objects, data }: Pick<StackDescription, 'objects' | 'data'>): MemberChoice[] {
+  const specs = new Map(objects.services.map((spec) => [spec.name, spec]))
+  const clusters = new Map<string, SavedMember[]>()
+  for (const group of data)
+    for (const user of group.users) {
+      const cluster = findPrimaryScope(specs.get(user.service))
+      if (cluster !== undefined) clusters.set(cluster, [...(clusters.get(cluster) ?? []), { ...user, group }])
+    }
+  return [...clusters].flatMap(([cluster, members]) => {
+    const byAge = members.toSorted((a, b) => b.group.timeMs - a.group.timeMs)
+    const newest =
+      byAge.find(({ group }) => group.role === 'primary') ?? byAge.find(({ group }) => group.role === 'member')
+    if (!newest) return []
+    const savedTargets = listWritten(specs, newest).map(({ target }) => target)
+    const emptied = members
+      .filter(({ group }) => group !== newest.group)
+      .map((member) => {
+        // Data that the newest member has no counterpart of, such as a volume for dumps, is not replicated.
+        const replicated = listWritten(specs, member).filter(({ target }) => savedTargets.includes(target))
+        return { ...member, names: replicated.map(({ name }) => name) }
+      })
+      .filter(({ names }) => names.length > 0)
+    return emptied.length > 0 ? [{ cluster, newest, emptied }] : []
+  })
+}
+
+/** The name of the set of tasks that have one primary among them. */
+function findPrimaryScope(spec: ServiceSpec | undefined): string | undefined {
+  const cluster = spec && trafficCheckOf({ spec: spec.task })?.selectsPrimary ? clusterOf(spec) : undefined
+  return spec && cluster && (isOneMember(spec) ? cluster.name : spec.name)
+}
+
+/** The saved sources that the member writes. If it has some of its own slot, the rest are shared, and not its state. */
+function listWritten(specs: ReadonlyMap<string, ServiceSpec>, { service, slot, group }: SavedMember) {
+  const spec = specs.get(service)
+  const written = spec ? writtenDataOf(volumeUserOf({ id: '' as ServiceId, spec }, slot)) : []
+  const own = written.some(({ isPerSlot }) => isPerSlot) ? written.filter(({ isPerSlot }) => isPerSlot) : written
+  return own.flatMap(({ source, target }) =>
+    group.sources.filter(({ name, path }) => (path ?? name) === source).map(({ name }) => ({ name, target })),
+  )
+}

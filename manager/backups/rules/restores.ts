@@ -1,0 +1,55 @@
+import { conflict } from '#base/errors.js'
+import { stackBackupsSince } from '#model/backups/stack-backup.js'
+import {
+  hasRestoreEnded,
+  isPreparing,
+  type RestoreOrder,
+  type RestoreOutcome,
+  type StackRestore,
+} from '#model/backups/stack-restore.js'
+import { useRelease } from '../../store/releases.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
+
+export function findRunningRestore(tx: ReadTx, stack: string | undefined): StackRestore | undefined {
+  const restore = stack === undefined ? undefined : tx.get('stackRestore', stack)
+  return restore && !hasRestoreEnded(restore.phase) ? restore : undefined
+}
+
+/** Records a restore, which the leader then plans and carries out. Throws `conflict` if the stack has one under way. */
+export function startRestore(tx: WriteTx, order: RestoreOrder, restoreId: string, nowMs: number): void {
+  if (findRunningRestore(tx, order.stack)) throw conflict(`stack ${order.stack} is being restored already`)
+  useRelease(tx, stackBackupsSince, 'the restore of a stack')
+  const old = tx.get('stackRestore', order.stack)
+  const restore: Omit<StackRestore, 'meta'> = {
+    ...order,
+    id: order.stack,
+    restoreId,
+    phase: 'planning',
+    error: '',
+    backupTimeMs: 0,
+    startedAtMs: nowMs,
+    changedAtMs: nowMs,
+    revision: 0,
+    parts: [],
+    kept: [],
+    leftovers: old?.leftovers ?? [],
+  }
+  if (old) tx.update('stackRestore', { ...restore, meta: old.meta })
+  else tx.create('stackRestore', restore)
+}
+
+/** Returns false if it is too late, because the services are replaced. A drill's copy is thrown away, so it can always stop. */
+export function cancelRestore(tx: WriteTx, stack: string, nowMs: number): boolean {
+  const restore = findRunningRestore(tx, stack)
+  if (!restore) return true
+  if (!isPreparing(restore.phase) && !restore.isDrill) return false
+  endRestore(tx, restore, 'cancelled', '', nowMs)
+  return true
+}
+
+export function endRestore(tx: WriteTx, restore: StackRestore, phase: RestoreOutcome, error: string, nowMs: number) {
+  const { place: _, ...rest } = restore
+  const nodeIds = [...new Set(restore.parts.map(({ nodeId }) => nodeId))]
+  const leftovers = [...restore.leftovers, ...nodeIds.map((nodeId) => ({ nodeId, restoreId: restore.restoreId }))]
+  tx.update('stackRestore', { ...rest, phase, error, changedAtMs: nowMs, leftovers })
+}

@@ -1,0 +1,90 @@
+import type { Actor } from '../access/actor.js'
+import type { Meta } from '../object.js'
+import type { BackupPlace } from './backup-place.js'
+
+/**
+ * Up to `staging`, the stack is untouched. One transaction then replaces its services, whose tasks wait during `stopping`
+ * and `swapping`. From then on a restore only goes forward.
+ */
+export type RestorePhase = 'planning' | 'staging' | 'stopping' | 'swapping' | 'starting' | RestoreOutcome
+export type RestoreOutcome = 'done' | 'failed' | 'no-room' | 'cancelled'
+
+export interface RestoreOrder {
+  /** The stack that gets the backup. */
+  stack: string
+  /** The stack of which the backup was made. If it is another one, the result is a copy. */
+  original: string
+  backupId: string
+  actor: Actor
+  isDrill: boolean
+  /** Set for a backup of another swarm, until its data is on the nodes. */
+  place?: BackupPlace
+  /** Set if the swarm is being recovered. The stack is then restored even if it is held or protected. */
+  recovery?: {
+    /** The names of the sources that a node has already, and that are therefore not replaced. */
+    keptSources: string[]
+  }
+}
+
+/** The newest restore of a stack. Its id is the stack's name. */
+export interface StackRestore extends RestoreOrder {
+  id: string
+  meta: Meta
+  /** The name under which nodes keep the staged data. */
+  restoreId: string
+  phase: RestorePhase
+  /** Why it has failed, or what holds it up. */
+  error: string
+  backupTimeMs: number
+  startedAtMs: number
+  /** When the present phase has begun. */
+  changedAtMs: number
+  /** The revision that it has made. It is 0 as long as the stack is untouched. */
+  revision: number
+  parts: RestorePart[]
+  kept: KeptData[]
+  /** The nodes that still have to forget this restore, or an earlier one of the stack. */
+  leftovers: { nodeId: string; restoreId: string }[]
+}
+
+export interface ServiceSlot {
+  service: string
+  /** 0 in a global service. */
+  slot: number
+}
+
+/** One group of the backup's data, and the node that gets it. */
+export interface RestorePart {
+  snapshotId: string
+  nodeId: string
+  nodeName: string
+  state: 'planned' | 'staged' | 'swapped'
+  bytes: number
+  stagedBytes: number
+  /** The names of its volumes, and the paths of its directories. */
+  names: string[]
+  users: ServiceSlot[]
+  /** The members of a cluster that start empty, until the member with the data has had its head start. */
+  lateUsers: ServiceSlot[]
+}
+
+/** Data that a restore has replaced. A directory has paths, and a volume has names. */
+export interface KeptData {
+  nodeName: string
+  name: string
+  keptAs: string
+}
+
+export function hasRestoreEnded(phase: RestorePhase): phase is RestoreOutcome {
+  return phase === 'done' || phase === 'failed' || phase === 'no-room' || phase === 'cancelled'
+}
+
+/** Whether the stack is still as it was, and may be serving. */
+export function isPreparing(phase: RestorePhase): boolean {
+  return phase === 'planning' || phase === 'staging'
+}
+
+/** Whether the nodes may have data of different moments, so that no task may start. */
+export function isSwitching(phase: RestorePhase): boolean {
+  return phase === 'stopping' || phase === 'swapping'
+}
