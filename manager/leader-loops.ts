@@ -1,3 +1,4 @@
+import type { OpenCatalog } from '#model/backups/backup-catalog.js'
 import type { ProbeHost } from '#model/hosts/unreachable-host.js'
 import type { AskNode } from '#model/questions/question.js'
 import type { HttpSigner } from '#pki/http-authority.js'
@@ -81,6 +82,7 @@ export interface LeaderLoopDeps extends LoopDeps {
   git?: GitHost | undefined
   buildLogs?: BuildLogs | undefined
   alertSender?: AlertSender | undefined
+  openCatalog?: OpenCatalog | undefined
   alertHoldMs?: number | undefined
   httpSigner?: HttpSigner | undefined
   probeHost?: ProbeHost | undefined

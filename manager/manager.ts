@@ -3,6 +3,7 @@ import type { TLSSocket } from 'node:tls'
 import { anySignal, unlessAborted } from '#base/abort.js'
 import type { IdSource } from '#base/id.js'
 import { Scope } from '#base/scope.js'
+import type { OpenCatalog } from '#model/backups/backup-catalog.js'
 import type { Control } from '#model/control.js'
 import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
@@ -56,6 +57,8 @@ export interface ManagerOptions extends Omit<OpenRaftOptions, 'store' | 'release
   git?: GitHost | undefined
   /** A manager without it sends no alerts. */
   alertSender?: AlertSender | undefined
+  /** A manager without it neither backs up nor restores stacks. */
+  openCatalog?: OpenCatalog | undefined
   /** Replaces the minute for which alerts wait. */
   alertHoldMs?: number | undefined
   /** How a leader asks a node whose daemon is away whether its tasks run. */
@@ -129,8 +132,8 @@ export class Manager implements AsyncDisposable {
     const raft = new RaftGroup(clock)
     const store = new MemoryStore(raft, wireChangeCodec, clock, { beforeCommit })
     const released = scope.use(new ReleasedAddresses(store, clock))
-    const { alertSender, alertHoldMs, git } = options
-    const deps = { identity, store, raft, leadership, clock, rng, ids, log, alertSender, alertHoldMs }
+    const { alertSender, alertHoldMs, git, openCatalog } = options
+    const deps = { identity, store, raft, leadership, clock, rng, ids, log, alertSender, alertHoldMs, openCatalog }
 
     // The other members send messages as soon as this manager joins their group, so the services come first.
     const services = createServices({

@@ -2,6 +2,7 @@ import type { Clock } from '#base/clock.js'
 import type { IdSource } from '#base/id.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
+import type { OpenCatalog } from '#model/backups/backup-catalog.js'
 import type { Control } from '#model/control.js'
 import type { ProbeHost } from '#model/hosts/unreachable-host.js'
 import { createJoinToken } from '#pki/join-token.js'
@@ -53,6 +54,7 @@ export interface ServiceDeps {
   probeNode?: ProbeNode | undefined
   probeHost?: ProbeHost | undefined
   alertSender?: AlertSender | undefined
+  openCatalog?: OpenCatalog | undefined
   usageDirectory?: string | undefined
   clock: Clock
   rng: Rng
@@ -82,7 +84,7 @@ export interface ManagerServices {
 
 /** Creates the services of a manager. Calls that only the leader can answer are forwarded to it. */
 export function createServices(deps: ServiceDeps): ManagerServices {
-  const { identity, store, raft, leadership, clock, rng, ids, log, alertSender } = deps
+  const { identity, store, raft, leadership, clock, rng, ids, log, alertSender, openCatalog } = deps
   const logBroker = new LogBroker({ store, clock, ids })
   const dispatcher = new Dispatcher({
     store,
@@ -100,7 +102,11 @@ export function createServices(deps: ServiceDeps): ManagerServices {
     controlService,
     writes.guard(controlService, (guarded) =>
       controlHandlers(
-        createLeaderControl({ store: guarded, clock, ids, membership: raft, alertSender }, dispatcher, logBroker),
+        createLeaderControl(
+          { store: guarded, clock, ids, membership: raft, alertSender, openCatalog },
+          dispatcher,
+          logBroker,
+        ),
       ),
     ),
     () => raft.confirmRead(),
@@ -165,7 +171,7 @@ export function createServices(deps: ServiceDeps): ManagerServices {
 }
 
 function createLeaderControl(
-  deps: Pick<ControlDeps, 'store' | 'clock' | 'ids' | 'membership' | 'alertSender'>,
+  deps: Pick<ControlDeps, 'store' | 'clock' | 'ids' | 'membership' | 'alertSender' | 'openCatalog'>,
   dispatcher: Dispatcher,
   logBroker: LogBroker,
 ): Control {

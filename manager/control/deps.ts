@@ -1,5 +1,6 @@
 import type { Clock } from '#base/clock.js'
 import type { IdSource } from '#base/id.js'
+import type { OpenCatalog } from '#model/backups/backup-catalog.js'
 import type { Control } from '#model/control.js'
 import type { AskNode } from '#model/questions/question.js'
 import type { AlertSender } from '../monitoring/alerts/notification.js'
@@ -33,6 +34,7 @@ export interface ControlDeps {
   /** Sends a question to a node through its session, by way of the dispatcher. */
   askNode: AskNode
   alertSender?: AlertSender | undefined
+  openCatalog?: OpenCatalog | undefined
   /** Which nodes have which images. Just after an election, some nodes have not reported yet. */
   images: { readonly isComplete: boolean; holdersOf(id: string): string[] }
   /** Foretells what changes do, by way of the scheduler. */

@@ -1,4 +1,5 @@
 import type { Clock } from '#base/clock.js'
+import type { OpenCatalog } from '#model/backups/backup-catalog.js'
 import type { AccessBackend } from './access/backend.js'
 import type { AuditBackend } from './audit/backend.js'
 import type { BuildBackend } from './build/backend.js'
@@ -40,6 +41,7 @@ export interface Backends {
   volumes: VolumesBackend
   volumeArchives: VolumeArchivesBackend
   backups: BackupsBackend
+  openCatalog: OpenCatalog
   standbys: StandbysBackend
   copies: CopiesBackend
   migration: MigrationBackend

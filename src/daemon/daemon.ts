@@ -3,6 +3,7 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { readFile, statfs } from 'node:fs/promises'
 import { BackupJobTable } from '#agent/data/backups/backup-job-table.js'
+import { catalogOpener } from '#agent/data/backups/catalog/restic-catalog.js'
 import { OrderedRestores } from '#agent/data/backups/ordered-restores.js'
 import { markSuperseded } from '#agent/data/moves/superseded.js'
 import { stopProxyWithHost } from '#agent/http/proxy-shutdown.js'
@@ -46,6 +47,7 @@ import { imagesBackend } from './backends/images.js'
 import { networksBackend } from './backends/networks.js'
 import { pluginsBackend } from './backends/plugins.js'
 import { remoteBackend, tunnelServices } from './backends/remote.js'
+import { createResticDeps, serveImageJobs } from './backends/repositories.js'
 import { askServiceNeeds, isOfLiveTask, localManager } from './backends/service-needs.js'
 import { standbysBackend } from './backends/standbys.js'
 import { swarmBackend } from './backends/swarm.js'
@@ -200,6 +202,8 @@ export async function startDaemon(
       clock,
       log: log.child({ part: 'api' }),
     })
+    const restic = createResticDeps(parts, config, ids, clock)
+    const openCatalog = catalogOpener(restic)
     const git = daemonGitHost({
       builds: parts.engine.context.builds,
       dataRoot,
@@ -223,6 +227,7 @@ export async function startDaemon(
       hostPorts: hostPorts(),
       acmeNetwork: hostAcmeNetwork(proxySettings(config, process.env)),
       git,
+      openCatalog,
       alertSender: scope.use(new HostAlertSender(proxySettings(config, process.env))),
       alertHoldMs: config['alert-delay'] === undefined ? undefined : config['alert-delay'] / 1e6,
       networkPlugins: new ClusterNetworkCalls(parts.plugins, log.child({ part: 'network' })),
@@ -232,7 +237,7 @@ export async function startDaemon(
       log: log.child({ part: 'swarm' }),
     })
     await moments.recover()
-    const backups = await openBackups({ parts, agent, moments, swarm, config, engineId: id, ids, clock })
+    const backups = await openBackups({ parts, agent, moments, swarm, config, restic, engineId: id, ids, clock })
     let withHost = false
     // After the swarm's parts have ended, which would replace stopped containers.
     scope.defer(() =>
@@ -256,6 +261,7 @@ export async function startDaemon(
     )
     agent.answers.set(questions.volumeRestore, (order) => restores.answer(order))
     const backupJobs = scope.use(new BackupJobTable(clock))
+    serveImageJobs(backupJobs, { ...restic, images: parts.images.store, ids }, swarm)
     agent.answers.set(questions.backupJob, (job) => backupJobs.answer(job))
 
     const copies = new DaemonCopies({ parts, swarm, answers: agent.answers, backups, schedules, ids, clock })
@@ -447,6 +453,7 @@ export async function startDaemon(
       copies,
       migration,
       backups: backupsBackend(backups, schedules, { swarm, volumes: parts.volumes, clock }),
+      openCatalog,
       volumeArchives: parts.volumeArchives,
       plugins: pluginsBackend(parts.managedPlugins),
       swarm: swarmApi,

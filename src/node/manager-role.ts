@@ -18,6 +18,7 @@ import { Manager, type ManagerOptions } from '#manager/manager.js'
 import type { ManagerStart } from '#manager/membership/open-raft.js'
 import type { Member } from '#manager/raft/membership.js'
 import type { DataKeys } from '#manager/trust/keys/data-key-file.js'
+import type { OpenCatalog } from '#model/backups/backup-catalog.js'
 import { NodeRole } from '#model/node.js'
 import { swarmSubject } from '#model/monitoring/problem.js'
 import type { IdentitySource } from '#wire/grpc/tls-identity.js'
@@ -53,6 +54,7 @@ export interface ManagerRoleDeps {
   acmeNetwork?: AcmeNetwork | undefined
   git?: GitHost | undefined
   alertSender?: AlertSender | undefined
+  openCatalog?: OpenCatalog | undefined
   alertHoldMs?: number | undefined
   /** Asks the host of a node whose daemon is away whether it is still there. */
   probeNode?: ManagerOptions['probeNode']
@@ -244,6 +246,7 @@ export async function managerOptions(
     networkPlugins,
     acmeNetwork,
     git,
+    openCatalog,
     alertSender,
     alertHoldMs,
     probeNode,
@@ -276,6 +279,7 @@ export async function managerOptions(
     ...(networkPlugins && { networkPlugins }),
     acmeNetwork,
     git,
+    openCatalog,
     alertSender,
     alertHoldMs,
     ...(probeNode && { probeNode }),

@@ -17,6 +17,7 @@ import type { GitHost } from '#manager/sources/git-host.js'
 import type { AlertSender } from '#manager/monitoring/alerts/notification.js'
 import type { Manager } from '#manager/manager.js'
 import type { ManagerStart } from '#manager/membership/open-raft.js'
+import type { OpenCatalog } from '#model/backups/backup-catalog.js'
 import { defaults } from '#model/defaults.js'
 import { NodeRole, type Node } from '#model/node.js'
 import { Answers } from '#model/questions/question.js'
@@ -67,6 +68,7 @@ interface SwarmMembershipDeps {
   acmeNetwork?: AcmeNetwork | undefined
   git?: GitHost | undefined
   alertSender?: AlertSender | undefined
+  openCatalog?: OpenCatalog | undefined
   alertHoldMs?: number | undefined
   /** Set if this node's addresses belong to a host on which the daemon runs without root. */
   outside?: OutsideNetwork
@@ -227,6 +229,7 @@ export class SwarmMembership {
       ...(deps.networkPlugins && { networkPlugins: deps.networkPlugins }),
       acmeNetwork: deps.acmeNetwork,
       git: deps.git,
+      openCatalog: deps.openCatalog,
       alertSender: deps.alertSender,
       alertHoldMs: deps.alertHoldMs,
       clock,

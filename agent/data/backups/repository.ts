@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { readdir, readFile, realpath } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
+import { PassThrough } from 'node:stream'
 import { anySignal } from '#base/abort.js'
 import { delay, TimeLimit } from '#base/clock.js'
 import { conflict, internal, invalid, notFound, StatusError, unavailable } from '#base/errors.js'
@@ -20,6 +21,8 @@ import { findUnmountedDisk } from './unmounted-disk.js'
 
 /** Since 0.17, restic tries a server for 15 minutes. */
 const openTimeoutMs = 60_000
+/** A first command that takes longer than this may be waiting for a server that does not answer. */
+const probeAfterMs = 10_000
 /** Hosts that share a repository lock each other out while one of them forgets backups. */
 const lockWaitMs = 120_000
 const lockRetryMs = 5_000
@@ -40,6 +43,8 @@ const finalAnswerPattern = /retrying after .*(bucket does not exist|signature|ac
 /** restic stops at the first key that the password opens, even if it belongs to another `init` than the config does. */
 const damagedKeyPattern = /config or key \w+ is damaged/
 
+const forceRemedy = 'mount its disk, or create the repository all the same with "skep volume backup --init VOLUME"'
+
 type RunOptions = Partial<ResticOptions>
 
 export interface RepositoryDeps extends ResticDeps {
@@ -57,7 +62,7 @@ export class ResticRepository {
   ) {}
 
   /** Checks the request and restic. Does not touch the repository. */
-  static async prepare(deps: RepositoryDeps, call: BackupCall): Promise<ResticRepository> {
+  static async prepare(deps: RepositoryDeps, call: Omit<BackupCall, 'volume'>): Promise<ResticRepository> {
     const repository = parseRepository(call.repository)
     const credentials = parseCredentials(call.credentials, repository.kind)
     const version = await checkRestic(deps.environment)
@@ -73,11 +78,11 @@ export class ResticRepository {
   }
 
   /** False only if it is surely absent. Throws for a wrong password, and without an answer. */
-  async exists(): Promise<boolean> {
+  async exists(caller = this.call.signal): Promise<boolean> {
     const tooSlow = (): Error =>
       new StatusError('deadline', `the repository ${this.name} does not answer: check its address and the network`)
     using limit = new TimeLimit(this.deps.clock, openTimeoutMs, tooSlow)
-    using signal = anySignal(this.call.signal, limit.signal)
+    using signal = anySignal(caller, limit.signal)
     const end = await this.attempt(['cat', 'config', '--no-lock'], {
       signal,
       stopAt: finalAnswerPattern,
@@ -93,17 +98,17 @@ export class ResticRepository {
     throw unavailable(`cannot open the repository ${this.name}: ${end.messages}. ${remedy}`)
   }
 
-  async checkExists(): Promise<void> {
-    if (!(await this.exists()))
+  async checkExists(signal?: AbortSignal): Promise<void> {
+    if (!(await this.exists(signal)))
       throw notFound(`there is no repository at ${this.name}: check its name, and that its disk is mounted`)
   }
 
   /** Creates a repository that does not exist. `isForced` does so even on what seems to be the wrong disk. */
-  async create(isForced: boolean): Promise<void> {
+  async create(isForced: boolean, remedy = forceRemedy): Promise<void> {
     // The repository would have another password than the one that its owner has noted.
     const { RESTIC_PASSWORD: stray } = this.strayText
     if (stray !== undefined) throw invalid(`the repository ${this.name} was not created: ${stray}`)
-    if (this.access.repository.kind === 'directory') await checkNewFolder(this.name, isForced)
+    if (this.access.repository.kind === 'directory') await checkNewFolder(this.name, isForced, remedy)
     await this.run('create the repository', ['init'])
   }
 
@@ -177,6 +182,43 @@ export class ResticRepository {
     }
   }
 
+  /** As `checkExists` and then `attempt`. It saves a start of restic, because it checks only if the command fails or is slow. */
+  async attemptFirst(args: readonly string[], options: RunOptions = {}): Promise<ResticEnd> {
+    const over = new AbortController()
+    using signal = anySignal(options.signal ?? this.call.signal, over.signal)
+    const probe = delay(this.deps.clock, probeAfterMs, signal)
+      .then(() => this.checkExists(signal))
+      .catch((thrown: unknown) => over.abort(thrown))
+    try {
+      const end = await this.attempt(args, { ...options, signal, stopAt: finalAnswerPattern })
+      if (end.code !== 0) await this.checkExists(signal)
+      return end
+    } finally {
+      over.abort()
+      await probe
+    }
+  }
+
+  /**
+   * Streams a file of a snapshot, or a directory as a tar archive. Only a normal end says that it is complete. It takes no
+   * lock, so it works in a repository that is full or read-only. restic verifies each piece that it reads.
+   */
+  async *dump(goal: string, args: readonly string[]): AsyncGenerator<Uint8Array> {
+    const output = new PassThrough()
+    const abandoned = new AbortController()
+    using signal = anySignal(this.call.signal, abandoned.signal)
+    const running = this.attemptFirst(['dump', '--quiet', '--no-lock', ...args], { signal, output })
+    const settled = running.catch(() => undefined).then(() => void output.end())
+    try {
+      yield* output
+      const end = await running
+      if (end.code !== 0) throw this.explain(goal, end)
+    } finally {
+      abandoned.abort()
+      await settled
+    }
+  }
+
   /** For commands that take no lock. */
   attempt(args: readonly string[], options: RunOptions = {}): Promise<ResticEnd> {
     return runRestic(this.deps, this.access, args, { signal: this.call.signal, ...options })
@@ -202,12 +244,11 @@ function isLockedOut({ code, messages }: ResticEnd): boolean {
   return code !== 0 && lockedPattern.test(messages)
 }
 
-async function checkNewFolder(path: string, isForced: boolean): Promise<void> {
+async function checkNewFolder(path: string, isForced: boolean, remedy: string): Promise<void> {
   const entries = existsSync(path) ? await readdir(path) : []
   if (entries.some((name) => name !== 'lost+found'))
     throw conflict(`${path} has files, but is no repository or has lost its file "config": use an empty directory`)
   if (isForced) return
-  const remedy = 'mount its disk, or create the repository all the same with "skep volume backup --init VOLUME"'
   if (!existsSync(dirname(path))) throw notFound(`there is no directory ${dirname(path)}: ${remedy}`)
   const real = existsSync(path) ? await realpath(path) : join(await realpath(dirname(path)), basename(path))
   const point = findUnmountedDisk(await readFile('/etc/fstab', 'utf8').catch(() => ''), real)

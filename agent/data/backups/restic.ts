@@ -1,5 +1,6 @@
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
+import type { Writable } from 'node:stream'
 import { onAbort } from '#base/abort.js'
 import type { Clock, Timer } from '#base/clock.js'
 import { internal, StatusError } from '#base/errors.js'
@@ -63,6 +64,8 @@ export interface ResticOptions {
   /** Directories that restic finds in its working directory, under their names. */
   sources?: readonly { name: string; folder: string }[]
   input?: string
+  /** Gets standard output as it is, at its own pace. It is not ended. */
+  output?: Writable
   /** The host name that restic sees. */
   hostname?: string
   /** Hides all other processes from restic. */
@@ -102,7 +105,7 @@ export async function runRestic(
   deps: ResticDeps,
   { repository, credentials }: { repository: Repository; credentials: Credentials },
   args: readonly string[],
-  { signal, sources = [], input = '', hostname = '', isIsolated, stopAt, onJson, onLine }: ResticOptions,
+  { signal, sources = [], input = '', output, hostname = '', isIsolated, stopAt, onJson, onLine }: ResticOptions,
 ): Promise<ResticEnd> {
   const temporary = join(deps.cacheFolder, 'tmp')
   for (const folder of [deps.workFolder, temporary]) await mkdir(folder, { recursive: true, mode: 0o700 })
@@ -128,6 +131,8 @@ export async function runRestic(
   })
   let killer: Timer | undefined
   const stop = (): void => {
+    // restic counts as ended only once its output is read.
+    child.reader(1).unpipe().resume()
     child.kill('SIGINT')
     killer ??= deps.clock.setTimer(stopTimeoutMs, () => child.kill('SIGKILL'))
   }
@@ -154,28 +159,29 @@ export async function runRestic(
       messages = hideCredentials(`${messages}${text}`, credentials).slice(-messageCharactersMax)
       if (!killer && stopAt?.test(messages)) stop()
     })
-  child
-    .reader(1)
-    .setEncoding('utf8')
-    .on('data', (text: string) => {
-      printedBytes += Buffer.byteLength(text)
-      if (failure || !(onJson || onLine)) return
-      const lines = text.split('\n')
-      lines[0] = `${line}${lines[0]}`
-      line = lines.pop() ?? ''
-      try {
-        if (line.length > lineCharactersMax) throw internal('restic has printed too much: forget old snapshots')
-        for (const whole of lines) {
-          onLine?.(whole)
-          if (/^(\{|\[[{\]])/.test(whole)) onJson?.(JSON.parse(whole))
-        }
-      } catch (thrown) {
-        failure = thrown as Error
-        stop()
+  const readLines = (text: string): void => {
+    printedBytes += Buffer.byteLength(text)
+    if (failure || !(onJson || onLine)) return
+    const lines = text.split('\n')
+    lines[0] = `${line}${lines[0]}`
+    line = lines.pop() ?? ''
+    try {
+      if (line.length > lineCharactersMax) throw internal('restic has printed too much: forget old snapshots')
+      for (const whole of lines) {
+        onLine?.(whole)
+        if (/^(\{|\[[{\]])/.test(whole)) onJson?.(JSON.parse(whole))
       }
-    })
-  const { code } = await child.ended
+    } catch (thrown) {
+      failure = thrown as Error
+      stop()
+    }
+  }
+  if (output) child.reader(1).pipe(output, { end: false })
+  else child.reader(1).setEncoding('utf8').on('data', readLines)
+  const ended = await child.ended
   killer?.cancel()
+  // A stop discards output, even if restic has already succeeded.
+  const code = output && killer ? null : ended.code
   if (failure) throw failure
   if (code !== 0 && signal.aborted) throw withMessages(signal.reason, summarize(messages))
   if (code !== 0 && hasStalled) {

@@ -4,11 +4,12 @@ import type { ImageRecord } from './image-record.js'
 import { ArchiveFiles } from './archive-files.js'
 import { planArchive, type PlannedImage } from './archive-plan.js'
 import type { Ingested } from './content-store.js'
-import { chainIds, hostPlatform, parsePlatform } from './descriptor.js'
+import { chainIds, hostPlatform, parsePlatform, type Digest } from './descriptor.js'
+import { invalid } from '#base/errors.js'
 import { shortId } from '#base/short-id.js'
 import type { ImageStore } from './image-store.js'
 import type { Progress } from './progress.js'
-import { keepForUser } from './service-images.js'
+import { keepForUser, newServiceMark } from './service-images.js'
 import { familiarName } from '#model/images/image-reference.js'
 import { unpackLayers } from './unpack-layers.js'
 
@@ -68,6 +69,31 @@ export async function loadImages(
     store.emit('load', id, { name: names[0] ? familiarName(names[0]) : id })
   }
   return records
+}
+
+/** Loads only the image with this id, without names, so the archive need not be trusted. Throws `invalid` if it has none. */
+export async function loadImageForServices(
+  store: ImageStore,
+  source: AsyncIterable<Uint8Array>,
+  id: Digest,
+  signal: AbortSignal,
+): Promise<void> {
+  await using archive = await ArchiveFiles.read(source, store.content, signal)
+  const images = await planArchive(archive, { platforms: [hostPlatform()], asked: false })
+  const image = images.find((one) => one.id === id)
+  if (!image) throw invalid('the archive holds another image')
+  using pin = store.pin(keysOf(image))
+  try {
+    await unpackImage(store, image, () => undefined, signal)
+  } catch (thrown) {
+    pin[Symbol.dispose]()
+    await store.collect()
+    throw thrown
+  }
+  const { config, manifest, layers } = image
+  const forServices = newServiceMark(store, [], true)
+  await store.add({ id, config, manifest, layers, addedAtMs: store.clock.nowMs(), forServices }, [])
+  store.emit('load', id, { name: id })
 }
 
 /** An image with those for other platforms. */

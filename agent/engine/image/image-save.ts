@@ -144,13 +144,13 @@ async function* archiveOf(
     }
     yield paddingFor(size)
   }
-  yield* document('index.json', {
+  yield* encodeDocument('index.json', {
     schemaVersion: 2,
     mediaType: MediaType.ociIndex,
     manifests: saved.flatMap((one) => indexEntries(one, indexes.get(one)?.descriptor)),
   })
-  if (compatible) yield* document('manifest.json', saved.map(toManifestEntry))
-  yield* document('oci-layout', { imageLayoutVersion: '1.0.0' })
+  if (compatible) yield* encodeDocument('manifest.json', saved.map(toManifestEntry))
+  yield* encodeDocument('oci-layout', { imageLayoutVersion: '1.0.0' })
   yield endOfArchive()
 }
 
@@ -182,7 +182,8 @@ function folder(name: string): Buffer {
   return encodeHeader(tarEntry({ name, type: TarType.directory }))
 }
 
-function* document(name: string, content: unknown): Generator<Buffer, void, undefined> {
+/** An entry of an archive, with JSON as its content. */
+export function* encodeDocument(name: string, content: unknown): Generator<Buffer, void, undefined> {
   const data = Buffer.from(JSON.stringify(content))
   yield encodeHeader(tarEntry({ name, size: data.length }))
   yield data

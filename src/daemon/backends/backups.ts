@@ -1,7 +1,6 @@
 import { hostname } from 'node:os'
-import { join } from 'node:path'
 import { HostBackups } from '#agent/data/backups/host-backups.js'
-import { LockOwners } from '#agent/data/backups/lock-owners.js'
+import type { CatalogDeps } from '#agent/data/backups/catalog/restic-catalog.js'
 import type { BackupsBackend, VolumeNode } from '#api/volumes/backups-backend.js'
 import type { Clock } from '#base/clock.js'
 import { invalid, kindOf, notFound, unavailable } from '#base/errors.js'
@@ -19,9 +18,8 @@ import type { AgentHost } from '#node/agent-host.js'
 import type { LocalAgent } from '#node/local-agent.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 import { findRunningUsers } from '#node/volume-users.js'
-import { Proxies } from '#registry/proxies.js'
 import { findBackupOpenedBy } from '#manager/data/rules/recorded-backups.js'
-import { proxySettings, type DaemonConfig } from '../config.js'
+import type { DaemonConfig } from '../config.js'
 import type { HostParts } from '../host-parts.js'
 
 const stopMembersTimeoutMs = 10_000
@@ -32,6 +30,7 @@ interface BackupsDeps {
   moments: VolumeMoments
   swarm: SwarmNode
   config: DaemonConfig
+  restic: CatalogDeps
   engineId: string
   ids: IdSource
   clock: Clock
@@ -43,18 +42,17 @@ export async function openBackups({
   agent,
   moments,
   swarm,
-  config,
+  restic,
   engineId,
   ids,
   clock,
 }: BackupsDeps): Promise<HostBackups> {
   const { volumes, db } = parts
   const backups = new HostBackups({
+    ...restic,
     volumes,
     restores: db.bucket('volume-restores'),
     usedRepositories: db.bucket('backup-repositories'),
-    checks: db.bucket('backup-checks'),
-    lockOwners: new LockOwners(join(config['data-root'], 'backup-cache/lock-owners'), { ids, clock }),
     onRestored: (names) => agent.copiedVolumes.noteRestored(names),
     runningUsers: (volume, exceptTaskIds = []) =>
       findRunningUsers(parts, volume, (id) => exceptTaskIds.includes(id)).flatMap(({ name, isTask }) =>
@@ -72,11 +70,6 @@ export async function openBackups({
         ...(identity && { swarm: { id: identity.clusterId, nodeId: identity.nodeId } }),
       }
     },
-    workFolder: join(config['exec-root'], 'backup'),
-    cacheFolder: join(config['data-root'], 'backup-cache'),
-    environment: process.env,
-    proxyVariables: new Proxies(proxySettings(config, process.env)).environment(),
-    cgroup: parts.backupGroup,
     ids,
     clock,
   })

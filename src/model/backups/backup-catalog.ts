@@ -18,16 +18,23 @@ export interface BackupCatalog {
   /** Creates the repository if it is surely absent. */
   ensureRepository(): Promise<void>
   list(): Promise<CatalogListing>
+  /** Throws `conflict` unless the repository has all its snapshots and images. */
   saveStack(description: StackDescription): Promise<StackBackup>
   readStack(id: string): Promise<StackDescription>
-  /** `file` is a backup of the swarm whose passphrase is the place's key. `images` are those of services outside stacks. */
-  saveSwarm(file: AsyncIterable<Uint8Array>, timeMs: number, images: readonly SavedImage[]): Promise<SavedSwarm>
+  /** `file` is a backup of the swarm whose passphrase is the place's key. The images and snapshots are those of services outside stacks. */
+  saveSwarm(
+    file: AsyncIterable<Uint8Array>,
+    timeMs: number,
+    images: readonly SavedImage[],
+    snapshotIds?: readonly string[],
+  ): Promise<SavedSwarm>
   readSwarm(id: string): AsyncIterable<Uint8Array>
   /**
    * Removes the backups that the retention no longer keeps, and the data and images that only they needed. Backups with
-   * one of `keptIds`, or with a snapshot of such an id, stay. Nothing is removed from a damaged repository.
+   * one of `keptIds`, or with a snapshot of such an id, stay. Nothing is removed from a damaged repository. `isFull` also frees
+   * what failed backups have uploaded, even if nothing has expired.
    */
-  checkAndExpire(keptIds: readonly string[]): Promise<void>
+  checkAndExpire(keptIds: readonly string[], options?: { isFull?: boolean }): Promise<void>
 }
 
 export type OpenCatalog = (place: BackupPlace, signal: AbortSignal) => BackupCatalog

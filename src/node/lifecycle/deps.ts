@@ -8,6 +8,7 @@ import type { GitHost } from '#manager/sources/git-host.js'
 import type { AlertSender } from '#manager/monitoring/alerts/notification.js'
 import type { Manager } from '#manager/manager.js'
 import type { TunnelServices } from '#wire/tunnel/tunnel-server.js'
+import type { OpenCatalog } from '#model/backups/backup-catalog.js'
 import type { OutsideHost } from '../addresses.js'
 import type { AgentSide } from '../agent-side.js'
 import type { HostPorts } from '../beside-docker/docker-swarm.js'
@@ -28,6 +29,7 @@ export interface SwarmNodeDeps {
   acmeNetwork?: AcmeNetwork | undefined
   git?: GitHost | undefined
   alertSender?: AlertSender | undefined
+  openCatalog?: OpenCatalog | undefined
   alertHoldMs?: number | undefined
   /** Without it, the node assumes that Docker is not on this host. */
   hostPorts?: HostPorts

@@ -75,6 +75,7 @@ export class Participation {
       ...(networkPlugins && { networkPlugins }),
       acmeNetwork: this.deps.acmeNetwork,
       git: this.deps.git,
+      openCatalog: this.deps.openCatalog,
       alertSender: this.deps.alertSender,
       alertHoldMs: this.deps.alertHoldMs,
       ...(outside?.network.mtuAt(state.dataPathAddress) !== undefined && { outside: outside.network }),

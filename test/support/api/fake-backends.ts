@@ -581,6 +581,9 @@ export function fakeDeps(): FakeDeps {
     build: new FakeBuild(),
     networks: new FakeNetworks(),
     volumes: new FakeVolumes(),
+    openCatalog: () => {
+      throw new Error('this test has no repository')
+    },
     volumeArchives: { export: noContent, import: noContent, copyIn: noContent },
     backups: {
       here: { backUp: noRestic, list: noRestic, restore: noRestic },

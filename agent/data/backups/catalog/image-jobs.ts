@@ -1,0 +1,146 @@
+import { createHash } from 'node:crypto'
+import { dirname } from 'node:path'
+import { chunksUnlessAborted } from '#base/abort.js'
+import { internal, messageOf, notFound, withMessage } from '#base/errors.js'
+import type { IdSource } from '#base/id.js'
+import { Scope } from '#base/scope.js'
+import { shortId } from '#base/short-id.js'
+import { hexOf, MediaType } from '#engine/image/descriptor.js'
+import { loadImageForServices } from '#engine/image/image-load.js'
+import type { ImageRecord } from '#engine/image/image-record.js'
+import { encodeDocument } from '#engine/image/image-save.js'
+import type { ImageStore } from '#engine/image/image-store.js'
+import { imageBlobs } from '#engine/image/index-content.js'
+import type { JobCall, OrderOf } from '#model/backups/backup-jobs.js'
+import type { SavedImage } from '#model/backups/stack-backup.js'
+import { ResticRepository, type RepositoryDeps } from '../repository.js'
+import {
+  imagesDoneTag,
+  imageTag,
+  listRuns,
+  listSnapshots,
+  listWholeParts,
+  partIdOf,
+  snapshotFlags,
+  type TaggedSnapshot,
+} from './inventory.js'
+import { keepRestoredImage } from './restored-image.js'
+
+/*
+ * An image is a snapshot with its blobs, as files in `blobs/sha256`. restic reads them straight from the content store, and
+ * stores a layer once however many images have it. The snapshot's tags name the manifest.
+ */
+
+export interface ImageJobDeps extends RepositoryDeps {
+  images: ImageStore
+  ids: IdSource
+}
+
+/** Saves the images that this swarm has not saved yet. It cannot rely on those of another swarm, which may remove them. */
+export async function saveImages(
+  deps: ImageJobDeps,
+  clusterId: string,
+  order: OrderOf<'saveImages'>,
+  call: JobCall,
+): Promise<void> {
+  const repository = await ResticRepository.prepare(deps, { ...order, ...call })
+  const saved = new Set(listWholeParts(listRuns(await listSnapshots(repository, clusterId))).map(partIdOf))
+  const unsaved = new Map<ImageRecord, string>()
+  await using pins = new Scope()
+  for (const { id, name } of order.images.filter((image) => !saved.has(image.id))) {
+    const record = deps.images.byId(id)
+    if (!record) throw notFound(`this node no longer has build ${shortId(id)} of image ${name}: build or load it again`)
+    pins.use(deps.images.pinImage(record))
+    unsaved.set(record, name)
+  }
+  if (unsaved.size === 0) return
+  const runTag = `run=${deps.ids.hexId().slice(0, 16)}`
+  for (const [record, name] of unsaved) {
+    const { id, manifest } = record
+    await verifyBlobs(deps.images, record, name, call.signal)
+    const tags = [runTag, `${imageTag}=${id}`, `manifest=${manifest.digest}`, `manifest-bytes=${manifest.size}`]
+    const files = new Set(imageBlobs(record).map((digest) => `blobs/sha256/${hexOf(digest)}`))
+    const totalBytes = record.layers.reduce((total, { size }) => total + size, 0)
+    await repository.run(
+      `back up image ${name}`,
+      ['backup', '--json', '--force', ...snapshotFlags(clusterId, tags), ...files],
+      {
+        sources: [{ name: 'blobs', folder: dirname(dirname(deps.images.content.path(id))) }],
+        onJson(value) {
+          const { bytes_done: doneBytes } = value as { bytes_done?: number }
+          if (doneBytes !== undefined) call.onProgress?.({ phase: 'saving', doneBytes, totalBytes })
+        },
+      },
+    )
+  }
+  const flags = [...snapshotFlags(clusterId, [runTag, imagesDoneTag]), '--stdin', '--stdin-filename', imagesDoneTag]
+  await repository.run('complete the backup of images', ['backup', '--quiet', ...flags], { input: '\n' })
+}
+
+/** An image is saved only once, so a blob that the disk has damaged would spoil every later backup. */
+async function verifyBlobs(store: ImageStore, record: ImageRecord, name: string, signal: AbortSignal): Promise<void> {
+  for (const digest of imageBlobs(record)) {
+    const hash = createHash('sha256')
+    for await (const chunk of chunksUnlessAborted<Buffer>(store.content.read(digest), signal)) hash.update(chunk)
+    if (hash.digest('hex') !== hexOf(digest))
+      throw internal(
+        `image ${name} is damaged on this node (blob ${shortId(digest)}): check the disk, and build it again`,
+      )
+  }
+}
+
+/** Takes the images of any swarm in the repository, because an image's id proves its content. */
+export async function loadImages(deps: ImageJobDeps, order: OrderOf<'loadImages'>, call: JobCall): Promise<void> {
+  const { images: store } = deps
+  using _pin = store.pin(order.images.map(({ id }) => id))
+  let repository: ResticRepository | undefined
+  let parts: TaggedSnapshot[] | undefined
+  for (const image of order.images) {
+    if (!store.byId(image.id)) {
+      repository ??= await ResticRepository.prepare(deps, { ...order, ...call })
+      parts ??= listWholeParts(listRuns(await listSnapshots(repository)))
+      await loadImage(store, repository, image, parts, call)
+    }
+    await keepRestoredImage(store, image, order.stack)
+  }
+}
+
+async function loadImage(
+  store: ImageStore,
+  repository: ResticRepository,
+  { id, name }: SavedImage,
+  parts: readonly TaggedSnapshot[],
+  call: JobCall,
+): Promise<void> {
+  let failure: unknown = notFound('the repository lacks it. Build it again, or choose another backup')
+  for (const snapshot of parts.filter((part) => partIdOf(part) === id)) {
+    try {
+      return await loadImageForServices(store, readArchive(repository, snapshot, call), id, call.signal)
+    } catch (thrown) {
+      call.signal.throwIfAborted()
+      failure = thrown
+    }
+  }
+  throw withMessage(failure, `cannot restore build ${shortId(id)} of image ${name}: ${messageOf(failure)}`)
+}
+
+/** An OCI image layout as a tar archive. */
+async function* readArchive(
+  repository: ResticRepository,
+  { id, tags }: TaggedSnapshot,
+  call: JobCall,
+): AsyncGenerator<Uint8Array> {
+  const manifest = {
+    mediaType: MediaType.ociManifest,
+    digest: tags.get('manifest'),
+    size: Number(tags.get('manifest-bytes')),
+  }
+  yield* encodeDocument('oci-layout', { imageLayoutVersion: '1.0.0' })
+  yield* encodeDocument('index.json', { schemaVersion: 2, mediaType: MediaType.ociIndex, manifests: [manifest] })
+  let doneBytes = 0
+  for await (const chunk of repository.dump('read its layers', [id, '/blobs'])) {
+    doneBytes += chunk.length
+    call.onProgress?.({ phase: 'restoring', doneBytes })
+    yield chunk
+  }
+}

@@ -1,0 +1,97 @@
+import { groupBy } from '#base/group.js'
+import type { CatalogRecord } from '#model/backups/catalog-record.js'
+import type { ResticRepository } from '../repository.js'
+import { manifestTag } from '../snapshots.js'
+import { decodeSummary } from './record-format.js'
+
+/** Its value is the record's id. */
+export const recordTag = 'skep-record'
+/** Its value is the image's id. */
+export const imageTag = 'skep-image'
+/** restic saves a snapshot even if it could not read some files. One with this tag marks the images of its run as whole. */
+export const imagesDoneTag = 'skep-images-done'
+
+export interface TaggedSnapshot {
+  id: string
+  /** When restic began, by the clock of its host. */
+  timeMs: number
+  /** `NAME=value` by its name. A tag without a value has an empty one. */
+  tags: ReadonlyMap<string, string>
+}
+
+export interface StoredRecord extends CatalogRecord {
+  snapshotId: string
+}
+
+/** The snapshots of one job of a node: data with its manifest, or images with the snapshot that marks them as whole. */
+export interface StoredRun {
+  contents: TaggedSnapshot[]
+  /** Empty unless the job has succeeded. */
+  marks: TaggedSnapshot[]
+}
+
+/** All that the backups of one swarm's stacks have put into a repository. */
+export interface Inventory {
+  records: StoredRecord[]
+  /** Records that the key does not open. They are forged, or from before the swarm got another key. */
+  unreadable: TaggedSnapshot[]
+  runs: StoredRun[]
+}
+
+export const swarmHostOf = (clusterId: string): string => `swarm-${clusterId}`
+
+export function snapshotFlags(clusterId: string, tags: readonly string[]): string[] {
+  return ['--host', swarmHostOf(clusterId), ...tags.flatMap((tag) => ['--tag', tag])]
+}
+
+/** The snapshots of one swarm, or of the whole repository. */
+export async function listSnapshots(repository: ResticRepository, clusterId?: string): Promise<TaggedSnapshot[]> {
+  let found: { id: string; time: string; tags?: string[] }[] = []
+  const args = ['snapshots', '--json', '--no-lock', ...(clusterId === undefined ? [] : snapshotFlags(clusterId, []))]
+  const end = await repository.attemptFirst(args, { onJson: (value) => (found = value as typeof found) })
+  // restic skips a snapshot that it cannot read. An older backup must not be taken for the last one.
+  if (end.code !== 0 || /could not load snapshot|Ignoring "/.test(end.messages))
+    throw repository.explain('list the backups', end)
+  return found.map(({ id, time, tags = [] }) => ({
+    id,
+    timeMs: Date.parse(time),
+    tags: new Map(tags.map((tag) => `${tag}=`.split('=', 2) as [string, string])),
+  }))
+}
+
+export function takeInventory(snapshots: readonly TaggedSnapshot[], key: Uint8Array): Inventory {
+  const inventory: Inventory = { records: [], unreadable: [], runs: listRuns(snapshots) }
+  for (const snapshot of snapshots.filter(({ tags }) => tags.has(recordTag))) {
+    const record = decodeSummary(key, snapshot.tags)
+    if (record && record.id === snapshot.tags.get(recordTag))
+      inventory.records.push({ ...record, snapshotId: snapshot.id })
+    else inventory.unreadable.push(snapshot)
+  }
+  return inventory
+}
+
+/** The backups of single volumes have no tag `stack`, and are left out. */
+export function listRuns(snapshots: readonly TaggedSnapshot[]): StoredRun[] {
+  const own = snapshots.filter(
+    ({ tags }) => tags.has('run') && ['stack', imageTag, imagesDoneTag].some((tag) => tags.has(tag)),
+  )
+  const isMark = ({ tags }: TaggedSnapshot): boolean => tags.has(manifestTag) || tags.has(imagesDoneTag)
+  return [...groupBy(own, ({ tags }) => tags.get('run')).values()].map((run) => ({
+    contents: run.filter((snapshot) => !isMark(snapshot)),
+    marks: run.filter(isMark),
+  }))
+}
+
+/** The snapshots of data and images that are whole. */
+export function listWholeParts(runs: readonly StoredRun[]): TaggedSnapshot[] {
+  return runs.flatMap(({ contents, marks }) => (marks.length > 0 ? contents : []))
+}
+
+/** Records name an image by its own id, and data by the id of its snapshot. */
+export function partIdOf({ id, tags }: TaggedSnapshot): string {
+  return tags.get(imageTag) ?? id
+}
+
+export function listNeededParts({ snapshotIds, imageIds }: Omit<CatalogRecord, 'id'>): string[] {
+  return [...snapshotIds, ...imageIds]
+}

@@ -1,0 +1,216 @@
+import { mkdir, rm, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { conflict, internal, kindOf, notFound } from '#base/errors.js'
+import { KeyedSequencer } from '#base/keyed-sequencer.js'
+import { shortId } from '#base/short-id.js'
+import { readAtMost } from '#base/streams.js'
+import type { BackupCatalog, CatalogListing, OpenCatalog, SavedSwarm } from '#model/backups/backup-catalog.js'
+import type { BackupPlace } from '#model/backups/backup-place.js'
+import {
+  summarizeStack,
+  summarizeSwarm,
+  toListing,
+  toStackBackup,
+  type CatalogRecord,
+} from '#model/backups/catalog-record.js'
+import type { SavedImage, StackBackup, StackDescription } from '#model/backups/stack-backup.js'
+import { digestOf } from '#sys/digest.js'
+import { ResticRepository, type RepositoryDeps } from '../repository.js'
+import { checkRepository, type CheckDeps } from '../repository-checks.js'
+import { listExpiredRecords, listUnneededParts } from './expiry-plan.js'
+import {
+  imageTag,
+  listNeededParts,
+  listSnapshots,
+  listWholeParts,
+  partIdOf,
+  recordTag,
+  snapshotFlags,
+  takeInventory,
+  type Inventory,
+} from './inventory.js'
+import {
+  decodeDescription,
+  deriveRecordKey,
+  descriptionBytesMax,
+  encodeDescription,
+  encodeSummary,
+  hashRecord,
+} from './record-format.js'
+
+export type CatalogDeps = RepositoryDeps & CheckDeps
+
+/** Keeps a command far below the kernel's limit. */
+const idsPerCommandMax = 1_000
+
+export function catalogOpener(deps: CatalogDeps): OpenCatalog {
+  const writes = new KeyedSequencer()
+  return (place, signal) => new ResticCatalog(deps, writes, place, signal)
+}
+
+class ResticCatalog implements BackupCatalog {
+  private readonly key: Uint8Array
+  private prepared: ResticRepository | undefined
+
+  constructor(
+    private readonly deps: CatalogDeps,
+    /** By repository. No part may expire between the check that a new record has it, and the writing of that record. */
+    private readonly writes: KeyedSequencer,
+    private readonly place: BackupPlace,
+    private readonly signal: AbortSignal,
+  ) {
+    this.key = deriveRecordKey(place)
+  }
+
+  ensureRepository(): Promise<void> {
+    return this.write(async (repository) => {
+      if (!(await repository.exists())) await repository.create(false, 'mount its disk, or choose another directory')
+    })
+  }
+
+  async list(): Promise<CatalogListing> {
+    const { records, runs } = await this.readInventory()
+    return toListing(
+      records,
+      listWholeParts(runs).flatMap(({ tags }) => tags.get(imageTag) ?? []),
+    )
+  }
+
+  async saveStack(description: StackDescription): Promise<StackBackup> {
+    const file = await encodeDescription(this.key, description)
+    return toStackBackup(await this.saveRecord(summarizeStack(description), [file]))
+  }
+
+  async readStack(id: string): Promise<StackDescription> {
+    return decodeDescription(
+      this.key,
+      await readAtMost(this.readRecord(id), descriptionBytesMax, () => alteredError(id)),
+    )
+  }
+
+  async saveSwarm(
+    file: AsyncIterable<Uint8Array>,
+    timeMs: number,
+    images: readonly SavedImage[],
+    snapshotIds?: readonly string[],
+  ): Promise<SavedSwarm> {
+    const { id } = await this.saveRecord(summarizeSwarm(this.place.clusterId, timeMs, images, snapshotIds), file)
+    return { id, timeMs }
+  }
+
+  readSwarm(id: string): AsyncIterable<Uint8Array> {
+    return this.readRecord(id)
+  }
+
+  async checkAndExpire(keptIds: readonly string[], { isFull = false } = {}): Promise<void> {
+    await checkRepository(this.deps, await this.prepare())
+    await this.write(async (repository) => {
+      const nowMs = this.deps.clock.nowMs()
+      const before = await this.readInventory()
+      const records = listExpiredRecords(before, keptIds, nowMs)
+      await forgetSnapshots(repository, records)
+      // Some versions of restic succeed although they could not remove a snapshot. Such a record must keep its parts.
+      const parts = listUnneededParts(records.length > 0 ? await this.readInventory() : before, keptIds, nowMs)
+      await forgetSnapshots(repository, parts)
+      if (isFull || records.length + parts.length > 0) await freeSpace(repository)
+    })
+  }
+
+  /** The file goes to the disk first. From a pipe, restic would take the end of a broken stream for the end of the file. */
+  private saveRecord(
+    summary: Omit<CatalogRecord, 'id'>,
+    file: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  ): Promise<CatalogRecord> {
+    return this.write(async (repository) => {
+      // The next record replaces what a crash has left here.
+      const folder = join(this.deps.cacheFolder, 'tmp', `record-${shortId(digestOf(repository.name))}`)
+      await mkdir(folder, { recursive: true, mode: 0o700 })
+      try {
+        const record = { ...summary, id: '' }
+        await writeFile(
+          join(folder, 'content'),
+          hashRecord(file, (id) => (record.id = id)),
+          { signal: this.signal },
+        )
+        await this.checkHasParts(record)
+        const flags = snapshotFlags(this.place.clusterId, [
+          `${recordTag}=${record.id}`,
+          ...encodeSummary(this.key, record),
+        ])
+        await repository.run('complete the backup', ['backup', '--quiet', '--force', ...flags, 'record/content'], {
+          sources: [{ name: 'record', folder }],
+        })
+        return record
+      } finally {
+        await rm(folder, { recursive: true, force: true })
+      }
+    })
+  }
+
+  private async checkHasParts(record: CatalogRecord): Promise<void> {
+    const present = new Set(listWholeParts((await this.readInventory()).runs).map(partIdOf))
+    // The swarm's state is worth having even if a service outside the stacks has lost an earlier backup.
+    const needed = record.kind === 'swarm' ? record.imageIds : listNeededParts(record)
+    const missing = needed.find((id) => !present.has(id))
+    if (missing === undefined) return
+    const what = record.imageIds.includes(missing) ? 'image' : 'snapshot'
+    throw conflict(
+      `the backup does not count, because ${this.place.repository} lacks its ${what} ${shortId(missing)}. Check that all nodes reach the same repository, and back up again`,
+    )
+  }
+
+  private async *readRecord(id: string): AsyncGenerator<Uint8Array> {
+    const absent = notFound(`the repository has no backup ${shortId(id)}. See "skep backup ls"`)
+    if (!/^[0-9a-f]{64}$/.test(id)) throw absent
+    const repository = await this.prepare()
+    const flags = snapshotFlags(this.place.clusterId, [`${recordTag}=${id}`])
+    try {
+      yield* hashRecord(
+        repository.dump(`read backup ${shortId(id)}`, [...flags, 'latest', '/record/content']),
+        (found) => {
+          if (found !== id) throw alteredError(id)
+        },
+      )
+    } catch (thrown) {
+      if (kindOf(thrown) !== 'internal') throw thrown
+      throw (await this.readInventory()).records.some((record) => record.id === id) ? thrown : absent
+    }
+  }
+
+  private async readInventory(): Promise<Inventory> {
+    return takeInventory(await listSnapshots(await this.prepare(), this.place.clusterId), this.key)
+  }
+
+  private async write<T>(work: (repository: ResticRepository) => Promise<T>): Promise<T> {
+    const repository = await this.prepare()
+    return this.writes.run(repository.name, () => work(repository))
+  }
+
+  private async prepare(): Promise<ResticRepository> {
+    const { repository, credentials } = this.place
+    this.prepared ??= await ResticRepository.prepare(this.deps, { repository, credentials, signal: this.signal })
+    return this.prepared
+  }
+}
+
+function alteredError(id: string): Error {
+  return internal(
+    `backup ${shortId(id)} was changed after it was written: choose another one, and change the repository's password`,
+  )
+}
+
+async function forgetSnapshots(repository: ResticRepository, ids: readonly string[]): Promise<void> {
+  for (let at = 0; at < ids.length; at += idsPerCommandMax)
+    await repository.run('forget old backups', ['forget', ...ids.slice(at, at + idsPerCommandMax)])
+}
+
+/** A prune writes new packs before it deletes old ones. Without room for that, it first deletes the wholly unused packs. */
+async function freeSpace(repository: ResticRepository): Promise<void> {
+  const goal = 'free the space of old backups'
+  try {
+    await repository.run(goal, ['prune'])
+  } catch (thrown) {
+    if (kindOf(thrown) !== 'exhausted') throw thrown
+    await repository.run(goal, ['prune', '--max-repack-size', '0'])
+  }
+}

@@ -1,0 +1,33 @@
+import { shortId } from '#base/short-id.js'
+import type { ImageStore } from '#engine/image/image-store.js'
+import { markForServices, newServiceMark } from '#engine/image/service-images.js'
+import { dayMs } from '#model/backups/retention.js'
+import type { SavedImage } from '#model/backups/stack-backup.js'
+import { parseReference, splitReference, withDefaultTag } from '#model/images/image-reference.js'
+import { anyPlatform } from '#model/images/pinned-image.js'
+import { temporaryNameOf } from '#model/images/planned-build.js'
+
+/** A name means the build that has got it last on any manager. A build from a backup must never pass for that one. */
+const earliestTagMs = 1
+
+/**
+ * Makes an image from a backup like one that a deployment of the stack has just built. The temporary name shows managers
+ * that the image belongs to its repository, and keeps prunes away. The image gets its own name only if that is free.
+ */
+export async function keepRestoredImage(store: ImageStore, image: SavedImage, stack: string): Promise<void> {
+  const { id, name, platform } = image
+  // An image without the mark is a user's, which the cleanup never removes.
+  if (!store.byId(id)?.forServices) return
+  const isUnnamed = !store.isIdReference(name) && !store.lookUp(`${splitReference(name).name}@${id}`)
+  const temporary = isUnnamed ? [parseReference(temporaryNameOf(name, stack, shortId(id)))] : []
+  const isFree = isUnnamed && platform !== anyPlatform && !name.includes('@') && !store.lookUp(name)
+  const own = isFree ? [withDefaultTag(parseReference(name))] : []
+  // The services that need the image exist only once their data is restored, which can take many hours.
+  const usedAtMs = store.clock.nowMs() + dayMs
+  markForServices(store, [id], { ...newServiceMark(store, [...own, ...temporary], true), usedAtMs })
+  await Promise.all([
+    ...own.map((tag) => store.setName(tag, id, earliestTagMs)),
+    ...temporary.map((tag) => store.setName(tag, id)),
+  ])
+  await store.save()
+}

@@ -1,0 +1,48 @@
+import type { CatalogListing } from './backup-catalog.js'
+import type { SavedImage, StackBackup, StackDescription } from './stack-backup.js'
+
+/** The summary of a stack's backup or of the swarm's state. Repositories store it as JSON, so no field may be renamed. */
+export interface CatalogRecord extends StackBackup {
+  kind: 'stack' | 'swarm'
+  /** The snapshots with its data. */
+  snapshotIds: string[]
+  imageIds: string[]
+}
+
+export function summarizeStack(description: StackDescription): Omit<CatalogRecord, 'id'> {
+  const { stack, clusterId, timeMs, revision, bytes, isScheduled, data, images } = description
+  const needs = { snapshotIds: data.map(({ snapshotId }) => snapshotId), imageIds: images.map(({ id }) => id) }
+  return { kind: 'stack', stack, clusterId, timeMs, revision, bytes, isScheduled, ...needs }
+}
+
+export function summarizeSwarm(
+  clusterId: string,
+  timeMs: number,
+  images: readonly SavedImage[],
+  snapshotIds: readonly string[] = [],
+): Omit<CatalogRecord, 'id'> {
+  const needs = { snapshotIds: [...snapshotIds], imageIds: images.map(({ id }) => id) }
+  return { kind: 'swarm', stack: '', clusterId, timeMs, revision: 0, bytes: 0, isScheduled: true, ...needs }
+}
+
+export function toStackBackup({
+  id,
+  stack,
+  clusterId,
+  timeMs,
+  revision,
+  bytes,
+  isScheduled,
+}: CatalogRecord): StackBackup {
+  return { id, stack, clusterId, timeMs, revision, bytes, isScheduled }
+}
+
+export function toListing(records: readonly CatalogRecord[], imageIds: Iterable<string>): CatalogListing {
+  // "restic copy" and "restic tag" can leave a snapshot twice.
+  const sorted = [...new Map(records.map((record) => [record.id, record])).values()].sort((a, b) => a.timeMs - b.timeMs)
+  return {
+    stacks: sorted.filter(({ kind }) => kind === 'stack').map(toStackBackup),
+    swarms: sorted.filter(({ kind }) => kind === 'swarm').map(({ id, timeMs }) => ({ id, timeMs })),
+    imageIds: [...new Set(imageIds)],
+  }
+}

@@ -1,0 +1,88 @@
+import { createHash } from 'node:crypto'
+import type { Clock } from '#base/clock.js'
+import { notFound } from '#base/errors.js'
+import type { BackupCatalog, OpenCatalog } from '#model/backups/backup-catalog.js'
+import {
+  summarizeStack,
+  summarizeSwarm,
+  toListing,
+  toStackBackup,
+  type CatalogRecord,
+} from '#model/backups/catalog-record.js'
+import { listExpired } from '#model/backups/retention.js'
+import type { StackDescription } from '#model/backups/stack-backup.js'
+
+interface Entry extends CatalogRecord {
+  /** The swarm and key that can read it. */
+  owner: string
+  content: StackDescription | Uint8Array[]
+}
+
+/**
+ * A repository in memory, for the tests of loops. It waits for nothing but promises. Unlike a real one, it has no data, and
+ * so accepts a description whose snapshots and images were never saved.
+ */
+export class MemoryCatalog {
+  exists = true
+  /** While it is set, every call fails with it. */
+  failure: Error | undefined
+  /** A test adds the images that its nodes have saved. */
+  readonly imageIds = new Set<string>()
+  /** The `keptIds` of each call of `checkAndExpire`. */
+  readonly expiries: (readonly string[])[] = []
+  private entries: Entry[] = []
+  private savedCount = 0
+
+  constructor(private readonly clock: Pick<Clock, 'nowMs'>) {}
+
+  /** The descriptions in the order in which they were saved. */
+  get descriptions(): StackDescription[] {
+    return this.entries.flatMap(({ content }) => (Array.isArray(content) ? [] : content))
+  }
+
+  readonly open: OpenCatalog = (place, signal): BackupCatalog => {
+    const owner = `${place.clusterId} ${place.key}`
+    const listOwn = (): Entry[] => {
+      signal.throwIfAborted()
+      if (this.failure) throw this.failure
+      if (!this.exists) throw notFound(`there is no repository at ${place.repository}`)
+      return this.entries.filter((entry) => entry.owner === owner)
+    }
+    const save = (summary: Omit<CatalogRecord, 'id'>, content: Entry['content']): Entry => {
+      listOwn()
+      const id = createHash('sha256')
+        .update(String(this.savedCount++))
+        .digest('hex')
+      const entry = { ...summary, id, owner, content: structuredClone(content) }
+      this.entries.push(entry)
+      return entry
+    }
+    const read = (id: string): Entry['content'] => {
+      const entry = listOwn().find((one) => one.id === id)
+      if (!entry) throw notFound(`the repository has no backup ${id}`)
+      return structuredClone(entry.content)
+    }
+    return {
+      ensureRepository: async () => {
+        if (this.failure) throw this.failure
+        this.exists = true
+      },
+      list: async () => toListing(listOwn(), this.imageIds),
+      saveStack: async (description) => toStackBackup(save(summarizeStack(description), description)),
+      readStack: async (id) => read(id) as StackDescription,
+      async saveSwarm(file, timeMs, images, snapshotIds) {
+        const chunks: Uint8Array[] = []
+        for await (const chunk of file) chunks.push(chunk)
+        return { id: save(summarizeSwarm(place.clusterId, timeMs, images, snapshotIds), chunks).id, timeMs }
+      },
+      async *readSwarm(id) {
+        yield* read(id) as Uint8Array[]
+      },
+      checkAndExpire: async (keptIds) => {
+        const expired = listExpired(listOwn(), keptIds, this.clock.nowMs())
+        this.expiries.push(keptIds)
+        this.entries = this.entries.filter((entry) => !expired.includes(entry))
+      },
+    }
+  }
+}
