@@ -13,6 +13,7 @@ import { TwoSwarms } from '../../support/hosts/docker-swarm.js'
 import { matchesPage, readBlocks } from '../../support/manual/console-page.js'
 import { skipWithout } from '../../support/skip.js'
 import { followAdvice } from '../../support/advice.js'
+import { hideScheduledJobs } from './own-docker.js'
 
 const command = '$ skep migrate check\n'
 const [guideBefore = '', guideAfter = ''] = readBlocks(
@@ -45,7 +46,7 @@ describe('leaving Docker on hosts whose only runtime is its runc', function () {
 
   before(async function () {
     if (!(await findProgram('dockerd', process.env))) skipWithout(this, 'dockerd', 'run scripts/setup.sh --long')
-    const withoutCrun = `mount --bind /dev/null ${await pathOf('crun')} && exec "$@"`
+    const withoutCrun = `${hideScheduledJobs} && mount --bind /dev/null ${await pathOf('crun')} && exec "$@"`
     const lab = await Lab.create({ hosts: 2, daemon: ['unshare', '-m', 'sh', '-c', withoutCrun, 'sh', ...builtDaemon] })
     swarms = new TwoSwarms(lab)
     host = lab.host(1)
@@ -135,7 +136,7 @@ describe('leaving Docker on hosts whose only runtime is its runc', function () {
     await host.skep('service', 'rm', 'idle')
   })
 
-  it('lists the init program and the certificates that skepd takes from Docker', async () => {
+  it('lists the init program and the certificates that skepd takes from Docker, and a cron job that calls it', async () => {
     await host.skep('run', '-d', '--name', 'worker', '--init', '--network', 'none', 'tools:1')
     const inits = new Set(
       hostPrograms.init.files
@@ -147,9 +148,12 @@ describe('leaving Docker on hosts whose only runtime is its runc', function () {
     // An overlay gives the daemon a directory of Docker, whether this machine has one or not.
     const changes = join(swarms.lab.folder, 'etc')
     mkdirSync(join(changes, 'docker/certs.d/registry.example'), { recursive: true })
+    writeFileSync(join(changes, 'crontab'), '0 3 * * * root docker exec db mysqldump -psecret\n')
     await forDaemon('mount', '-t', 'overlay', '-o', `lowerdir=${changes}:/etc`, 'overlay', '/etc')
     assertLists(
       await check(1),
+      /The cron job at \/etc\/crontab:1 calls docker\. Change it to use skep, or remove it\.$/m,
+      /^Check yourself\n +unknown +Other callers of Docker were not examined/m,
       /no init program for worker\. Install catatonit/,
       /skepd reads the certificates of registry\.example from \/etc\/docker\/certs\.d/,
     )

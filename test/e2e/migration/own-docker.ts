@@ -11,8 +11,14 @@ import type { TwoSwarms } from '../../support/hosts/docker-swarm.js'
 const programs = /^(docker|containerd|tini|ctr$|runc$)/
 const programFolders = ['/usr/bin', '/usr/sbin']
 
+/** A command for a daemon's mount namespace, which hides the cron jobs and timers of the machine that runs the tests. */
+export const hideScheduledJobs = `for path in /etc/cron* /etc/anacrontab /etc/periodic /var/spool/cron /run/systemd/transient \
+  /etc/systemd/system /usr/lib/systemd/system /root/.config/systemd /home/*/.config/systemd; do
+  if [ -d "$path" ]; then mount -t tmpfs tmpfs "$path"; elif [ -f "$path" ]; then mount --bind /dev/null "$path"; fi
+done`
+
 /** A daemon starts in its host's folder, beside that of Docker's side. */
-const setUp = `mount -t tmpfs tmpfs /run &&
+const setUp = `${hideScheduledJobs} && mount -t tmpfs tmpfs /run &&
 if [ -e purge.sh ]; then sh -e purge.sh; else ln -s "\${PWD%/*}/d1/skep.sock" /run/docker.sock; fi && exec "$@"`
 
 /** Runs a daemon in a mount namespace of its own, where /var/run/docker.sock is that of the lab's Docker. */

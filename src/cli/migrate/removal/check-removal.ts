@@ -17,6 +17,8 @@ interface RemovalOptions {
   dockerRoot: string | undefined
 }
 
+const jobsNotExamined = 'Its cron jobs and timers were not examined, because its skepd is too old. Upgrade it.'
+
 /** Examines all nodes of skep's swarm, or the one host of a daemon that manages none. Changes nothing. */
 export async function checkRemoval(
   context: Context,
@@ -54,6 +56,9 @@ export async function checkRemoval(
   for (const { survey, verdict } of hosts) {
     if (!survey) continue
     verdict.breaks.push(...listUnfinished(survey.entries), ...survey.facts.Breaks)
+    const { Breaks = [], Unknown = [jobsNotExamined] } = survey.facts.Jobs ?? {}
+    verdict.breaks.push(...Breaks)
+    verdict.unknown.push(...Unknown)
     verdict.note.push(...survey.facts.Notes)
     checkLeftInDocker(survey, entries, skepsVolumes, verdict)
     checkDependents(survey.facts.Dependents, survey, verdict)

@@ -8,6 +8,8 @@ import type { DaemonConfig } from '../../config.js'
 import type { HostParts } from '../../host-parts.js'
 import { findBorrowed } from './borrowed.js'
 import { listDependents } from './dependents.js'
+import { findDockerCalls } from './docker-calls.js'
+import { JobFiles } from './job-files.js'
 import { readStored } from './stored-in-docker.js'
 
 export interface RemovalDeps {
@@ -43,6 +45,7 @@ export async function readRemovalFacts(
     ...(stored && { Stored: stored }),
     ServesSocket: config.host.some((host) => isSameSocket(host.replace(/^unix:\/\//, ''), socket)),
     Dependents: await listDependents(deps, locate),
+    Jobs: await findDockerCalls(new JobFiles('/', locate)),
     ...(await findBorrowed(deps)),
   }
 }
