@@ -2,6 +2,7 @@ import type { Clock } from '#base/clock.js'
 import { isAddress, isSubnet } from '#model/networks/address-text.js'
 import { copyEveryMaxMs, copyEveryMinMs } from '#model/data/copy-labels.js'
 import { csiDriversMax, type CsiDriver } from '#model/data/csi.js'
+import { mergeCopySettings } from '#model/data/copy-settings.js'
 import { copiedVolumesMax, restoredVolumesMax, type CopiedVolume } from '#model/data/volume-standby.js'
 import { withOutages } from '#model/hosts/outages.js'
 import { deepEqual, reportsEqual } from '#model/schema/equality.js'
@@ -164,11 +165,20 @@ function decide(
   const changed: Node = {
     ...node,
     status: changeStatus(node.status, status),
-    ...(description && { description: withOwnKeys(tx, nodeId, sanitizeDescription(description)) }),
+    ...(description && {
+      description: withOwnKeys(tx, nodeId, withNewestSettings(node, sanitizeDescription(description))),
+    }),
     ...(observedRole && { observedRole }),
   }
   doubtMembersAfterBoot(tx, node, changed)
   if (!deepEqual(changed, node)) tx.update('node', finishReboot(tx, node, withOutages(node, changed, nowMs), nowMs))
+}
+
+/** A node whose disk has gone back in time reports outdated settings, and gets the newer ones with its record. */
+function withNewestSettings(node: Node, { copySettings, ...description }: NodeDescription): NodeDescription {
+  const reported = copySettings?.volumes.filter(({ name, changedMs }) => volumeNamePattern.test(name) && changedMs > 0)
+  const volumes = mergeCopySettings(node.description?.copySettings?.volumes ?? [], reported ?? [])
+  return { ...description, ...(volumes.length > 0 && { copySettings: { volumes } }) }
 }
 
 const bootIdLengthMax = 64

@@ -248,7 +248,14 @@ export async function startDaemon(
     await swarm.start()
     scope.defer(() => (withHost ? undefined : announceShutdown(swarm, agent, log)))
     const schedules = scope.use(
-      new DaemonBackupSchedules({ parts, swarm, backups, clock, log: log.child({ part: 'backups' }) }),
+      new DaemonBackupSchedules({
+        parts,
+        swarm,
+        backups,
+        onLabelsChanged: () => agent.copiedVolumes.check(),
+        clock,
+        log: log.child({ part: 'backups' }),
+      }),
     )
     agent.answers.set(questions.backupSchedules, (orders) => schedules.follow(orders))
     const restores = scope.use(

@@ -1,6 +1,7 @@
 import type { PathFinding } from './data/path-gap.js'
 import { invalid } from '#base/errors.js'
 import { isSameDriver, type CsiDriver } from './data/csi.js'
+import type { CopySettings } from './data/copy-settings.js'
 import type { CopiedVolume, RestoredVolume } from './data/volume-standby.js'
 import type { NodeId } from './ids.js'
 import { parseDiskProblem, parseNodeMessage, parseProxyProblem } from './monitoring/stored-text.js'
@@ -110,6 +111,8 @@ export interface NodeDescription {
   peerPort?: number
   /** Its volumes whose own labels ask for a standby copy. Absent if there are none. */
   copied?: { volumes: CopiedVolume[] }
+  /** In the store, the newest that the node has ever reported for each volume. */
+  copySettings?: { volumes: CopySettings[] }
   /** The kernel's id for the present boot of its host. */
   bootId?: string
   /** Its latest restores, each of which outdates a standby copy. */

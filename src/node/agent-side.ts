@@ -71,6 +71,8 @@ export interface AgentSide {
   describe(certPem: string, trustRootPem: string): Promise<NodeDescription>
   /** Gets the swarm's switch for automatic cleanup. */
   onCleanup?(isOn: boolean): void
+  /** Gets this node's description as the store has it. */
+  onDescription?(stored: NodeDescription): void
   /** A session has begun, perhaps with a new leader. */
   onSession?(): void
   /** Answers a question of a user on another node. */

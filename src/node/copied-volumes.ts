@@ -1,14 +1,20 @@
 import type { Clock } from '#base/clock.js'
 import type { Bucket } from '#base/key-value.js'
+import type { Logger } from '#base/log.js'
+import type { CopySettings } from '#model/data/copy-settings.js'
 import { copyEveryMsOf } from '#model/data/copy-labels.js'
 import { restoredVolumesMax, type CopiedVolume, type RestoredVolume } from '#model/data/volume-standby.js'
 import { deepEqual } from '#model/schema/equality.js'
 import type { NodeDescription } from '#model/node.js'
 import type { AgentHost } from './agent-host.js'
+import { NodeCopySettings } from './copy-settings.js'
 
 /** Lists in the node's description its volumes whose labels ask for a standby copy, and those that were restored. */
 export class CopiedVolumes {
   private described: CopiedVolume[] = []
+  private describedSettings: CopySettings[] = []
+  private storedSettings: readonly CopySettings[] = []
+  private readonly settings: NodeCopySettings
   private onChange: (() => void) | undefined
   private changes: ReturnType<AgentHost['events']['subscribe']> | undefined
   private readonly restores: Bucket<RestoredVolume[]>
@@ -16,7 +22,9 @@ export class CopiedVolumes {
   constructor(
     private readonly deps: Pick<AgentHost, 'volumes' | 'events' | 'db'>,
     private readonly clock: Clock,
+    private readonly log: Logger,
   ) {
+    this.settings = new NodeCopySettings(deps, clock, log)
     this.restores = deps.db.bucket('restored-volumes')
   }
 
@@ -27,11 +35,13 @@ export class CopiedVolumes {
     })
   }
 
-  describe(): Pick<NodeDescription, 'copied' | 'restored'> {
+  describe(): Pick<NodeDescription, 'copied' | 'copySettings' | 'restored'> {
+    this.describedSettings = this.settings.refresh()
     this.described = this.list()
     const restored = this.restores.get('latest')
     return {
       ...(this.described.length > 0 && { copied: { volumes: this.described } }),
+      ...(this.describedSettings.length > 0 && { copySettings: { volumes: this.describedSettings } }),
       ...(restored && { restored: { volumes: restored } }),
     }
   }
@@ -53,7 +63,7 @@ export class CopiedVolumes {
     )
     this.changes = changes
     const follow = async (): Promise<void> => {
-      while (await changes.takeAll()) this.check()
+      while (await changes.takeAll()) await this.restoreSettings(this.storedSettings)
     }
     // The queue has overflowed.
     follow().catch(() => this.changes === changes && (this.begin(onChange), this.check()))
@@ -61,10 +71,20 @@ export class CopiedVolumes {
 
   /** Call it after labels have changed, for which there is no event. */
   check(): void {
-    if (!deepEqual(this.list(), this.described)) this.onChange?.()
+    if (!deepEqual([this.list(), this.settings.refresh()], [this.described, this.describedSettings])) this.onChange?.()
+  }
+
+  /** Applies the settings that the store has for this node. A missing volume gets its own when it is back. Never rejects. */
+  async restoreSettings(stored: readonly CopySettings[]): Promise<void> {
+    this.storedSettings = stored
+    await this.settings
+      .restore(stored)
+      .catch((err: unknown) => this.log.error('cannot restore the settings for copies', { err }))
+    this.check()
   }
 
   end(): void {
+    this.storedSettings = []
     this.changes?.close()
     this.changes = this.onChange = undefined
   }

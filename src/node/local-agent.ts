@@ -279,6 +279,10 @@ export class LocalAgent implements AgentSide, Disposable {
     return { dataPath: this.deps.parts.networks.dataPath?.port, probe: this.dataPath.port }
   }
 
+  onDescription({ copySettings }: NodeDescription): void {
+    if (copySettings) void this.copiedVolumes.restoreSettings(copySettings.volumes)
+  }
+
   async begin(nodeId: string, swarm: SwarmAccess): Promise<void> {
     this.nodeId = nodeId
     this.swarm = swarm

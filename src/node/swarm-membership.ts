@@ -175,7 +175,10 @@ export class SwarmMembership {
         keyDigest: keyDigestOf(identity.current().certPem),
       }),
       advertiseAddress: advertised.host,
-      onNode: (node) => void (this.lastRecord = node),
+      onNode: (node) => {
+        this.lastRecord = node
+        if (node.description) agent.onDescription?.(node.description)
+      },
       onCleanup: (isOn) => agent.onCleanup?.(isOn),
       onBegun: () => {
         identity.sessionHasBegun()

@@ -51,7 +51,7 @@ export class VolumeTransfers {
       clock: deps.clock,
       log: deps.log.child({ part: 'volumes' }),
     })
-    this.copiedVolumes = new CopiedVolumes(deps.parts, deps.clock)
+    this.copiedVolumes = new CopiedVolumes(deps.parts, deps.clock, deps.log.child({ part: 'volumes' }))
   }
 
   begin(describeAgain: () => void): void {

@@ -25,6 +25,7 @@ import type { SwarmNode } from '#node/swarm-node.js'
 interface SchedulesDeps extends Pick<SchedulerDeps, 'backups' | 'clock' | 'log'> {
   parts: Pick<AgentHost, 'volumes' | 'events' | 'db'>
   swarm: Pick<SwarmNode, 'membership' | 'isInSwarm'>
+  onLabelsChanged?(): void
 }
 
 /** The scheduled backups of this host, and on a manager those of the swarm. */
@@ -44,6 +45,7 @@ export class DaemonBackupSchedules implements BackupSchedules, AsyncDisposable {
     })
     this.creations = events.subscribe(({ Type, Action, Actor: { ID: name = '' } = {} }) => {
       if (Type !== 'volume') return false
+      if (Action === 'update') return true
       if (Action === 'destroy') return this.scheduler.statusOf(name) !== undefined
       return Action === 'create' && volumes.has(name) && asksForBackups(volumes.labelsOf(name))
     })
@@ -97,6 +99,7 @@ export class DaemonBackupSchedules implements BackupSchedules, AsyncDisposable {
   async applyLabels(volume: string, labels: Labels): Promise<void> {
     const wanted = asksForBackups(labels) ? backupLabelsOf(labels) : {}
     await this.deps.parts.volumes.changeLabels(volume, (old) => ({ ...withoutBackupLabels(old), ...wanted }))
+    this.deps.onLabelsChanged?.()
     await this.scheduler.check()
   }
 

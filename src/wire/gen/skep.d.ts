@@ -13097,6 +13097,9 @@ export namespace skep {
             /** NodeDescription keyDigest. */
             keyDigest?: (string|null);
 
+            /** NodeDescription copySettings. */
+            copySettings?: (skep.v1.CopySettingsList.$Properties|null);
+
             /**
              * Creates a new NodeDescription instance using the specified properties.
              * @param [properties] Properties to set
@@ -13209,6 +13212,9 @@ export namespace skep {
 
                 /** NodeDescription keyDigest */
                 keyDigest?: (string|null);
+
+                /** NodeDescription copySettings */
+                copySettings?: (skep.v1.CopySettingsList.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -13429,6 +13435,148 @@ export namespace skep {
 
             /** Shape of a CopiedVolumes. */
             type $Shape = skep.v1.CopiedVolumes.$Properties;
+        }
+
+        /**
+         * Properties of a CopySettingsList.
+         * @deprecated Use skep.v1.CopySettingsList.$Properties instead.
+         */
+        interface ICopySettingsList extends skep.v1.CopySettingsList.$Properties {
+        }
+
+        /** Represents a CopySettingsList. */
+        class CopySettingsList {
+
+            /**
+             * Constructs a new CopySettingsList.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.CopySettingsList.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CopySettingsList volumes. */
+            volumes: skep.v1.CopySettings.$Properties[];
+
+            /**
+             * Creates a new CopySettingsList instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CopySettingsList instance
+             */
+            static create(properties: skep.v1.CopySettingsList.$Shape): skep.v1.CopySettingsList & skep.v1.CopySettingsList.$Shape;
+            static create(properties?: skep.v1.CopySettingsList.$Properties): skep.v1.CopySettingsList;
+
+            /**
+             * Encodes the specified CopySettingsList message. Does not implicitly {@link skep.v1.CopySettingsList.verify|verify} messages.
+             * @param message CopySettingsList message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.CopySettingsList.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CopySettingsList message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.CopySettingsList & skep.v1.CopySettingsList.$Shape} CopySettingsList
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CopySettingsList & skep.v1.CopySettingsList.$Shape;
+        }
+
+        namespace CopySettingsList {
+
+            /** Properties of a CopySettingsList. */
+            interface $Properties {
+
+                /** CopySettingsList volumes */
+                volumes?: (skep.v1.CopySettings.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CopySettingsList. */
+            type $Shape = skep.v1.CopySettingsList.$Properties;
+        }
+
+        /**
+         * Properties of a CopySettings.
+         * @deprecated Use skep.v1.CopySettings.$Properties instead.
+         */
+        interface ICopySettings extends skep.v1.CopySettings.$Properties {
+        }
+
+        /** Represents a CopySettings. */
+        class CopySettings {
+
+            /**
+             * Constructs a new CopySettings.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.CopySettings.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CopySettings name. */
+            name: string;
+
+            /** CopySettings labels. */
+            labels: { [k: string]: string };
+
+            /** CopySettings changedMs. */
+            changedMs: number;
+
+            /**
+             * Creates a new CopySettings instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CopySettings instance
+             */
+            static create(properties: skep.v1.CopySettings.$Shape): skep.v1.CopySettings & skep.v1.CopySettings.$Shape;
+            static create(properties?: skep.v1.CopySettings.$Properties): skep.v1.CopySettings;
+
+            /**
+             * Encodes the specified CopySettings message. Does not implicitly {@link skep.v1.CopySettings.verify|verify} messages.
+             * @param message CopySettings message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.CopySettings.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CopySettings message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.CopySettings & skep.v1.CopySettings.$Shape} CopySettings
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CopySettings & skep.v1.CopySettings.$Shape;
+        }
+
+        namespace CopySettings {
+
+            /** Properties of a CopySettings. */
+            interface $Properties {
+
+                /** CopySettings name */
+                name?: (string|null);
+
+                /** CopySettings labels */
+                labels?: ({ [k: string]: string }|null);
+
+                /** CopySettings changedMs */
+                changedMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CopySettings. */
+            type $Shape = skep.v1.CopySettings.$Properties;
         }
 
         /**

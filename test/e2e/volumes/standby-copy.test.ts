@@ -75,4 +75,29 @@ describe('a standby copy', function () {
     await manager.skep('volume', 'update', '--copies', '1', 'data')
     await eventually('the copy is gone', () => listCopies(worker).length === 0)
   })
+
+  it('goes on when its host returns from a snapshot that is older than the setting', async () => {
+    const [manager, worker] = [lab.host(1), lab.host(2)]
+    const snapshot = join(worker.folder, 'snapshot')
+    const copyDisk = async (from: string, to: string): Promise<void> => {
+      await worker.stop()
+      await worker.runOk('rsync', ['-aI', '--delete', `${from}/`, to])
+      await worker.startDaemon()
+    }
+    const copies = join(dirname(dirname(await findFolder(manager, 'data'))), '.standby')
+    const writeAndAwaitCopy = async (row: string): Promise<void> => {
+      writeFileSync(join(await findFolder(worker, 'rows'), 'file'), row)
+      await eventually('the manager has a copy', () => manager.runOk('grep', ['-rl', row, copies]), {
+        timeoutMs: 60_000,
+      })
+    }
+    await worker.skep('volume', 'create', 'rows')
+    await manager.docker('node', 'update', '--availability', 'active', 'h2')
+    await copyDisk(worker.dataRoot, snapshot)
+    await worker.skep('volume', 'update', '--copies', '2', '--copy-every', '1s', 'rows')
+    await writeAndAwaitCopy('before the return')
+    await copyDisk(snapshot, worker.dataRoot)
+    await writeAndAwaitCopy('after the return')
+    assert.equal(await worker.skep('volume', 'inspect', '-f', '{{index .Labels "skep.copy-every"}}', 'rows'), '1s')
+  })
 })

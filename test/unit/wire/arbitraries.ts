@@ -31,6 +31,7 @@ import {
 import { anyOf } from '#test/support/api/arbitrary-fields.js'
 import { failureKinds, type Failure } from '#model/monitoring/failure.js'
 import type { PathFinding, PathGap } from '#model/data/path-gap.js'
+import type { CopySettings } from '#model/data/copy-settings.js'
 
 // Any objects of the model, typed by the model itself, so that a field which is missing in proto/ fails the round trip.
 
@@ -484,6 +485,9 @@ export const anyNode = record<Node>(
         restored: record<NonNullable<NonNullable<Node['description']>['restored']>>({
           volumes: list(record<{ name: string; atMs: number }>({ name: text, atMs: small })),
         }),
+        copySettings: record<{ volumes: CopySettings[] }>({
+          volumes: list(record<CopySettings>({ name: text, labels, changedMs: small })),
+        }),
         copied: record<NonNullable<NonNullable<Node['description']>['copied']>>({
           volumes: list(record<{ name: string; everyMs: number }>({ name: text, everyMs: small })),
         }),
@@ -499,6 +503,7 @@ export const anyNode = record<Node>(
       },
       'containerFieldMax',
       'copied',
+      'copySettings',
       'restored',
       'csi',
       'tls',
