@@ -1,20 +1,31 @@
 import { invalid, messageOf } from '#base/errors.js'
 import { atLargestScale } from '#model/services/autoscale.js'
 import type { MountSpec } from '#model/containers/container-spec.js'
-import { mountsWithBackups } from '#model/data/backup-labels.js'
+import { asksForBackups, BackupLabel, hasOwnRepository } from '#model/data/backup-labels.js'
 import { parseBackupLabels } from '#model/data/backup-settings.js'
 import { slotCountOf } from '#model/data/local-volumes.js'
 import type { ServiceId } from '#model/ids.js'
+import { parseSchedule } from '#model/jobs/cron.js'
 import { forEach, listing, type Check, type FormCheck } from './check.js'
 import { findBackupSecret, scheduledMountsOf, volumeOfMount } from '../data/rules/backup-plans.js'
 
 const about = ({ source, target }: MountSpec, reason: string): string => `volume ${source || `at ${target}`}: ${reason}`
 
+function checkSchedule(mount: MountSpec, text: string): void {
+  try {
+    parseSchedule(text)
+  } catch (thrown) {
+    throw invalid(about(mount, messageOf(thrown)), thrown)
+  }
+}
+
 /** The backups that the labels of the spec's volumes ask for can be made. */
 export const checkBackupLabels: FormCheck = forEach(
-  ({ task }) => mountsWithBackups(task),
+  ({ task }) => task.container?.mounts.filter(({ volume }) => asksForBackups(volume?.labels)),
   (mount, spec) => {
-    parseBackupLabels(mount.source, mount.volume?.labels ?? {}, 'service')
+    const labels = mount.volume?.labels ?? {}
+    if (!hasOwnRepository(labels)) return checkSchedule(mount, labels[BackupLabel.schedule] ?? '')
+    parseBackupLabels(mount.source, labels, 'service')
     const refuse = (reason: string): Error => invalid(about(mount, reason))
     const volume = volumeOfMount({ id: 'new' as ServiceId, spec }, mount, 1)
     const slots = slotCountOf(atLargestScale(spec))

@@ -2,7 +2,7 @@ import { notFound } from '#base/errors.js'
 import type { ServiceSpec } from '#model/service.js'
 import { ownVolumesOf, shortName } from '#model/stacks/stack.js'
 import type { RevisionChange, RevisionDetails, StackDetails } from '#model/stacks/stack-history.js'
-import type { StoredRevision } from '#model/stacks/stack-record.js'
+import { decidesCommit, type StoredRevision } from '#model/stacks/stack-record.js'
 import { expiryOf } from './lifetime.js'
 import { memberKinds, membersOf, stackOf, type MemberKind } from './rules/members.js'
 import { judgeAtAGlance, withVerdict } from './outcome.js'
@@ -116,16 +116,6 @@ export function storedRevisions(tx: ReadTx, name: string): StoredRevision[] {
   const services = membersOf(tx, name, 'service')
   if (services.length === 0 && !sourceOf(tx, name)) throw notFound(`stack ${name} not found`)
   return services.length > 0 && obstacleToHistory(tx, name) === undefined ? [foundRevision(services)] : []
-}
-
-/** The commit that a stack runs after these revisions. */
-export function commitOf(revisions: readonly StoredRevision[]): string | undefined {
-  return revisions.findLast(decidesCommit)?.commit
-}
-
-/** Changes of single objects leave the commit as it is. */
-function decidesCommit({ cause, outcome }: StoredRevision): boolean {
-  return cause !== 'requests' && outcome !== 'rolled_back'
 }
 
 function explainNoHistory(tx: ReadTx, stack: string): string {

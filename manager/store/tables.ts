@@ -1,5 +1,6 @@
 import type { Alert, AlertChannel, AlertSilence } from '#model/monitoring/alert.js'
 import type { DeploymentReport } from '#model/monitoring/deployment-report.js'
+import type { StackBackupRecord } from '#model/backups/stack-backup-record.js'
 import type { Cluster } from '#model/cluster.js'
 import type { BackupRecord } from '#model/data/backup-record.js'
 import type { DirectoryLocation } from '#model/data/directory-location.js'
@@ -217,6 +218,7 @@ const tables = {
   stack: table<Stack>(),
   stackRestore: table<StackRestore>(),
   stackEntry: table<StackEntry>(),
+  stackBackup: table<StackBackupRecord>(),
   stackGrants: table<StackGrants>(),
   stackSource: table<StackSource>(),
   problem: table<Problem>(),

@@ -1,4 +1,5 @@
 import { invalid } from '#base/errors.js'
+import type { BackupSetup } from './backups/backup-place.js'
 import { httpConfig } from './http/http-settings.js'
 import type { ClusterId, NodeId } from './ids.js'
 import { pathMtuSetting } from './networks/path-mtu.js'
@@ -154,6 +155,8 @@ export interface Cluster {
   rebalanceRequest?: RebalanceRequest
   /** Signs the certificates of the API port. Absent until that is first opened. */
   apiCa?: { certPem: string; keyPem: string }
+  /** Where the swarm and its stacks are backed up. It has a key, so no answer of the API may show it. */
+  backups?: BackupSetup
 }
 
 export interface RootCa {

@@ -13,10 +13,15 @@ import { checkedAbove, closed, open, quoted, type Rule } from './rules.js'
 /** What a deployer needs for each setting. One that is missing here is refused. */
 export const settingRules: Readonly<Record<string, Rule<string>>> = {
   'skep.autoscale': open,
+  'skep.backup': open,
+  // It runs inside a sealed copy of the service's own container.
+  'skep.backup.check': open,
   'skep.backup.credentials-file': closed('only admins may set skep.backup.credentials-file: use skep.backup.secret'),
   'skep.backup.keep': open,
+  'skep.backup.paths': open,
   'skep.backup.schedule': open,
   'skep.backup.secret': backupSecret,
+  'skep.backup.test': open,
   'skep.backup.to': backupRepository,
   'skep.canary': open,
   'skep.cluster': open,

@@ -8,7 +8,10 @@ export interface BackupSetup {
   repository: string
   /** See `BackupPlace.key`. */
   key: string
+  /** Since when the swarm uses this repository. */
   createdMs: number
+  /** restic's id of the repository, which tells it from a new one at the same address. */
+  repositoryId?: string
 }
 
 /** All that opens the backups of a swarm. A recovery file holds exactly this. Never log it. */

@@ -58,8 +58,13 @@ export function mergeVolumeLabels(older: Labels, newer: Labels): Record<string, 
   return { ...(hasSchedule ? withoutBackupLabels(older) : withoutServiceSchedule(older)), ...own }
 }
 
+/** Whether a mount asks for backups of its own. A schedule alone says when its stack's backups take the volume. */
+export function hasOwnRepository(labels: Labels = {}): boolean {
+  return asksForBackups(labels) && Object.keys(labels).some((key) => isBackupLabel(key) && key !== BackupLabel.schedule)
+}
+
 export function mountsWithBackups({ container }: TaskSpec): MountSpec[] {
-  return (container?.mounts ?? []).filter(({ volume }) => asksForBackups(volume?.labels))
+  return (container?.mounts ?? []).filter(({ volume }) => hasOwnRepository(volume?.labels))
 }
 
 /** The value of `maxPauseLabel`. `where` follows the label's name in the error. Throws `invalid`. */

@@ -96,9 +96,11 @@ export function newerBackup(
 const nextTimes = new Map<string, number>()
 const nextTimesMax = 50_000
 
-function nextTimeMs({ schedule }: BackupSettings, afterMs: number): number {
+/** The first time after `afterMs`. A stack may have several schedules, with `;` between them. */
+export function nextTimeMs({ schedule }: Pick<BackupSettings, 'schedule'>, afterMs: number): number {
   const key = `${afterMs} ${schedule}`
-  const nextMs = nextTimes.get(key) ?? parseSchedule(schedule).nextAfter(afterMs)
+  const nextMs =
+    nextTimes.get(key) ?? Math.min(...schedule.split(';').map((one) => parseSchedule(one).nextAfter(afterMs)))
   if (nextTimes.size >= nextTimesMax) nextTimes.clear()
   nextTimes.set(key, nextMs)
   return nextMs

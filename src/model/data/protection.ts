@@ -1,4 +1,4 @@
-import { asksForBackups, BackupLabel, type Labels } from './backup-labels.js'
+import { BackupLabel, hasOwnRepository, type Labels } from './backup-labels.js'
 import { copyEveryMsOf, CopyLabel } from './copy-labels.js'
 
 /** The ways in which labels protect a volume, each with the value that turns it off. */
@@ -7,7 +7,7 @@ export const protections = [
     label: BackupLabel.schedule,
     off: 'off',
     name: 'scheduled backups',
-    isAskedBy: (labels: Labels) => asksForBackups(labels),
+    isAskedBy: (labels: Labels) => hasOwnRepository(labels),
   },
   {
     label: CopyLabel.copies,

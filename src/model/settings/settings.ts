@@ -1,3 +1,4 @@
+import { backupSettings } from './backup-settings.js'
 import { containerSettings } from './container-settings.js'
 import { scheduleSettings } from './schedule-settings.js'
 import { serviceSettings } from './service-settings.js'
@@ -12,6 +13,7 @@ import type { ServiceSpec } from '../service.js'
 export const settings: readonly Setting[] = [
   serviceSettings,
   scheduleSettings,
+  backupSettings,
   containerSettings,
   volumeSettings,
 ].flatMap((group) => Object.values<Setting>(group))

@@ -58,4 +58,9 @@ export function respellSchedules(text: string): string {
   })
 }
 
+/** Tools for YAML 1.1 read `off` as a boolean, and write it back as `false` or `no`. */
+export function respellBackupSchedule(text: string): string {
+  return /^\s*(off|false|no)\s*$/i.test(text) ? 'off' : respellSchedules(text)
+}
+
 export const lowerCase = (text: string): string => text.trim().toLowerCase()

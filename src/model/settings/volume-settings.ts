@@ -1,10 +1,13 @@
+import { parseBackupSchedule } from './backup-settings.js'
 import { declareSetting } from './setting.js'
-import { lowerCase, respellDuration, respellSchedules } from './spelling.js'
-import { explainZone, parseSchedule, zoneOf } from '../jobs/cron.js'
+import { lowerCase, respellBackupSchedule, respellDuration } from './spelling.js'
+import { stackBackupsSince } from '../backups/stack-backup.js'
+import { explainZone, zoneOf } from '../jobs/cron.js'
 import { checkAutoPromotion } from '../data/auto-promotion.js'
 import {
   asksForBackups,
   BackupLabel,
+  hasOwnRepository,
   maxPauseLabel,
   parseMaxPauseMs,
   scheduleOff,
@@ -38,14 +41,15 @@ export const volumeSettings = {
     ...backupOption,
     label: BackupLabel.schedule,
     help: '[backup schedule](backups.md#schedules)',
-    parse(text) {
-      if (text !== scheduleOff) parseSchedule(text)
-      return text
-    },
-    respell: respellSchedules,
+    parse: parseBackupSchedule,
+    respell: respellBackupSchedule,
+    laterFeatures: (labels) =>
+      asksForBackups(labels) && !hasOwnRepository(labels)
+        ? [{ name: 'a backup schedule without a repository', since: stackBackupsSince, isForAgents: false }]
+        : [],
     warn: (schedule) => explainZone(zoneOf(schedule)),
-    lost: (old = scheduleOff, next = scheduleOff) =>
-      old !== scheduleOff && next === scheduleOff ? ['the scheduled backups'] : [],
+    lost: (old = scheduleOff, next = scheduleOff, labels) =>
+      hasOwnRepository(labels) && old !== scheduleOff && next === scheduleOff ? ['the scheduled backups'] : [],
   }),
 
   backupRepository: declareSetting({

@@ -30,6 +30,16 @@ export interface StoredRevision extends Omit<Revision, 'summary'> {
   undoesFailure?: boolean
 }
 
+/** The commit that a stack runs after these revisions. */
+export function commitOf(revisions: readonly StoredRevision[]): string | undefined {
+  return revisions.findLast(decidesCommit)?.commit
+}
+
+/** Changes of single objects leave the commit as it is. */
+export function decidesCommit({ cause, outcome }: StoredRevision): boolean {
+  return cause !== 'requests' && outcome !== 'rolled_back'
+}
+
 export function hasCompleted({ outcome, hasWorked }: StoredRevision): boolean {
   return outcome === 'completed' || hasWorked === true
 }

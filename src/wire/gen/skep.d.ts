@@ -4766,6 +4766,9 @@ export namespace skep {
             /** Cluster managerReleaseFeature. */
             managerReleaseFeature?: (string|null);
 
+            /** Cluster backups. */
+            backups?: (skep.v1.BackupSetup.$Properties|null);
+
             /**
              * Creates a new Cluster instance using the specified properties.
              * @param [properties] Properties to set
@@ -4845,6 +4848,9 @@ export namespace skep {
 
                 /** Cluster managerReleaseFeature */
                 managerReleaseFeature?: (string|null);
+
+                /** Cluster backups */
+                backups?: (skep.v1.BackupSetup.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -6661,6 +6667,813 @@ export namespace skep {
 
             /** Shape of a BackupRecord. */
             type $Shape = skep.v1.BackupRecord.$Properties;
+        }
+
+        /**
+         * Properties of a BackupSetup.
+         * @deprecated Use skep.v1.BackupSetup.$Properties instead.
+         */
+        interface IBackupSetup extends skep.v1.BackupSetup.$Properties {
+        }
+
+        /** Represents a BackupSetup. */
+        class BackupSetup {
+
+            /**
+             * Constructs a new BackupSetup.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.BackupSetup.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BackupSetup repository. */
+            repository: string;
+
+            /** BackupSetup key. */
+            key: string;
+
+            /** BackupSetup createdMs. */
+            createdMs: number;
+
+            /** BackupSetup repositoryId. */
+            repositoryId?: (string|null);
+
+            /**
+             * Creates a new BackupSetup instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BackupSetup instance
+             */
+            static create(properties: skep.v1.BackupSetup.$Shape): skep.v1.BackupSetup & skep.v1.BackupSetup.$Shape;
+            static create(properties?: skep.v1.BackupSetup.$Properties): skep.v1.BackupSetup;
+
+            /**
+             * Encodes the specified BackupSetup message. Does not implicitly {@link skep.v1.BackupSetup.verify|verify} messages.
+             * @param message BackupSetup message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.BackupSetup.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupSetup message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.BackupSetup & skep.v1.BackupSetup.$Shape} BackupSetup
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BackupSetup & skep.v1.BackupSetup.$Shape;
+        }
+
+        namespace BackupSetup {
+
+            /** Properties of a BackupSetup. */
+            interface $Properties {
+
+                /** BackupSetup repository */
+                repository?: (string|null);
+
+                /** BackupSetup key */
+                key?: (string|null);
+
+                /** BackupSetup createdMs */
+                createdMs?: (number|null);
+
+                /** BackupSetup repositoryId */
+                repositoryId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BackupSetup. */
+            type $Shape = skep.v1.BackupSetup.$Properties;
+        }
+
+        /**
+         * Properties of a StackBackupRecord.
+         * @deprecated Use skep.v1.StackBackupRecord.$Properties instead.
+         */
+        interface IStackBackupRecord extends skep.v1.StackBackupRecord.$Properties {
+        }
+
+        /** Represents a StackBackupRecord. */
+        class StackBackupRecord {
+
+            /**
+             * Constructs a new StackBackupRecord.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StackBackupRecord.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StackBackupRecord id. */
+            id: string;
+
+            /** StackBackupRecord meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** StackBackupRecord schedule. */
+            schedule?: (skep.v1.ScheduleState.$Properties|null);
+
+            /** StackBackupRecord last. */
+            last?: (skep.v1.LastStackBackup.$Properties|null);
+
+            /** StackBackupRecord requested. */
+            requested: number;
+
+            /** StackBackupRecord served. */
+            served: number;
+
+            /** StackBackupRecord progress. */
+            progress?: (skep.v1.BackupRunProgress.$Properties|null);
+
+            /** StackBackupRecord checkedMs. */
+            checkedMs?: (number|null);
+
+            /**
+             * Creates a new StackBackupRecord instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StackBackupRecord instance
+             */
+            static create(properties: skep.v1.StackBackupRecord.$Shape): skep.v1.StackBackupRecord & skep.v1.StackBackupRecord.$Shape;
+            static create(properties?: skep.v1.StackBackupRecord.$Properties): skep.v1.StackBackupRecord;
+
+            /**
+             * Encodes the specified StackBackupRecord message. Does not implicitly {@link skep.v1.StackBackupRecord.verify|verify} messages.
+             * @param message StackBackupRecord message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StackBackupRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StackBackupRecord message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StackBackupRecord & skep.v1.StackBackupRecord.$Shape} StackBackupRecord
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackBackupRecord & skep.v1.StackBackupRecord.$Shape;
+        }
+
+        namespace StackBackupRecord {
+
+            /** Properties of a StackBackupRecord. */
+            interface $Properties {
+
+                /** StackBackupRecord id */
+                id?: (string|null);
+
+                /** StackBackupRecord meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** StackBackupRecord schedule */
+                schedule?: (skep.v1.ScheduleState.$Properties|null);
+
+                /** StackBackupRecord last */
+                last?: (skep.v1.LastStackBackup.$Properties|null);
+
+                /** StackBackupRecord requested */
+                requested?: (number|null);
+
+                /** StackBackupRecord served */
+                served?: (number|null);
+
+                /** StackBackupRecord progress */
+                progress?: (skep.v1.BackupRunProgress.$Properties|null);
+
+                /** StackBackupRecord checkedMs */
+                checkedMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StackBackupRecord. */
+            type $Shape = skep.v1.StackBackupRecord.$Properties;
+        }
+
+        /**
+         * Properties of a LastStackBackup.
+         * @deprecated Use skep.v1.LastStackBackup.$Properties instead.
+         */
+        interface ILastStackBackup extends skep.v1.LastStackBackup.$Properties {
+        }
+
+        /** Represents a LastStackBackup. */
+        class LastStackBackup {
+
+            /**
+             * Constructs a new LastStackBackup.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.LastStackBackup.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LastStackBackup id. */
+            id: string;
+
+            /** LastStackBackup timeMs. */
+            timeMs: number;
+
+            /** LastStackBackup revision. */
+            revision: number;
+
+            /** LastStackBackup bytes. */
+            bytes: number;
+
+            /** LastStackBackup pauseMs. */
+            pauseMs: number;
+
+            /** LastStackBackup fingerprint. */
+            fingerprint: string;
+
+            /** LastStackBackup data. */
+            data: skep.v1.SavedGroup.$Properties[];
+
+            /** LastStackBackup skipped. */
+            skipped: skep.v1.SkippedSource.$Properties[];
+
+            /** LastStackBackup leftOut. */
+            leftOut: skep.v1.LeftOutMount.$Properties[];
+
+            /** LastStackBackup heldIds. */
+            heldIds: string[];
+
+            /**
+             * Creates a new LastStackBackup instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LastStackBackup instance
+             */
+            static create(properties: skep.v1.LastStackBackup.$Shape): skep.v1.LastStackBackup & skep.v1.LastStackBackup.$Shape;
+            static create(properties?: skep.v1.LastStackBackup.$Properties): skep.v1.LastStackBackup;
+
+            /**
+             * Encodes the specified LastStackBackup message. Does not implicitly {@link skep.v1.LastStackBackup.verify|verify} messages.
+             * @param message LastStackBackup message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.LastStackBackup.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LastStackBackup message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.LastStackBackup & skep.v1.LastStackBackup.$Shape} LastStackBackup
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.LastStackBackup & skep.v1.LastStackBackup.$Shape;
+        }
+
+        namespace LastStackBackup {
+
+            /** Properties of a LastStackBackup. */
+            interface $Properties {
+
+                /** LastStackBackup id */
+                id?: (string|null);
+
+                /** LastStackBackup timeMs */
+                timeMs?: (number|null);
+
+                /** LastStackBackup revision */
+                revision?: (number|null);
+
+                /** LastStackBackup bytes */
+                bytes?: (number|null);
+
+                /** LastStackBackup pauseMs */
+                pauseMs?: (number|null);
+
+                /** LastStackBackup fingerprint */
+                fingerprint?: (string|null);
+
+                /** LastStackBackup data */
+                data?: (skep.v1.SavedGroup.$Properties[]|null);
+
+                /** LastStackBackup skipped */
+                skipped?: (skep.v1.SkippedSource.$Properties[]|null);
+
+                /** LastStackBackup leftOut */
+                leftOut?: (skep.v1.LeftOutMount.$Properties[]|null);
+
+                /** LastStackBackup heldIds */
+                heldIds?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LastStackBackup. */
+            type $Shape = skep.v1.LastStackBackup.$Properties;
+        }
+
+        /**
+         * Properties of a SavedGroup.
+         * @deprecated Use skep.v1.SavedGroup.$Properties instead.
+         */
+        interface ISavedGroup extends skep.v1.SavedGroup.$Properties {
+        }
+
+        /** Represents a SavedGroup. */
+        class SavedGroup {
+
+            /**
+             * Constructs a new SavedGroup.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SavedGroup.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SavedGroup snapshotId. */
+            snapshotId: string;
+
+            /** SavedGroup timeMs. */
+            timeMs: number;
+
+            /** SavedGroup nodeId. */
+            nodeId: string;
+
+            /** SavedGroup nodeName. */
+            nodeName: string;
+
+            /** SavedGroup sources. */
+            sources: skep.v1.SavedSource.$Properties[];
+
+            /** SavedGroup users. */
+            users: skep.v1.SavedGroupUser.$Properties[];
+
+            /** SavedGroup role. */
+            role?: (string|null);
+
+            /**
+             * Creates a new SavedGroup instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SavedGroup instance
+             */
+            static create(properties: skep.v1.SavedGroup.$Shape): skep.v1.SavedGroup & skep.v1.SavedGroup.$Shape;
+            static create(properties?: skep.v1.SavedGroup.$Properties): skep.v1.SavedGroup;
+
+            /**
+             * Encodes the specified SavedGroup message. Does not implicitly {@link skep.v1.SavedGroup.verify|verify} messages.
+             * @param message SavedGroup message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SavedGroup.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SavedGroup message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SavedGroup & skep.v1.SavedGroup.$Shape} SavedGroup
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SavedGroup & skep.v1.SavedGroup.$Shape;
+        }
+
+        namespace SavedGroup {
+
+            /** Properties of a SavedGroup. */
+            interface $Properties {
+
+                /** SavedGroup snapshotId */
+                snapshotId?: (string|null);
+
+                /** SavedGroup timeMs */
+                timeMs?: (number|null);
+
+                /** SavedGroup nodeId */
+                nodeId?: (string|null);
+
+                /** SavedGroup nodeName */
+                nodeName?: (string|null);
+
+                /** SavedGroup sources */
+                sources?: (skep.v1.SavedSource.$Properties[]|null);
+
+                /** SavedGroup users */
+                users?: (skep.v1.SavedGroupUser.$Properties[]|null);
+
+                /** SavedGroup role */
+                role?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SavedGroup. */
+            type $Shape = skep.v1.SavedGroup.$Properties;
+        }
+
+        /**
+         * Properties of a SavedSource.
+         * @deprecated Use skep.v1.SavedSource.$Properties instead.
+         */
+        interface ISavedSource extends skep.v1.SavedSource.$Properties {
+        }
+
+        /** Represents a SavedSource. */
+        class SavedSource {
+
+            /**
+             * Constructs a new SavedSource.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SavedSource.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SavedSource name. */
+            name: string;
+
+            /** SavedSource path. */
+            path?: (string|null);
+
+            /** SavedSource series. */
+            series: string;
+
+            /** SavedSource bytes. */
+            bytes: number;
+
+            /** SavedSource isFile. */
+            isFile?: (boolean|null);
+
+            /**
+             * Creates a new SavedSource instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SavedSource instance
+             */
+            static create(properties: skep.v1.SavedSource.$Shape): skep.v1.SavedSource & skep.v1.SavedSource.$Shape;
+            static create(properties?: skep.v1.SavedSource.$Properties): skep.v1.SavedSource;
+
+            /**
+             * Encodes the specified SavedSource message. Does not implicitly {@link skep.v1.SavedSource.verify|verify} messages.
+             * @param message SavedSource message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SavedSource.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SavedSource message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SavedSource & skep.v1.SavedSource.$Shape} SavedSource
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SavedSource & skep.v1.SavedSource.$Shape;
+        }
+
+        namespace SavedSource {
+
+            /** Properties of a SavedSource. */
+            interface $Properties {
+
+                /** SavedSource name */
+                name?: (string|null);
+
+                /** SavedSource path */
+                path?: (string|null);
+
+                /** SavedSource series */
+                series?: (string|null);
+
+                /** SavedSource bytes */
+                bytes?: (number|null);
+
+                /** SavedSource isFile */
+                isFile?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SavedSource. */
+            type $Shape = skep.v1.SavedSource.$Properties;
+        }
+
+        /**
+         * Properties of a SavedGroupUser.
+         * @deprecated Use skep.v1.SavedGroupUser.$Properties instead.
+         */
+        interface ISavedGroupUser extends skep.v1.SavedGroupUser.$Properties {
+        }
+
+        /** Represents a SavedGroupUser. */
+        class SavedGroupUser {
+
+            /**
+             * Constructs a new SavedGroupUser.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SavedGroupUser.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SavedGroupUser service. */
+            service: string;
+
+            /** SavedGroupUser slot. */
+            slot: number;
+
+            /**
+             * Creates a new SavedGroupUser instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SavedGroupUser instance
+             */
+            static create(properties: skep.v1.SavedGroupUser.$Shape): skep.v1.SavedGroupUser & skep.v1.SavedGroupUser.$Shape;
+            static create(properties?: skep.v1.SavedGroupUser.$Properties): skep.v1.SavedGroupUser;
+
+            /**
+             * Encodes the specified SavedGroupUser message. Does not implicitly {@link skep.v1.SavedGroupUser.verify|verify} messages.
+             * @param message SavedGroupUser message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SavedGroupUser.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SavedGroupUser message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SavedGroupUser & skep.v1.SavedGroupUser.$Shape} SavedGroupUser
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SavedGroupUser & skep.v1.SavedGroupUser.$Shape;
+        }
+
+        namespace SavedGroupUser {
+
+            /** Properties of a SavedGroupUser. */
+            interface $Properties {
+
+                /** SavedGroupUser service */
+                service?: (string|null);
+
+                /** SavedGroupUser slot */
+                slot?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SavedGroupUser. */
+            type $Shape = skep.v1.SavedGroupUser.$Properties;
+        }
+
+        /**
+         * Properties of a SkippedSource.
+         * @deprecated Use skep.v1.SkippedSource.$Properties instead.
+         */
+        interface ISkippedSource extends skep.v1.SkippedSource.$Properties {
+        }
+
+        /** Represents a SkippedSource. */
+        class SkippedSource {
+
+            /**
+             * Constructs a new SkippedSource.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SkippedSource.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SkippedSource nodeId. */
+            nodeId: string;
+
+            /** SkippedSource name. */
+            name: string;
+
+            /** SkippedSource reason. */
+            reason: string;
+
+            /**
+             * Creates a new SkippedSource instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SkippedSource instance
+             */
+            static create(properties: skep.v1.SkippedSource.$Shape): skep.v1.SkippedSource & skep.v1.SkippedSource.$Shape;
+            static create(properties?: skep.v1.SkippedSource.$Properties): skep.v1.SkippedSource;
+
+            /**
+             * Encodes the specified SkippedSource message. Does not implicitly {@link skep.v1.SkippedSource.verify|verify} messages.
+             * @param message SkippedSource message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SkippedSource.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SkippedSource message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SkippedSource & skep.v1.SkippedSource.$Shape} SkippedSource
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SkippedSource & skep.v1.SkippedSource.$Shape;
+        }
+
+        namespace SkippedSource {
+
+            /** Properties of a SkippedSource. */
+            interface $Properties {
+
+                /** SkippedSource nodeId */
+                nodeId?: (string|null);
+
+                /** SkippedSource name */
+                name?: (string|null);
+
+                /** SkippedSource reason */
+                reason?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SkippedSource. */
+            type $Shape = skep.v1.SkippedSource.$Properties;
+        }
+
+        /**
+         * Properties of a LeftOutMount.
+         * @deprecated Use skep.v1.LeftOutMount.$Properties instead.
+         */
+        interface ILeftOutMount extends skep.v1.LeftOutMount.$Properties {
+        }
+
+        /** Represents a LeftOutMount. */
+        class LeftOutMount {
+
+            /**
+             * Constructs a new LeftOutMount.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.LeftOutMount.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LeftOutMount service. */
+            service: string;
+
+            /** LeftOutMount source. */
+            source: string;
+
+            /** LeftOutMount target. */
+            target: string;
+
+            /** LeftOutMount reason. */
+            reason: string;
+
+            /**
+             * Creates a new LeftOutMount instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LeftOutMount instance
+             */
+            static create(properties: skep.v1.LeftOutMount.$Shape): skep.v1.LeftOutMount & skep.v1.LeftOutMount.$Shape;
+            static create(properties?: skep.v1.LeftOutMount.$Properties): skep.v1.LeftOutMount;
+
+            /**
+             * Encodes the specified LeftOutMount message. Does not implicitly {@link skep.v1.LeftOutMount.verify|verify} messages.
+             * @param message LeftOutMount message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.LeftOutMount.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LeftOutMount message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.LeftOutMount & skep.v1.LeftOutMount.$Shape} LeftOutMount
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.LeftOutMount & skep.v1.LeftOutMount.$Shape;
+        }
+
+        namespace LeftOutMount {
+
+            /** Properties of a LeftOutMount. */
+            interface $Properties {
+
+                /** LeftOutMount service */
+                service?: (string|null);
+
+                /** LeftOutMount source */
+                source?: (string|null);
+
+                /** LeftOutMount target */
+                target?: (string|null);
+
+                /** LeftOutMount reason */
+                reason?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LeftOutMount. */
+            type $Shape = skep.v1.LeftOutMount.$Properties;
+        }
+
+        /**
+         * Properties of a BackupRunProgress.
+         * @deprecated Use skep.v1.BackupRunProgress.$Properties instead.
+         */
+        interface IBackupRunProgress extends skep.v1.BackupRunProgress.$Properties {
+        }
+
+        /** Represents a BackupRunProgress. */
+        class BackupRunProgress {
+
+            /**
+             * Constructs a new BackupRunProgress.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.BackupRunProgress.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BackupRunProgress step. */
+            step: string;
+
+            /** BackupRunProgress doneBytes. */
+            doneBytes: number;
+
+            /** BackupRunProgress totalBytes. */
+            totalBytes: number;
+
+            /**
+             * Creates a new BackupRunProgress instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BackupRunProgress instance
+             */
+            static create(properties: skep.v1.BackupRunProgress.$Shape): skep.v1.BackupRunProgress & skep.v1.BackupRunProgress.$Shape;
+            static create(properties?: skep.v1.BackupRunProgress.$Properties): skep.v1.BackupRunProgress;
+
+            /**
+             * Encodes the specified BackupRunProgress message. Does not implicitly {@link skep.v1.BackupRunProgress.verify|verify} messages.
+             * @param message BackupRunProgress message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.BackupRunProgress.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupRunProgress message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.BackupRunProgress & skep.v1.BackupRunProgress.$Shape} BackupRunProgress
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BackupRunProgress & skep.v1.BackupRunProgress.$Shape;
+        }
+
+        namespace BackupRunProgress {
+
+            /** Properties of a BackupRunProgress. */
+            interface $Properties {
+
+                /** BackupRunProgress step */
+                step?: (string|null);
+
+                /** BackupRunProgress doneBytes */
+                doneBytes?: (number|null);
+
+                /** BackupRunProgress totalBytes */
+                totalBytes?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BackupRunProgress. */
+            type $Shape = skep.v1.BackupRunProgress.$Properties;
         }
 
         /**
@@ -11663,8 +12476,11 @@ export namespace skep {
             /** StoreAction stackRestore. */
             stackRestore?: (skep.v1.StackRestore.$Properties|null);
 
+            /** StoreAction stackBackup. */
+            stackBackup?: (skep.v1.StackBackupRecord.$Properties|null);
+
             /** StoreAction object. */
-            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"stackSource"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"deploymentReport"|"event"|"directoryLocation"|"user"|"issuer"|"usedToken"|"stackRestore");
+            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"stackSource"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"deploymentReport"|"event"|"directoryLocation"|"user"|"issuer"|"usedToken"|"stackRestore"|"stackBackup");
 
             /**
              * Creates a new StoreAction instance using the specified properties.
@@ -11803,8 +12619,11 @@ export namespace skep {
                 /** StoreAction stackRestore */
                 stackRestore?: (skep.v1.StackRestore.$Properties|null);
 
+                /** StoreAction stackBackup */
+                stackBackup?: (skep.v1.StackBackupRecord.$Properties|null);
+
                 /** StoreAction object */
-                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"stackSource"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"deploymentReport"|"event"|"directoryLocation"|"user"|"issuer"|"usedToken"|"stackRestore");
+                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"stackSource"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"deploymentReport"|"event"|"directoryLocation"|"user"|"issuer"|"usedToken"|"stackRestore"|"stackBackup");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -11847,9 +12666,10 @@ export namespace skep {
               issuer?: skep.v1.Issuer.$Shape|null;
               usedToken?: skep.v1.UsedToken.$Shape|null;
               stackRestore?: skep.v1.StackRestore.$Shape|null;
+              stackBackup?: skep.v1.StackBackupRecord.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "volumeStandby"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby: skep.v1.VolumeStandby.$Shape; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "httpCertificate"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate: skep.v1.HttpCertificate.$Shape; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "acmeAccount"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount: skep.v1.AcmeAccount.$Shape; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "httpAuthority"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority: skep.v1.HttpAuthority.$Shape; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "progress"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress: skep.v1.TaskProgress.$Shape; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "stack"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack: skep.v1.Stack.$Shape; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "stackEntry"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry: skep.v1.StackEntry.$Shape; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "stackGrants"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants: skep.v1.StackGrants.$Shape; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "stackSource"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource: skep.v1.StackSource.$Shape; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "problem"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem: skep.v1.Problem.$Shape; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "serviceRestarts"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts: skep.v1.ServiceRestarts.$Shape; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "alertChannel"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel: skep.v1.AlertChannel.$Shape; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "alertSilence"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence: skep.v1.AlertSilence.$Shape; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "alert"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert: skep.v1.Alert.$Shape; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "deploymentReport"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport: skep.v1.DeploymentReport.$Shape; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "event"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event: skep.v1.StoredEvent.$Shape; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "directoryLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation: skep.v1.DirectoryLocation.$Shape; user?: null; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "user"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user: skep.v1.User.$Shape; issuer?: null; usedToken?: null; stackRestore?: null }|{ object?: "issuer"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer: skep.v1.Issuer.$Shape; usedToken?: null; stackRestore?: null }|{ object?: "usedToken"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken: skep.v1.UsedToken.$Shape; stackRestore?: null }|{ object?: "stackRestore"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore: skep.v1.StackRestore.$Shape })
+              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "volumeStandby"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby: skep.v1.VolumeStandby.$Shape; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "httpCertificate"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate: skep.v1.HttpCertificate.$Shape; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "acmeAccount"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount: skep.v1.AcmeAccount.$Shape; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "httpAuthority"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority: skep.v1.HttpAuthority.$Shape; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "progress"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress: skep.v1.TaskProgress.$Shape; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "stack"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack: skep.v1.Stack.$Shape; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "stackEntry"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry: skep.v1.StackEntry.$Shape; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "stackGrants"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants: skep.v1.StackGrants.$Shape; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "stackSource"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource: skep.v1.StackSource.$Shape; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "problem"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem: skep.v1.Problem.$Shape; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "serviceRestarts"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts: skep.v1.ServiceRestarts.$Shape; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "alertChannel"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel: skep.v1.AlertChannel.$Shape; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "alertSilence"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence: skep.v1.AlertSilence.$Shape; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "alert"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert: skep.v1.Alert.$Shape; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "deploymentReport"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport: skep.v1.DeploymentReport.$Shape; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "event"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event: skep.v1.StoredEvent.$Shape; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "directoryLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation: skep.v1.DirectoryLocation.$Shape; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "user"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user: skep.v1.User.$Shape; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "issuer"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer: skep.v1.Issuer.$Shape; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "usedToken"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken: skep.v1.UsedToken.$Shape; stackRestore?: null; stackBackup?: null }|{ object?: "stackRestore"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore: skep.v1.StackRestore.$Shape; stackBackup?: null }|{ object?: "stackBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup: skep.v1.StackBackupRecord.$Shape })
             );
         }
 

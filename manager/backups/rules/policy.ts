@@ -1,0 +1,71 @@
+import { groupBy } from '#base/group.js'
+import { wholeSwarm } from '#model/backups/stack-backup-record.js'
+import type { MountSpec } from '#model/containers/container-spec.js'
+import { hasOwnRepository, scheduleOff } from '#model/data/backup-labels.js'
+import { cleanPath } from '#model/data/task-data.js'
+import { isHelperJob } from '#model/jobs/helper-job.js'
+import type { Service, ServiceSpec } from '#model/service.js'
+import { backupSettings, defaultBackupSchedule, defaultTestSchedule } from '#model/settings/backup-settings.js'
+import { removedMigrationLabel } from '#model/settings/own-labels.js'
+import { valueOf, type Setting } from '#model/settings/setting.js'
+import { volumeSettings } from '#model/settings/volume-settings.js'
+import { isStackName, stackLabel } from '#model/stacks/stack.js'
+import type { ReadTx } from '../../store/store.js'
+
+export interface BackupPolicy {
+  /** Undefined if the stack has no backups. */
+  schedule?: string
+  /** Why it has none. */
+  offBy?: 'user' | 'lifetime' | 'seal'
+  /** The schedule of its test restores. Undefined if it has none. */
+  test?: string
+}
+
+/** The stack whose backups have the service, or `wholeSwarm`. */
+export function backupOwnerOf({ labels }: Pick<ServiceSpec, 'labels'>): string {
+  const stack = labels[stackLabel] ?? ''
+  return isStackName(stack) ? stack : wholeSwarm
+}
+
+/** The services that backups have, by `backupOwnerOf` and in the order of their names. */
+export function groupSavedServices(tx: ReadTx): Map<string, Service[]> {
+  return groupBy(keepSaved(tx.list('service')), ({ spec }) => backupOwnerOf(spec))
+}
+
+export function listSavedServices(tx: ReadTx, stack: string): Service[] {
+  return keepSaved(tx.list('service').filter(({ spec }) => backupOwnerOf(spec) === stack))
+}
+
+function keepSaved(services: readonly Service[]): Service[] {
+  return services
+    .filter(({ spec }) => !isHelperJob(spec) && !(removedMigrationLabel in spec.labels))
+    .sort((a, b) => (a.spec.name < b.spec.name ? -1 : 1))
+}
+
+/** What a stack wants, whether or not the swarm has a place. Where its services differ, the wish for backups wins. */
+export function backupPolicyOf(tx: ReadTx, stack: string, services = listSavedServices(tx, stack)): BackupPolicy {
+  if (stack === wholeSwarm) return { schedule: defaultBackupSchedule }
+  const valuesOf = (setting: Setting<string>) => services.map(({ spec }) => valueOf(setting, spec.labels))
+  const [schedules, tests] = [valuesOf(backupSettings.schedule), valuesOf(backupSettings.test)]
+  if (tx.get('stackGrants', stack)?.lifetime && !schedules.some(isSchedule)) return { offBy: 'lifetime' }
+  const hasScheduledMount = services.some(({ spec }) =>
+    spec.task.container?.mounts.some((mount) => isSchedule(findMountSchedule(spec, mount))),
+  )
+  if (services.length > 0 && schedules.every((one) => one === scheduleOff) && !hasScheduledMount)
+    return { offBy: 'user' }
+  const test = tests.find(isSchedule) ?? (tests.includes(scheduleOff) ? undefined : defaultTestSchedule)
+  return { schedule: schedules.find(isSchedule) ?? defaultBackupSchedule, ...(test !== undefined && { test }) }
+}
+
+/** The schedule that a mount has for itself, or `off`. A schedule beside a repository is meant for that repository. */
+export function findMountSchedule(
+  { labels }: ServiceSpec,
+  { target, volume }: Pick<MountSpec, 'target' | 'volume'>,
+): string | undefined {
+  const paths = [...(valueOf(backupSettings.paths, labels) ?? [])]
+  const [, ofPath] = paths.find(([path]) => cleanPath(path) === cleanPath(target)) ?? []
+  if (ofPath !== undefined || hasOwnRepository(volume?.labels)) return ofPath
+  return valueOf(volumeSettings.backupSchedule, volume?.labels)
+}
+
+const isSchedule = (text: string | undefined): boolean => text !== undefined && text !== scheduleOff

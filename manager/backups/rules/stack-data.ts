@@ -1,0 +1,110 @@
+import { belongsToHost } from '#model/backups/left-out.js'
+import type { LastStackBackup } from '#model/backups/stack-backup-record.js'
+import type { LeftOut, LeftOutReason, SavedGroup } from '#model/backups/stack-backup.js'
+import type { MountSpec } from '#model/containers/container-spec.js'
+import { scheduleOff } from '#model/data/backup-labels.js'
+import { boundPathOfMount } from '#model/data/bound-paths.js'
+import { isLocalVolumeMount } from '#model/data/local-volumes.js'
+import { cleanPath, imageVolumePathsOf } from '#model/data/task-data.js'
+import { volumeLocationId } from '#model/data/volume-location.js'
+import { volumePolicyOf } from '#model/data/volume-policy.js'
+import type { Service, ServiceSpec } from '#model/service.js'
+import { backupSettings } from '#model/settings/backup-settings.js'
+import { valueOf } from '#model/settings/setting.js'
+import { ownVolumesOf } from '#model/stacks/stack.js'
+import { isWanted } from '#model/task.js'
+import { findMountPlaces, type MountPlace } from './mount-places.js'
+import { backupOwnerOf, backupPolicyOf, findMountSchedule, listSavedServices } from './policy.js'
+import { savedSpecOf } from './stack-objects.js'
+import { holdersMax } from '../../data/rules/volume-homes.js'
+import type { ReadTx } from '../../store/store.js'
+
+/** A mount of one slot that backups should have. Several may have the same source on the same node. */
+export interface IncludedData extends MountPlace {
+  service: Service
+  mount: MountSpec
+  schedule: string
+}
+
+export interface StackData {
+  included: IncludedData[]
+  leftOut: LeftOut[]
+}
+
+/** Sorts the mounts of a stack, or of `wholeSwarm`. Only its node knows that a path is a share: see `findSkipReason`. */
+export function listStackData(tx: ReadTx, stack: string, services = listSavedServices(tx, stack)): StackData {
+  const policy = backupPolicyOf(tx, stack, services)
+  const earlier = tx.get('stackBackup', stack)?.last?.data ?? []
+  const [included, leftOut]: [IncludedData[], LeftOut[]] = [[], []]
+  for (const service of services) {
+    const { spec } = service
+    const scheduleOf = (mount: Pick<MountSpec, 'target' | 'volume'>): string =>
+      policy.schedule === undefined
+        ? scheduleOff
+        : (findMountSchedule(spec, mount) ?? valueOf(backupSettings.schedule, spec.labels) ?? policy.schedule)
+    for (const mount of listDataMounts(service)) {
+      const schedule = scheduleOf(mount)
+      const reason = schedule === scheduleOff ? 'opted-out' : findReasonToLeaveOut(tx, spec, mount)
+      const places = reason ? [] : findMountPlaces(tx, service, mount, earlier)
+      for (const place of places) included.push({ ...place, service, mount, schedule })
+      if (places.length === 0) leftOut.push(toLeftOut({ service, mount }, reason ?? 'unused'))
+    }
+    for (const target of imageVolumePathsOf(tx.tasksByService(service.id).filter(isWanted))) {
+      const reason = scheduleOf({ target }) === scheduleOff ? 'opted-out' : 'unnamed'
+      leftOut.push({ service: spec.name, source: '', target, reason })
+    }
+  }
+  const saved = new Set(included.map(({ mount }) => mount.source))
+  const isSavedForOther = ({ source, reason }: LeftOut): boolean =>
+    saved.has(source) && (reason === 'read-only' || reason === 'unused')
+  return { included, leftOut: leftOut.filter((one) => !isSavedForOther(one)) }
+}
+
+export function toLeftOut({ service, mount }: Pick<IncludedData, 'service' | 'mount'>, reason: LeftOutReason): LeftOut {
+  return { service: service.spec.name, source: mount.source, target: cleanPath(mount.target), reason }
+}
+
+/** The part of a backup that has this data. It may be from the node that the data has left since. */
+export function findSavedGroup(last: LastStackBackup | undefined, data: IncludedData): SavedGroup | undefined {
+  const groups = last?.data.filter(({ sources }) => sources.some(({ name }) => name === data.source.name)) ?? []
+  const isOfSlot = ({ users }: SavedGroup): boolean =>
+    data.slot > 0 && users.some(({ service, slot }) => service === data.service.spec.name && slot === data.slot)
+  return groups.find(({ nodeId }) => nodeId === data.nodeId) ?? groups.find(isOfSlot)
+}
+
+/** Why the node has left this data out of the backup. */
+export function findSkipReason(
+  last: Pick<LastStackBackup, 'skipped'> | undefined,
+  { nodeId, source }: IncludedData,
+): LeftOutReason | undefined {
+  return last?.skipped.find((one) => one.nodeId === nodeId && one.name === source.name)?.reason
+}
+
+/** While two versions of a service run, both write. */
+function listDataMounts(service: Service): MountSpec[] {
+  const mounts = [savedSpecOf(service), service.spec].flatMap(({ task }) => task.container?.mounts ?? [])
+  const distinct = new Map(mounts.map((mount) => [`${mount.source}\0${mount.target}`, mount]))
+  return [...distinct.values()].filter(({ type }) => type === 'volume' || type === 'bind' || type === 'cluster')
+}
+
+function findReasonToLeaveOut(tx: ReadTx, spec: ServiceSpec, mount: MountSpec): LeftOutReason | undefined {
+  const path = boundPathOfMount(mount)
+  if (mount.source === '' || /\{\{.*\.Task\.(ID|Name)/.test(mount.source)) return 'unnamed'
+  if (path !== undefined && belongsToHost(cleanPath(path))) return 'system'
+  if (path === undefined && !isLocalVolumeMount(mount))
+    return mount.volume?.driver?.options['type'] === 'tmpfs' ? 'cache' : 'remote'
+  if (mount.readOnly && (path !== undefined || isOfOtherStack(tx, spec, mount.source))) return 'read-only'
+  const isAskedFor = findMountSchedule(spec, mount) !== undefined
+  return volumePolicyOf(spec) === 'fresh' && !isAskedFor ? 'cache' : undefined
+}
+
+/** Whether another stack defines or writes the volume. Otherwise somebody has filled it by hand, and it needs a backup. */
+function isOfOtherStack(tx: ReadTx, spec: ServiceSpec, volume: string): boolean {
+  if (ownVolumesOf(spec).includes(volume)) return false
+  return tx.byIdPrefix('volumeLocation', volumeLocationId(volume), holdersMax).some(({ serviceId }) => {
+    const other = tx.get('service', serviceId)?.spec
+    if (!other || backupOwnerOf(other) === backupOwnerOf(spec)) return false
+    const writes = other.task.container?.mounts.some(({ source, readOnly }) => source === volume && !readOnly)
+    return writes === true || ownVolumesOf(other).includes(volume)
+  })
+}

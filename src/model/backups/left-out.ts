@@ -1,0 +1,26 @@
+import { isSystemPath } from '../data/task-data.js'
+import type { LeftOutReason } from './stack-backup.js'
+
+/** Each continues "left out, because". */
+export const leftOutReasons: Readonly<Record<LeftOutReason, string>> = {
+  'opted-out': 'its backups are turned off',
+  system: "it is a socket or one of the system's paths",
+  'read-only': 'the service only reads it',
+  remote: 'it is on a network share, or belongs to a volume plugin',
+  unnamed: 'each task gets a new one: mount a named volume there to keep it',
+  cache: 'it is a cache, by its volume policy or its type',
+  unused: 'no task has used it yet',
+  'too-large': 'it is too large for a local copy on its node',
+  'not-permitted': 'it does not belong to the stack',
+}
+
+const systemTrees =
+  /^\/(boot|s?bin|lib(32|64)?|usr\/(s?bin|lib(32|64)?)|var\/log|var\/lib\/(docker|containerd|skep))(\/|$)/
+/** Programs keep their own directories below these. */
+const systemRoots = /^\/(etc|usr|usr\/local|usr\/share|var|var\/lib|tmp|var\/tmp)?$/
+const systemFiles = /^\/etc\/(passwd|group|g?shadow|hosts|hostname|resolv\.conf|machine-id|os-release|ssl(\/certs)?)$/
+
+/** Whether a path is the host's own. A restore of it would damage the host. */
+export function belongsToHost(path: string): boolean {
+  return isSystemPath(path) || [systemTrees, systemRoots, systemFiles].some((pattern) => pattern.test(path))
+}

@@ -1,0 +1,55 @@
+import type { ScheduleState } from '../data/backup-record.js'
+import type { Meta } from '../object.js'
+import type { LeftOut, LeftOutReason, SavedGroup } from './stack-backup.js'
+
+/** Stands for the swarm's state and the services outside stacks, wherever a stack is named. No stack has this name. */
+export const wholeSwarm = '.swarm'
+
+/** How the backups of a stack fare. It exists while the swarm has a place for backups, and the stack wants them. */
+export interface StackBackupRecord {
+  /** The stack's name, or `wholeSwarm`. */
+  id: string
+  meta: Meta
+  /** Its schedule lists those of the stack and of its mounts, with `;` between them. */
+  schedule: ScheduleState
+  /** The last backup in the present repository. */
+  last?: LastStackBackup
+  /** Counts the requests of users. A run serves those that came before its start. */
+  requested: number
+  served: number
+  /** Only for a run that a user waits for. */
+  progress?: RunProgress
+  /** Only for the swarm: when the repository has last passed its check, and old backups were removed. */
+  checkedMs?: number
+}
+
+export interface LastStackBackup {
+  id: string
+  timeMs: number
+  revision: number
+  bytes: number
+  /** The longest time for which it has frozen containers. */
+  pauseMs: number
+  /** A digest of what it has saved besides data. */
+  fingerprint: string
+  data: SavedGroup[]
+  /** The sources that their nodes have left out. */
+  skipped: SkippedSource[]
+  leftOut: LeftOut[]
+  /** The snapshots that must not expire, because a volume has lost their data since. */
+  heldIds: string[]
+}
+
+export interface SkippedSource {
+  nodeId: string
+  name: string
+  reason: LeftOutReason
+}
+
+export interface RunProgress {
+  /** Such as `saving shop_db on host2`. */
+  step: string
+  doneBytes: number
+  /** 0 if it is not known. */
+  totalBytes: number
+}
