@@ -237,7 +237,8 @@ export async function startDaemon(
       log: log.child({ part: 'swarm' }),
     })
     await moments.recover()
-    const backups = await openBackups({ parts, agent, moments, swarm, config, restic, engineId: id, ids, clock })
+    const backups = await openBackups({ parts, agent, moments, swarm, config, restic, engineId: id, ids, clock, log })
+    scope.use(backups.staged)
     let withHost = false
     // After the swarm's parts have ended, which would replace stopped containers.
     scope.defer(() =>
@@ -269,6 +270,12 @@ export async function startDaemon(
     agent.answers.set(questions.volumeRestore, (order) => restores.answer(order))
     const backupJobs = scope.use(new BackupJobTable(clock))
     serveImageJobs(backupJobs, { ...restic, images: parts.images.store, ids }, swarm)
+    backupJobs
+      .set('probe', (order, call) => backups.probe(order, call))
+      .set('save', (order, call) => backups.save(order, call))
+      .set('stage', (order, call) => backups.staged.stage(order, call))
+      .set('swap', (order, call) => backups.staged.swap(order, call))
+      .set('discard', (order) => backups.staged.discard(order))
     agent.answers.set(questions.backupJob, (job) => backupJobs.answer(job))
 
     const copies = new DaemonCopies({ parts, swarm, answers: agent.answers, backups, schedules, ids, clock })

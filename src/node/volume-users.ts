@@ -1,8 +1,9 @@
+import type { Bind } from '#agent/data/backups/bound-paths.js'
 import { TaskLabel } from '#agent/executor/container-spec.js'
 import type { MountRecord } from '#engine/containers/container-record.js'
+import { hostPathOf } from '#engine/containers/life/volume-writers.js'
 import type { RunningUser } from '#engine/volume/volume-record.js'
 import { partWithin } from '#model/data/directory-move.js'
-import { cleanPath } from '#model/data/task-data.js'
 import type { AgentHost } from './agent-host.js'
 
 type Parts = Pick<AgentHost, 'engine' | 'volumes'>
@@ -18,10 +19,21 @@ export function findRunningUsers({ engine, volumes }: Parts, volume: string, isT
 
 /** The containers that run or restart with a writable mount of a directory of the host, or of a path in it. */
 export function findDirectoryWriters({ engine, volumes }: Parts, directory: string, isTask: IsTask): RunningUser[] {
-  return findRunning(engine, isTask, ({ type, name = '', source, readWrite }) => {
-    const path = type === 'bind' ? source : volumes.boundPathOf(name)
-    return readWrite && path !== undefined && partWithin(directory, cleanPath(path)) !== undefined
+  return findRunning(engine, isTask, (mount) => {
+    const path = hostPathOf(volumes, mount)
+    return mount.readWrite && path !== undefined && partWithin(directory, path) !== undefined
   })
+}
+
+/** The paths of the host that containers mount, whether they run or not. */
+export function listBinds({ engine, volumes }: Parts): Bind[] {
+  return engine.all().flatMap(({ isUp, status, record }) =>
+    record.mounts.flatMap((mount) => {
+      const path = hostPathOf(volumes, mount)
+      const isRunning = isUp || status === 'restarting'
+      return path === undefined ? [] : { container: record.name, path, isWritable: mount.readWrite, isRunning }
+    }),
+  )
 }
 
 function findRunning(engine: Parts['engine'], isTask: IsTask, counts: (mount: MountRecord) => boolean): RunningUser[] {

@@ -109,6 +109,24 @@ describe('the short cut of a capture', function () {
       await fc.assert(property, { numRuns, examples: [[example]] })
     })
 
+  it('equals a full comparison after the two passes of a backup', async () => {
+    useDisk('ext4')
+    await using changer = new FileChanger()
+    const log = { ...nullLogger, warn: () => assert.fail('it has fallen back to rsync') }
+    const property = fc.asyncProperty(edits, edits, edits, async (before, duringWalk, between) => {
+      const source = await makeSource()
+      const copy = new LocalCopy({ ...deps, log }, `${source}.home`, false, { bound: undefined })
+      await changer.change(source, before)
+      await settleFiles()
+      const interfere = (): Promise<boolean> => changer.change(source, duringWalk).then(interruptWriters)
+      await copy.prepare(source, { version: '1', isFull: true, interruptWriters: interfere, signal })
+      await changer.change(source, between)
+      await copy.take(source, signal)
+      assert.deepEqual(describeAll(copy.folder), describeAll(source))
+    })
+    await fc.assert(property, { numRuns: 3 * numRuns, examples: [[mapped, [], mapped]] })
+  })
+
   it('equals a full comparison after the two passes of a move', async () => {
     useDisk('ext4')
     await using changer = new FileChanger()

@@ -1,14 +1,12 @@
-import { resolve } from 'node:path'
 import { delay } from '#base/clock.js'
-import { conflict, internal, invalid, notFound } from '#base/errors.js'
+import { conflict, invalid, notFound } from '#base/errors.js'
 import { groupBy } from '#base/group.js'
-import type { IdSource } from '#base/id.js'
 import type { Bucket } from '#base/key-value.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
-import { measureApparentBytes, measureTree } from '#engine/volume/tree-size.js'
-import type { Moment, VolumeMoments } from '#engine/volume/volume-moments.js'
+import type { VolumeMoments } from '#engine/volume/volume-moments.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
 import { grantCommand } from '#model/access/grant.js'
+import type { JobCall, OrderOf, ResultOf } from '#model/backups/backup-jobs.js'
 import { asksForBackups, mergeVolumeLabels } from '#model/data/backup-labels.js'
 import { followSeries, haveOneOrigin, nextSeries } from '#model/data/backup-lineage.js'
 import { repositoryError } from '#model/data/repository-faults.js'
@@ -25,36 +23,23 @@ import {
 import { backupsBeforeLosses, lossesOf, withLossesOf } from '#model/data/volume-loss.js'
 import { isFromSetback, setbackOf } from '#model/data/volume-stamp.js'
 import { stackLabel } from '#model/stacks/stack.js'
-import { checkLinkTargets } from './link-targets.js'
 import { readManifest } from './manifest.js'
-import { ResticRepository, type RepositoryDeps } from './repository.js'
+import { ResticRepository } from './repository.js'
 import { checkRepository, type CheckDeps } from './repository-checks.js'
 import { Restorer, type RestorerDeps } from './restorer.js'
-import {
-  chooseBackup,
-  isComplete,
-  listStored,
-  manifestFile,
-  manifestTag,
-  originOf,
-  seriesOf,
-  tagFlags,
-  type BackupIdentity,
-  type Manifest,
-  type ManifestVolume,
-  type StoredBackup,
-} from './snapshots.js'
+import { saveMoment } from './save-moment.js'
+import { chooseBackup, isComplete, listStored, seriesOf, type ManifestVolume, type StoredBackup } from './snapshots.js'
 import { checkOfStack, selectStackBackups, type StackBackup } from './stack-backups.js'
+import { describeSaved, holdsRepository, sortSources } from './stack-sources.js'
+import { StagedRestores, type StagedRestoresDeps } from './staged-restores.js'
 
-export interface HostBackupsDeps extends RepositoryDeps, RestorerDeps, CheckDeps {
+export interface HostBackupsDeps extends StagedRestoresDeps, RestorerDeps, CheckDeps {
   /**
    * The repositories that this host has backed up to. One that is missing later is not created again unasked. A number
    * is the time at which this host has created it, perhaps in place of a lost one.
    */
   usedRepositories: Bucket<true | number>
-  moments: Pick<VolumeMoments, 'capture'>
-  identity(): Promise<BackupIdentity>
-  ids: IdSource
+  moments: Pick<VolumeMoments, 'capture' | 'captureExactly'>
 }
 
 export interface FoundBackup {
@@ -71,6 +56,7 @@ const creationSpreadMs = 120_000
 
 /** Backs up and restores the volumes of this host with restic. */
 export class HostBackups implements VolumeBackups {
+  readonly staged: StagedRestores
   private readonly restorer: Restorer
   /** By repository. Two restics must not create one at the same time, and one that forgets locks out all others. */
   private readonly writes = new KeyedSequencer()
@@ -79,11 +65,13 @@ export class HostBackups implements VolumeBackups {
 
   constructor(private readonly deps: HostBackupsDeps) {
     this.restorer = new Restorer(deps)
+    this.staged = new StagedRestores(deps, this.restorer)
   }
 
   /** Finishes or undoes the restores that a crash interrupted. Call it before containers start. */
-  recover(): Promise<void> {
-    return this.restorer.recover()
+  async recover(): Promise<void> {
+    await this.restorer.recover()
+    await this.staged.recover()
   }
 
   async backUp(request: BackupRequest): Promise<VolumeBackup> {
@@ -92,25 +80,63 @@ export class HostBackups implements VolumeBackups {
     if (!volumes.has(volume)) throw notFound(`get ${volume}: no such volume`)
     this.checkMayBackUp(request, [volume])
     const repository = await this.prepare(request)
-    if (repository.name.startsWith('/') && `${resolve(repository.name)}/`.startsWith(`${volumes.root}/${volume}/`))
+    if (holdsRepository(volumes, volume, repository.name))
       throw invalid(`the repository is inside volume ${volume}: use a directory on another disk`)
-    if (this.writes.isBusy(repository.name))
-      request.onProgress?.({ phase: 'opening', waitsFor: 'another backup of this host to the same repository' })
-    return this.writes.run(repository.name, async () => {
+    return this.writeInTurn(repository, request, async () => {
       const isNew = await this.ensureExists(repository, request)
       // A snapshot that cannot be read must not prevent the next one. `forget` compares again.
       if (!isNew && !this.isCompared(repository, volume))
-        await this.listAndCompare(repository, volume).catch(() => undefined)
+        await this.listAndCompare(repository, [volume]).catch(() => undefined)
       request.onProgress?.({ phase: 'capturing' })
       await using moment = await this.deps.moments.capture(volume, request.signal, this.findIdleCompanions(request))
       const names = moment.volumes.map(({ name }) => name)
       this.checkMayBackUp(request, names)
-      for (const name of names) await volumes.contents.measure(name, moment.signal)
-      const backup = await this.save(repository, moment, request)
+      request.onCaptured?.(moment.pauseMs)
+      for (const name of names) await this.noteCompanions(name, names)
+      const { backup } = await saveMoment(this.deps, repository, moment, { ...request, subject: `volume ${volume}` })
       const createdMs = this.deps.usedRepositories.get(repository.name)
       return typeof createdMs === 'number'
         ? { ...backup, RepositoryCreated: new Date(createdMs).toISOString() }
         : backup
+    })
+  }
+
+  async probe(order: OrderOf<'probe'>, call: JobCall): Promise<ResultOf<'probe'>> {
+    const repository = await ResticRepository.prepare(this.deps, { ...order, ...call })
+    let repositoryId = ''
+    const end = await repository.attemptFirst(['cat', 'config', '--no-lock'], {
+      onLine: (line) => (repositoryId ||= /"id": *"([0-9a-f]{64})"/.exec(line)?.[1] ?? ''),
+    })
+    if (end.code !== 0 || repositoryId === '') throw repository.explain('open the repository', end)
+    return { repositoryId }
+  }
+
+  /** Backs up a part of a stack's data. */
+  async save(order: OrderOf<'save'>, call: JobCall): Promise<ResultOf<'save'>> {
+    const { stack, isScheduled } = order
+    const repository = await ResticRepository.prepare(this.deps, { ...order, ...call })
+    return this.writeInTurn(repository, call, async () => {
+      call.onProgress?.({ phase: 'opening' })
+      const { names, bound, paths, skipped } = await sortSources(this.deps, order)
+      const nothing = { sources: [], skipped, pauseMs: 0, heldIds: [] }
+      if (names.length + bound.size === 0) return nothing
+      if (names.every((name) => this.isCompared(repository, name))) await repository.checkExists()
+      // A snapshot that cannot be read must not prevent the next one.
+      else await this.listAndCompare(repository, names).catch(() => repository.checkExists())
+      call.onProgress?.({ phase: 'capturing' })
+      await using moment = await this.deps.moments.captureExactly(names, bound, call.signal)
+      for (const name of moment.tooLarge) skipped.push({ name, reason: 'too-large' })
+      if (moment.volumes.length === 0) return nothing
+      const request = {
+        ...call,
+        subject: stack === '' ? "a service's data" : `the data of stack ${stack}`,
+        partOf: stack,
+        paths,
+        isScheduled,
+      }
+      const { backup, manifest } = await saveMoment(this.deps, repository, moment, request)
+      const heldIds = await this.listHeldIds(repository, names)
+      return { backup, sources: manifest.volumes.map(describeSaved), skipped, pauseMs: moment.pauseMs, heldIds }
     })
   }
 
@@ -144,7 +170,8 @@ export class HostBackups implements VolumeBackups {
     const repository = await this.prepare(request)
     return this.writes.run(repository.name, async () => {
       const series = this.labelsOf(volume)[backupSeriesLabel]
-      const own = (await this.listAndCompare(repository, volume)).filter(({ backup }) => {
+      const own = (await this.listAndCompare(repository, [volume])).filter(({ backup, partOf }) => {
+        if (partOf !== undefined) return false
         const [first] = backup.Volumes
         // A backup that a wrong clock dated in the future must not replace the one that was just made.
         const isPast = Date.parse(backup.Time) <= this.deps.clock.nowMs()
@@ -253,6 +280,12 @@ export class HostBackups implements VolumeBackups {
     return repository
   }
 
+  private writeInTurn<T>({ name }: ResticRepository, call: JobCall, write: () => Promise<T>): Promise<T> {
+    if (this.writes.isBusy(name))
+      call.onProgress?.({ phase: 'opening', waitsFor: 'another backup of this host to the same repository' })
+    return this.writes.run(name, write)
+  }
+
   private checkMayBackUp(request: BackupRequest, names: readonly string[]): void {
     const { volume, stack = '', isScheduled } = request
     const grant = grantCommand(stack, [{ kind: 'volume', value: volume }])
@@ -321,83 +354,19 @@ export class HostBackups implements VolumeBackups {
     return isMissing
   }
 
-  private async save(repository: ResticRepository, moment: Moment, request: BackupRequest): Promise<VolumeBackup> {
-    const { volumes: sources, signal } = moment
-    request.onCaptured?.(moment.pauseMs)
-    const manifest: Manifest = { volumes: [] }
-    const names = sources.map(({ name }) => name)
-    for (const source of sources)
-      await checkLinkTargets(source, repository.resticVersion, this.deps.environment, signal)
-    for (const name of names) await this.labelVolume(name, names)
-    for (const source of sources) manifest.volumes.push(await this.describe(source, signal))
-    const identity = await this.deps.identity()
-    const stamp = await this.deps.volumes.stamps.issue(names)
-    const backup: VolumeBackup = {
-      ID: '',
-      Time: new Date(moment.timeMs).toISOString(),
-      Volumes: manifest.volumes.map(({ name, labels }) => ({ Name: name, Series: labels[backupSeriesLabel] ?? '' })),
-      Bytes: manifest.volumes.reduce((total, { apparentBytes }) => total + apparentBytes, 0),
-      Origin: originOf(identity),
-      Foreign: false,
-      Hostname: identity.hostname,
-      NodeID: identity.swarm?.nodeId ?? '',
-      ...(stamp !== undefined && { Stamp: stamp }),
-      Scheduled: request.isScheduled === true,
-    }
-    const command = ['backup', '--json', ...tagFlags(this.deps.ids.hexId().slice(0, 16), backup, identity.engineId)]
-    request.onProgress?.({ phase: 'saving', doneBytes: 0, totalBytes: backup.Bytes })
-    // `--force` reads every file: restic would trust the times, which a write through mmap may not change.
-    const end = await repository.attemptUnlocked([...command, '--force', '--cleanup-cache', ...names], {
-      sources,
-      signal,
-      onJson(value) {
-        const { snapshot_id: id, bytes_done: doneBytes } = value as { snapshot_id?: string; bytes_done?: number }
-        if (id !== undefined) backup.ID = id
-        if (doneBytes !== undefined) request.onProgress?.({ phase: 'saving', doneBytes, totalBytes: backup.Bytes })
-      },
-    })
-    if (end.code === 3)
-      throw internal(
-        `some files cannot be read, so the backup does not count: ${end.messages}. Check the volume's disk`,
-      )
-    if (end.code !== 0 || backup.ID === '') throw repository.explain(`back up volume ${request.volume}`, end)
-    // restic 0.14 prints only the start of the id.
-    if (backup.ID.length < 64)
-      await repository.run('find the new snapshot', ['snapshots', '--json', '--no-lock', backup.ID], {
-        onJson: (value) => (backup.ID = (value as { id: string }[])[0]?.id ?? backup.ID),
-      })
-    const manifestFlags = ['--tag', manifestTag, '--stdin', '--stdin-filename', manifestFile]
-    await repository.run('complete the backup', [...command, ...manifestFlags], {
-      input: `${JSON.stringify(manifest)}\n`,
-    })
-    return backup
-  }
-
-  private async labelVolume(name: string, namesInBackup: readonly string[]): Promise<void> {
+  private async noteCompanions(name: string, namesInBackup: readonly string[]): Promise<void> {
     const { volumes } = this.deps
     const labels = volumes.labelsOf(name)
-    if (!/^\w+$/.test(labels[backupSeriesLabel] ?? ''))
-      await volumes.setLabel(name, backupSeriesLabel, this.newSeries())
     const others = namesInBackup.filter((other) => other !== name).join(',')
     // The backups of a volume that only rides along may have other volumes.
     if (name !== namesInBackup[0] && backedUpWithLabel in labels) return
     if (others !== (labels[backedUpWithLabel] ?? '')) await volumes.setLabel(name, backedUpWithLabel, others)
   }
 
-  private async describe(
-    { name, folder }: { name: string; folder: string },
-    signal: AbortSignal,
-  ): Promise<ManifestVolume> {
-    const { volumes, environment } = this.deps
-    const size = await measureTree(folder, environment, signal)
-    const apparentBytes = await measureApparentBytes(folder, environment, signal)
-    const { Driver: driver = 'local', Options: options = {} } = await volumes.inspect(name)
-    return { name, labels: volumes.labelsOf(name), driver, options, ...size, apparentBytes }
-  }
-
   private async listStored(repository: ResticRepository, volume: string): Promise<StoredBackup[]> {
-    await repository.checkExists()
-    return listStored(repository, volume, await this.deps.identity())
+    const stored = await listStored(repository, [volume], await this.deps.identity())
+    // A stack's backup has a volume with `o=bind` as a directory, which only the restore of the stack brings back.
+    return stored.filter((one) => one.partOf === undefined || seriesOf(one, volume) !== undefined)
   }
 
   private async listComplete(repository: ResticRepository, { volume, stack }: BackupCall): Promise<StackBackup[]> {
@@ -406,9 +375,10 @@ export class HostBackups implements VolumeBackups {
   }
 
   /** Lists the backups, and notices if one of their volumes has gone back in time. */
-  private async listAndCompare(repository: ResticRepository, volume: string): Promise<StoredBackup[]> {
-    const stored = await this.listStored(repository, volume)
-    const { hostname, swarm } = await this.deps.identity()
+  private async listAndCompare(repository: ResticRepository, names: readonly string[]): Promise<StoredBackup[]> {
+    const identity = await this.deps.identity()
+    const stored = await listStored(repository, names, identity)
+    const { hostname, swarm } = identity
     const stamped = stored.filter(isComplete).flatMap(({ backup: { Volumes, Stamp, Hostname, NodeID } }) => {
       // Hosts that were cloned from one image take each other's stamps for their own.
       const isMadeHere = swarm && NodeID !== '' ? NodeID === swarm.nodeId : Hostname === hostname
@@ -422,7 +392,7 @@ export class HostBackups implements VolumeBackups {
         ofName.flatMap(({ Stamp, Series }) => (Series === series && Stamp) || []),
       )
     }
-    this.compared.set(volume, repository.name)
+    for (const name of names) this.compared.set(name, repository.name)
     return stored
   }
 
@@ -438,6 +408,26 @@ export class HostBackups implements VolumeBackups {
     const setbacks = [...names].flatMap((name) => setbackOf(this.labelsOf(name)) ?? [])
     const newer = backups.filter((backup) => setbacks.some((setback) => isFromSetback(backup, setback)))
     return [...backupsBeforeLosses(backups, losses), ...newer]
+  }
+
+  /** The held backups among those of stacks. The repository is only listed if a volume has lost data. */
+  private async listHeldIds(repository: ResticRepository, names: readonly string[]): Promise<string[]> {
+    const harmed = names.filter((name) => lossesOf(this.labelsOf(name)).length > 0 || setbackOf(this.labelsOf(name)))
+    if (harmed.length === 0) return []
+    const stored = await listStored(repository, harmed, await this.deps.identity())
+    const own = stored.filter((one) => isComplete(one) && one.partOf !== undefined && !one.backup.Foreign)
+    const held = harmed.flatMap((name) => {
+      const labels = this.labelsOf(name)
+      const setback = setbackOf(labels)
+      // A volume that has gone back to before its first backup has lost its series too.
+      const ofVolume = own.filter(
+        (one) =>
+          haveOneOrigin(labels[backupSeriesLabel], seriesOf(one, name)) ||
+          (setback && isFromSetback(one.backup, setback)),
+      )
+      return this.findHeld(ofVolume.map(({ backup }) => backup))
+    })
+    return [...new Set(held.map(({ ID }) => ID))]
   }
 
   private labelsOf(name: string): Record<string, string> {

@@ -1,5 +1,5 @@
 import { internal } from '#base/errors.js'
-import { count, listOf, mapOf, shape, text } from '#model/schema/json-check.js'
+import { count, flag, listOf, mapOf, shape, text } from '#model/schema/json-check.js'
 import type { ResticRepository } from './repository.js'
 import { manifestFile, type ManifestVolume, type StoredBackup } from './snapshots.js'
 
@@ -13,6 +13,8 @@ const manifestShape = shape<{ volumes?: Partial<ManifestVolume>[] }>({
       bytes: count,
       apparentBytes: count,
       inodes: count,
+      path: text,
+      isFile: flag,
     }),
   ),
 })

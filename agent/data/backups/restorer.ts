@@ -1,12 +1,11 @@
 import { existsSync } from 'node:fs'
-import { lstat, mkdir } from 'node:fs/promises'
+import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { delay, type Clock } from '#base/clock.js'
-import { conflict, internal, invalid, StatusError } from '#base/errors.js'
+import { conflict, invalid, StatusError } from '#base/errors.js'
 import type { Bucket } from '#base/key-value.js'
 import { syncFileSystem } from '#engine/kernel/files.js'
 import { makeDataFolder } from '#engine/volume/capture/subvolumes.js'
-import { checkRoom } from '#engine/volume/room.js'
 import { moveToDataFolder } from '#engine/volume/tree-clone.js'
 import { isCapture } from '#engine/volume/volume-moments.js'
 import { incomingFolder } from '#engine/volume/volume-renames.js'
@@ -15,10 +14,8 @@ import { withoutServiceSchedule } from '#model/data/backup-labels.js'
 import { asideName, describeRestored } from '#model/data/kept-volume.js'
 import { generalStopCommand, type RestoreRequest, type RestoreResult } from '#model/data/volume-backup.js'
 import { memberStopMaxMs, type MemberStop } from '#model/data/volume-restore.js'
-import { isAtLeast } from '#model/release.js'
 import { removeTree } from '#sys/remove-tree.js'
-import type { ResticRepository } from './repository.js'
-import type { ManifestVolume } from './snapshots.js'
+import { downloadSnapshot, type SnapshotPart } from './download.js'
 
 /** A restore under way, by its id. After a crash, one that is verified is finished, and any other is undone. */
 export interface RestoreRecord {
@@ -67,10 +64,7 @@ export class Restorer {
   /** A capture for a backup or a standby copy counts only in the last check: the restore's lock ends it. */
   checkReplaceable(name: string, isLast = false, memberIds: readonly string[] = []): void {
     const { volumes } = this.deps
-    if (volumes.has(name) && !volumes.isPlainFolder(name))
-      throw invalid(`volume ${name} is a mount or belongs to a plugin: remove it, and it is restored as a local volume`)
-    const path = join(volumes.root, name)
-    if (!volumes.has(name) && existsSync(path)) throw conflict(`${path} is no volume: move the directory away`)
+    checkPlain(volumes, name)
     const running = this.deps.runningUsers(name, memberIds)
     const users =
       running.length > 0 || memberIds.length > 0
@@ -90,21 +84,15 @@ export class Restorer {
   }
 
   /** With `request.as`, the one volume of the source gets that name. */
-  async restore(
-    id: string,
-    source: { repository: ResticRepository; snapshotId: string; volumes: ManifestVolume[] },
-    request: RestoreRequest,
-  ): Promise<RestoreResult['Volumes']> {
+  async restore(id: string, source: SnapshotPart, request: RestoreRequest): Promise<RestoreResult['Volumes']> {
     const { volumes, restores } = this.deps
     const restored = source.volumes.map((one) => ({ ...one, name: request.as ?? one.name }))
     const record = { volumes: restored.map(({ name, labels }) => ({ name, labels })), isVerified: false }
     await restores.put(id, record)
     try {
-      for (const { name } of record.volumes) {
-        await volumes.lock(name, { owner: id, reason: 'is being restored: wait until the restore has ended' })
-        if (request.as !== undefined) this.checkNew(name)
-      }
       const names = record.volumes.map(({ name }) => name)
+      await this.lock(id, names)
+      if (request.as !== undefined) this.checkNew(request.as)
       await this.checkMayBegin(names)
       await this.download(id, source, request)
       await this.stopMembers(names, request)
@@ -133,20 +121,14 @@ export class Restorer {
     await restores.put(id, record)
     try {
       const names = lockedNamesOf(record)
-      for (const name of names)
-        await volumes.lock(name, { owner: id, reason: 'is being restored: wait until the restore has ended' })
+      await this.lock(id, names)
       await this.checkMayBegin(names)
       for (const { name, from } of kept) {
         if (from === undefined) await this.createEmpty(id, name)
         else if (!volumes.has(from)) throw conflict(`volume ${from} was removed meanwhile`)
       }
       await this.stopMembers(kept.map(({ name }) => name))
-      for (const name of names) {
-        // The lock ends a capture that is under way.
-        for (let polls = 0; polls < capturePollsMax && volumes.holdersOf(name).length > 0; polls++)
-          await delay(this.deps.clock, pollMs)
-        this.checkReplaceable(name, true)
-      }
+      await this.waitUntilReplaceable(names)
     } catch (thrown) {
       await this.cleanUp(id, record)
       throw thrown
@@ -155,6 +137,21 @@ export class Restorer {
     await this.replace(id, record)
     await this.cleanUp(id, record)
     return kept.map(({ name }) => describeRestored(volumes, name, id))
+  }
+
+  async lock(id: string, names: readonly string[]): Promise<void> {
+    for (const name of names)
+      await this.deps.volumes.lock(name, { owner: id, reason: 'is being restored: wait until the restore has ended' })
+  }
+
+  /** Call it with the volumes locked, which ends a capture that is under way. Throws like `checkReplaceable`. */
+  async waitUntilReplaceable(names: readonly string[]): Promise<void> {
+    const { volumes, clock } = this.deps
+    for (const name of names) {
+      for (let polls = 0; polls < capturePollsMax && volumes.holdersOf(name).length > 0; polls++)
+        await delay(clock, pollMs)
+      this.checkReplaceable(name, true)
+    }
   }
 
   /**
@@ -179,34 +176,11 @@ export class Restorer {
     await syncFileSystem(folder)
   }
 
-  private async download(
-    id: string,
-    { repository, snapshotId, volumes }: Parameters<Restorer['restore']>[1],
-    request: RestoreRequest,
-  ): Promise<void> {
+  private async download(id: string, source: SnapshotPart, request: RestoreRequest): Promise<void> {
     const target = join(this.folderOf(id), '.snapshot')
     await mkdir(this.deps.volumes.root, { recursive: true, mode: 0o755 })
-    await mkdir(target, { recursive: true, mode: 0o700 })
-    const keepsHoles = isAtLeast(repository.resticVersion, '0.15.0')
-    const sum = (key: 'bytes' | 'apparentBytes' | 'inodes'): number =>
-      volumes.reduce((total, volume) => total + volume[key], 0)
-    await checkRoom(target, {
-      bytes: Math.max(sum('bytes'), keepsHoles ? 0 : sum('apparentBytes')),
-      inodes: sum('inodes'),
-    })
-    request.onProgress?.({ phase: 'restoring' })
-    const args = ['restore', snapshotId, '--target', target, '--verify', '--json', ...(keepsHoles ? ['--sparse'] : [])]
-    const includes = volumes.flatMap(({ name }) => ['--include', `/${name}`])
-    const onJson = (value: unknown): void => {
-      const { bytes_restored: doneBytes, total_bytes: totalBytes = 0 } = value as Record<string, number | undefined>
-      if (doneBytes !== undefined) request.onProgress?.({ phase: 'restoring', doneBytes, totalBytes })
-    }
-    const end = await repository.attemptReading([...args, ...includes], { onJson }, () => removeTree(target))
-    if (end.code !== 0 || /ignoring error/.test(end.messages))
-      throw repository.explain(`restore backup ${snapshotId.slice(0, 8)}, so nothing was changed`, end)
-    for (const { name } of volumes) {
-      if (!(await lstat(join(target, name)).catch(() => undefined))?.isDirectory())
-        throw internal(`backup ${snapshotId.slice(0, 8)} lacks volume ${name}: restore an earlier one with --at`)
+    await downloadSnapshot(source, target, request)
+    for (const { name } of source.volumes) {
       const folder = join(this.folderOf(id), request.as ?? name)
       await mkdir(folder, { mode: 0o755 })
       await moveToDataFolder(join(target, name), join(folder, '_data'), process.env, request.signal)
@@ -215,7 +189,7 @@ export class Restorer {
   }
 
   /** May be repeated. The present data is newer than any backup, so it stays until somebody removes it. */
-  private async replace(id: string, record: RestoreRecord): Promise<void> {
+  async replace(id: string, record: Pick<RestoreRecord, 'volumes'>): Promise<void> {
     const { volumes } = this.deps
     for (const { name, labels, from = join(incomingFolder, id, name) } of record.volumes) {
       if (!existsSync(join(volumes.root, from, '_data'))) continue
@@ -235,6 +209,14 @@ export class Restorer {
   private folderOf(id: string): string {
     return join(this.deps.volumes.root, incomingFolder, id)
   }
+}
+
+/** Throws unless a rename can make a volume of this name. */
+export function checkPlain(volumes: VolumeStore, name: string): void {
+  if (volumes.has(name) && !volumes.isPlainFolder(name))
+    throw invalid(`volume ${name} is a mount or belongs to a plugin: remove it, and it is restored as a local volume`)
+  const path = join(volumes.root, name)
+  if (!volumes.has(name) && existsSync(path)) throw conflict(`${path} is no volume: move the directory away`)
 }
 
 function lockedNamesOf({ volumes }: RestoreRecord): string[] {

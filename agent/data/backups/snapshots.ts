@@ -29,6 +29,9 @@ export interface ManifestVolume extends TreeSize {
   options: Record<string, string>
   /** With the holes of sparse files. */
   apparentBytes: number
+  /** Set for a bound directory or file, also behind a volume. */
+  path?: string
+  isFile?: boolean
 }
 
 /** The identity of the host that makes or requests a backup. */
@@ -44,6 +47,8 @@ export interface StoredBackup {
   engineId: string
   /** Undefined if the backup is not complete. */
   manifestId: string | undefined
+  /** Set if it is a part of that stack's backup, and expires with it. */
+  partOf?: string | undefined
 }
 
 /** An entry of `restic snapshots --json`. */
@@ -58,26 +63,38 @@ export function originOf({ engineId, swarm }: BackupIdentity): string {
 }
 
 /** restic's flags for the tags of both snapshots. `runId` ties them together. */
-export function tagFlags(runId: string, backup: VolumeBackup, engineId: string): string[] {
+export function tagFlags(
+  runId: string,
+  backup: VolumeBackup,
+  engineId: string,
+  { stack, directories = [] }: { stack?: string | undefined; directories?: string[] } = {},
+): string[] {
   const tags = [
     ...[`run=${runId}`, `time=${backup.Time}`, `origin=${backup.Origin}`, `engine=${engineId}`],
     ...[`node=${backup.NodeID}`, `hostname=${backup.Hostname.replace(/[^\w.-]/g, '_')}`, `bytes=${backup.Bytes}`],
     ...(backup.Stamp === undefined ? [] : [`stamp=${backup.Stamp}`]),
     ...(backup.Scheduled ? ['scheduled'] : []),
+    ...(stack === undefined ? [] : [`stack=${stack}`]),
+    ...directories.map((name) => `directory=${name}`),
     ...backup.Volumes.flatMap(({ Name, Series }, at) => [`volume=${Name}`, `series.${at}=${Name}:${Series}`]),
   ]
   return ['--host', backup.Origin, ...tags.flatMap((tag) => ['--tag', tag])]
 }
 
-/** All backups with a volume of that name, incomplete ones too, the oldest first. */
+/** All backups with a volume or directory of one of these names, incomplete ones too, the oldest first. */
 export async function listStored(
   repository: ResticRepository,
-  volume: string,
+  names: readonly string[],
   identity: BackupIdentity,
 ): Promise<StoredBackup[]> {
   let snapshots: Snapshot[] = []
-  const args = ['snapshots', '--json', '--no-lock', '--tag', `volume=${volume}`]
-  const end = await repository.attempt(args, { onJson: (value) => (snapshots = value as Snapshot[]) })
+  const args = [
+    'snapshots',
+    '--json',
+    '--no-lock',
+    ...names.flatMap((name) => ['--tag', `volume=${name}`, '--tag', `directory=${name}`]),
+  ]
+  const end = await repository.attemptFirst(args, { onJson: (value) => (snapshots = value as Snapshot[]) })
   // restic skips a snapshot that it cannot read. An older backup must not be taken for the last one.
   if (end.code !== 0 || /could not load snapshot|Ignoring "/.test(end.messages))
     throw repository.explain('list the backups', end)
@@ -114,7 +131,7 @@ function decodeTags(values: ReadonlyMap<string, string | undefined>, identity: B
     ...(values.has('stamp') && { Stamp: read('stamp') }),
     Scheduled: values.has('scheduled'),
   }
-  return { backup, engineId: read('engine'), manifestId: undefined }
+  return { backup, engineId: read('engine'), manifestId: undefined, partOf: values.get('stack') }
 }
 
 export function isComplete({ backup, manifestId }: StoredBackup): boolean {

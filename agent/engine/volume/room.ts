@@ -20,19 +20,30 @@ export class NoRoomError extends StatusError {
   }
 }
 
+/** The largest tree that `checkRoom` admits. */
+export async function findRoom(folder: string): Promise<TreeSize & { free: TreeSize }> {
+  const { bavail, bsize, files, ffree } = await statfs(folder)
+  const free = { bytes: bavail * bsize, inodes: ffree }
+  return {
+    bytes: free.bytes - Math.min(reservedBytesMax, free.bytes * reservedShare),
+    // File systems that make inodes on demand report none.
+    inodes: files > 0 ? ffree * (1 - reservedShare) : Infinity,
+    free,
+  }
+}
+
 /** Throws `NoRoomError` unless a tree of this size fits on the file system of `folder`. */
 export async function checkRoom(folder: string, { bytes, inodes }: TreeSize): Promise<void> {
-  const { bavail, bsize, files, ffree } = await statfs(folder)
-  const freeBytes = bavail * bsize
-  const reservedBytes = Math.min(reservedBytesMax, freeBytes * reservedShare)
+  const { free, ...room } = await findRoom(folder)
   const refuse = (cause: string): Error => new NoRoomError(`no room for the copy: ${cause}`)
-  if (bytes > freeBytes - reservedBytes)
+  if (bytes > room.bytes)
     throw refuse(
-      `it needs ${humanSize(bytes)}, and the disk has ${humanSize(freeBytes)} free, of which ${humanSize(reservedBytes)} are kept for containers`,
+      `it needs ${humanSize(bytes)}, and the disk has ${humanSize(free.bytes)} free, of which ${humanSize(free.bytes - room.bytes)} are kept for containers`,
     )
-  // File systems that make inodes on demand report none.
-  if (files > 0 && inodes > ffree * (1 - reservedShare))
-    throw refuse(`it needs ${inodes} inodes, and the disk has ${ffree} free, of which a tenth are kept for containers`)
+  if (inodes > room.inodes)
+    throw refuse(
+      `it needs ${inodes} inodes, and the disk has ${free.inodes} free, of which a tenth are kept for containers`,
+    )
 }
 
 /** Whether the file system of `folder` has so little room that no copy should be kept only to save work. */

@@ -10,6 +10,7 @@ import { openPipe } from '../kernel/posix-spawn.js'
 import { encodeVerdict, readFrames, writeFrames } from './copy-frames.js'
 import { pipeBytes, programEnvironment, startProgram, type ProgramEnd } from './programs.js'
 import { NoRoomError } from './room.js'
+import { selectForRsync, type TreeSelection } from './tree-selection.js'
 import { surveyTree } from './tree-size.js'
 
 /**
@@ -178,12 +179,20 @@ async function runReceiver(
 }
 
 /** One pass from a directory of this host to `pass.folder`, without waiting for the disk. Throws like `receiveTree`. */
-export async function copyTreeLocally(source: string, pass: Pass): Promise<void> {
+export async function copyTreeLocally(source: string, pass: Pass, selection: TreeSelection = {}): Promise<void> {
   const { folder, isExact, environment, signal } = pass
   await mkdir(folder, { recursive: true })
   await separateHardLinks(pass)
   const { ended } = startProgram(
-    ['rsync', ...copyArguments, '--sparse', ...(isExact ? ['--checksum'] : []), `${source}/`, `${folder}/`],
+    [
+      'rsync',
+      ...copyArguments,
+      ...selectForRsync(selection),
+      '--sparse',
+      ...(isExact ? ['--checksum'] : []),
+      `${source}/`,
+      `${folder}/`,
+    ],
     {
       descriptors: ['ignore', 'ignore', 'output'],
       env: programEnvironment(environment),

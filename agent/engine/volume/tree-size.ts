@@ -3,9 +3,9 @@ import { opendir } from 'node:fs/promises'
 import { createInterface } from 'node:readline'
 import { onAbort } from '#base/abort.js'
 import { internal } from '#base/errors.js'
-import { exec } from '#sys/exec.js'
 import { spawnWithFds } from '../kernel/spawn.js'
 import { envProgram, programEnvironment } from './programs.js'
+import { selectForFind, type TreeSelection } from './tree-selection.js'
 
 /** The room that a directory with its content takes on its disk. Holes and further hard links do not count. */
 export interface TreeSize {
@@ -20,6 +20,8 @@ export interface TreeSurvey {
    * two files that SQLite deletes when it closes a database, and that are often larger than the database.
    */
   contentBytes: number
+  /** The sizes of all entries, with their holes. */
+  apparentBytes: number
   largestBytes: number
   /** Whether any file takes less room on its disk than its size. */
   hasHoles: boolean
@@ -34,23 +36,26 @@ const surveyExpression = [
   ...['-o', '-printf', '%y %s %b %n %D:%i\\n'],
 ]
 
-/** Walks through a tree once. Files may come and go meanwhile. */
+/** Walks through a tree once. Files may come and go meanwhile. The walk ends early once `isEnough` says so. */
 export async function surveyTree(
   folder: string,
   environment: NodeJS.ProcessEnv,
   signal: AbortSignal,
+  { isEnough, ...selection }: TreeSelection & { isEnough?: (survey: TreeSurvey) => boolean } = {},
 ): Promise<TreeSurvey> {
   signal.throwIfAborted()
-  const find = spawnWithFds(envProgram, ['find', '-H', folder, ...surveyExpression], {
+  const find = spawnWithFds(envProgram, ['find', '-H', ...selectForFind(folder, selection), ...surveyExpression], {
     descriptors: ['ignore', 'output', 'output'],
     env: programEnvironment(environment),
   })
   using _killer = onAbort(signal, () => find.kill('SIGKILL'))
-  const survey = { size: { bytes: 0, inodes: 0 }, contentBytes: 0, largestBytes: 0, hasHoles: false }
+  const survey = { size: { bytes: 0, inodes: 0 }, contentBytes: 0, apparentBytes: 0, largestBytes: 0, hasHoles: false }
   const linked = new Set<string>()
+  let hasEnough = false
   let failure: string | undefined
   createInterface(find.reader(2)).once('line', (line) => (failure = line))
   createInterface(find.reader(1)).on('line', (line) => {
+    if (hasEnough) return
     const [type, size, blocks, names, inode = ''] = line.split(' ')
     if (type !== 'd' && names !== '1') {
       if (linked.has(inode)) return
@@ -59,6 +64,9 @@ export async function surveyTree(
     const [bytes, diskBytes] = [Number(size), Number(blocks) * 512]
     survey.size.inodes++
     survey.size.bytes += diskBytes
+    survey.apparentBytes += bytes
+    hasEnough = isEnough?.(survey) === true
+    if (hasEnough) find.kill('SIGKILL')
     if (type !== 'temporary') survey.contentBytes += type === 'd' ? directoryBytes : bytes
     if (type !== 'f' && type !== 'temporary') return
     survey.largestBytes = Math.max(survey.largestBytes, bytes)
@@ -67,7 +75,7 @@ export async function surveyTree(
   const { code } = await find.ended
   signal.throwIfAborted()
   // find also fails if a file vanishes, and still lists the others.
-  if (code === null || survey.size.inodes === 0)
+  if ((code === null && !hasEnough) || survey.size.inodes === 0)
     throw internal(`cannot measure ${folder}: ${failure ?? 'find was killed'}`)
   return survey
 }
@@ -78,22 +86,6 @@ export async function measureTree(
   signal: AbortSignal,
 ): Promise<TreeSize> {
   return (await surveyTree(folder, environment, signal)).size
-}
-
-/** The sizes of the files with their holes. */
-export async function measureApparentBytes(
-  folder: string,
-  environment: NodeJS.ProcessEnv,
-  signal: AbortSignal,
-): Promise<number> {
-  // du fails if a file vanishes, and still prints the sum.
-  const { stdout, stderr } = await exec('du', ['-s', '--bytes', folder], {
-    env: programEnvironment(environment),
-    signal,
-  })
-  const total = Number.parseInt(stdout, 10)
-  if (Number.isNaN(total)) throw internal(`cannot measure ${folder}: ${stderr.trim()}`)
-  return total
 }
 
 /** True for a missing directory too. */

@@ -7,6 +7,7 @@ import { goDuration } from '#base/human-duration.js'
 import type { IdSource } from '#base/id.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import { maxPauseLabel, parseMaxPauseMs } from '#model/data/backup-labels.js'
+import { checkNoLinks, TooLargeError, type BoundSource } from './capture/bound-source.js'
 import { CaptureSeries } from './capture/capture-series.js'
 import type { CaptureDeps, CaptureMethod, Capturer } from './capture/capturer.js'
 import { KeptSeries, type SeriesLease } from './capture/kept-series.js'
@@ -29,6 +30,8 @@ export interface Moment extends AsyncDisposable {
   timeMs: number
   /** The volume that was asked for comes first. */
   volumes: { name: string; folder: string }[]
+  /** The bound directories that it lacks because of their size. */
+  tooLarge: string[]
   /** Tells the moment from all others. */
   version: string
   /** The slowest that one of the volumes has needed. */
@@ -54,7 +57,7 @@ export interface MovePasses extends AsyncDisposable {
 }
 
 /** The engine's operations that a capture needs. */
-interface VolumeWriters {
+export interface VolumeWriters {
   findVolumesBeside(name: string): string[]
   whileWritersFrozen<T>(
     names: readonly string[],
@@ -72,6 +75,10 @@ interface VolumeMomentsDeps extends CaptureDeps {
 /** A capture in progress. */
 interface Capture {
   names: string[]
+  /** The sources among `names` that are paths of the host. */
+  bound: ReadonlyMap<string, BoundSource>
+  /** Whether the copies are kept for another moment. */
+  isKept: boolean
   version: string
   series: CaptureSeries
   /** Stands in the place of a container's id while the capture has a volume mounted. */
@@ -117,12 +124,34 @@ export class VolumeMoments {
     others: readonly string[] = [],
     seriesId?: string,
   ): Promise<Moment> {
-    const { volumes, engine, clock } = this.deps
+    const { volumes, engine } = this.deps
     await volumes.inspect(name)
     const pauseMaxMs = parsePauseMax(name, volumes.labelsOf(name))
     const names = [...new Set([...engine.findVolumesBeside(name), ...others])].filter(
       (one) => one === name || volumes.isPlainFolder(one),
     )
+    return this.captureSources({ names, bound: new Map(), pauseMaxMs }, callerSignal, seriesId)
+  }
+
+  /** Captures these volumes and paths, and no others. The longest pause that one of the volumes names is allowed. */
+  captureExactly(volumeNames: readonly string[], bound: Capture['bound'], signal: AbortSignal): Promise<Moment> {
+    const { volumes } = this.deps
+    // The volumes come first, so that a directory gets only the room that they leave.
+    const names = [...volumeNames, ...bound.keys()]
+    const limits = names
+      .filter((name) => volumes.has(name) && maxPauseLabel in volumes.labelsOf(name))
+      .map((name) => parsePauseMax(name, volumes.labelsOf(name)))
+    const pauseMaxMs = limits.length > 0 ? Math.max(...limits) : defaultPauseMaxMs
+    return this.captureSources({ names, bound, pauseMaxMs }, signal)
+  }
+
+  private async captureSources(
+    sources: Pick<Capture, 'names' | 'bound' | 'pauseMaxMs'>,
+    callerSignal: AbortSignal,
+    seriesId?: string,
+  ): Promise<Moment> {
+    const { clock } = this.deps
+    const { names } = sources
     const version = this.newVersion()
     const lease = seriesId === undefined ? this.leaseOnce(version) : await this.kept.lease(seriesId)
     const { series } = lease
@@ -139,7 +168,14 @@ export class VolumeMoments {
       const isFull = await series.begin(names)
       room = await watchRoom(series.folder, clock)
       signal = anySignal(callerSignal, room.signal)
-      const capture = { names, version, series, holder: holderOf(version), pauseMaxMs, pauseMs: 0 }
+      const capture = {
+        ...sources,
+        version,
+        series,
+        isKept: seriesId !== undefined,
+        holder: holderOf(version),
+        pauseMs: 0,
+      }
       const taken = await this.take({ ...capture, signal: anySignal(signal, locks.signal) }, isFull)
       return { ...taken, signal, [Symbol.asyncDispose]: () => end(true) }
     } catch (thrown) {
@@ -197,13 +233,15 @@ export class VolumeMoments {
 
   private async take(capture: Capture, isFull: boolean): Promise<Omit<Moment, 'signal' | typeof Symbol.asyncDispose>> {
     const { volumes, environment, log } = this.deps
-    const { names, version, series, signal } = capture
+    const { version, series, signal } = capture
+    const tooLarge: string[] = []
     const capturers = new Map<string, Capturer>()
     const capturerOf = (name: string): Capturer => must(capturers.get(name), 'each volume has a capturer')
     // One after another, so that each check of the room counts the copies before it.
-    for (const name of names)
+    for (const name of capture.names)
       await this.use(capture, name, async (source) => {
-        capturers.set(name, await series.chooseCapturer(name, source, volumes.isPlainFolder(name)))
+        const once = capture.isKept ? undefined : { bound: capture.bound.get(name) }
+        capturers.set(name, await series.chooseCapturer(name, source, volumes.isPlainFolder(name), once))
         const interruptWriters = (): Promise<boolean> => this.freeze(capture, [name], () => Promise.resolve(true))
         const onMissed = (path: string): void => {
           log.error('a full comparison has found a change that copies had missed', { volume: name, path })
@@ -212,13 +250,19 @@ export class VolumeMoments {
           )
         }
         await capturerOf(name).prepare(source, { version, isFull, interruptWriters, onMissed, signal })
+      }).catch((thrown: unknown) => {
+        if (!(thrown instanceof TooLargeError)) throw thrown
+        tooLarge.push(name)
       })
+    const names = capture.names.filter((name) => !tooLarge.includes(name))
+    capture.names = names
     const timeMs = await this.copyUnderPause(capture, (name, source, late) => capturerOf(name).take(source, late))
     for (const name of names) await capturerOf(name).finish?.(signal)
     const methods = names.map((name) => capturerOf(name).method)
     return {
       timeMs,
       version,
+      tooLarge,
       mismatch: series.mismatch.text,
       volumes: names.map((name) => ({ name, folder: capturerOf(name).folder })),
       method: (['copy', 'reflink'] as const).find((method) => methods.includes(method)) ?? 'snapshot',
@@ -240,7 +284,8 @@ export class VolumeMoments {
   private async freeze<T>(capture: Capture, names: string[], work: (frozenCount: number) => Promise<T>): Promise<T> {
     const { engine, clock } = this.deps
     let startMs: number | undefined
-    const result = await engine.whileWritersFrozen(names, capture.signal, (frozenCount) => {
+    const written = names.flatMap((name) => capture.bound.get(name)?.mountedAs ?? name)
+    const result = await engine.whileWritersFrozen(written, capture.signal, (frozenCount) => {
       if (frozenCount > 0) startMs = clock.monotonicMs()
       return work(frozenCount)
     })
@@ -252,6 +297,10 @@ export class VolumeMoments {
   private async copyUnderPause(capture: Capture, copy: CopyVolume): Promise<number> {
     const { clock } = this.deps
     const { names, pauseMaxMs } = capture
+    const [first = ''] = names
+    const path = capture.bound.get(first)?.mountedAs[0]
+    const subject = path ?? `volume ${first}`
+    const label = path === undefined ? "the volume's label" : 'a volume in its place that has the label'
     let copied: Promise<void> | undefined
     const paused = this.freeze(capture, names, async (frozenCount) => {
       const timeMs = clock.nowMs()
@@ -260,7 +309,7 @@ export class VolumeMoments {
         late.abort(
           new StatusError(
             'conflict',
-            `the copy of volume ${names[0]} was given up after a pause of ${goDuration(pauseMaxMs * 1e6)}: allow more with the volume's label ${maxPauseLabel}, stop its containers, or keep the data root on xfs or btrfs`,
+            `the copy of ${subject} was given up after a pause of ${goDuration(pauseMaxMs * 1e6)}: allow more with ${label} ${maxPauseLabel}, stop its containers, or keep the data root on xfs or btrfs`,
             { errorCode: 'pause-limit' },
           ),
         )
@@ -287,7 +336,9 @@ export class VolumeMoments {
   }
 
   /** Meanwhile the volume is mounted, and cannot be removed or replaced. */
-  private use<T>({ holder }: Capture, name: string, act: (source: string) => Promise<T>): Promise<T> {
+  private use<T>({ holder, bound }: Capture, name: string, act: (source: string) => Promise<T>): Promise<T> {
+    const source = bound.get(name)
+    if (source) return checkNoLinks(source).then(() => act(source.folder))
     return this.deps.volumes.use(name, holder, ({ root, path }) => act(path === '' ? root : resolveInRoot(root, path)))
   }
 

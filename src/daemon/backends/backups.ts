@@ -5,6 +5,7 @@ import type { BackupsBackend, VolumeNode } from '#api/volumes/backups-backend.js
 import type { Clock } from '#base/clock.js'
 import { invalid, kindOf, notFound, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
+import type { Logger } from '#base/log.js'
 import type { VolumeMoments } from '#engine/volume/volume-moments.js'
 import { findRepositories, findStackHomes, findVolumesBeside, hasSeries } from '#manager/control/backups.js'
 import { findStopCommand } from '#manager/data/rules/stop-command.js'
@@ -17,7 +18,7 @@ import { NodeState, nodeName } from '#model/node.js'
 import type { AgentHost } from '#node/agent-host.js'
 import type { LocalAgent } from '#node/local-agent.js'
 import type { SwarmNode } from '#node/swarm-node.js'
-import { findRunningUsers } from '#node/volume-users.js'
+import { findRunningUsers, listBinds } from '#node/volume-users.js'
 import { findBackupOpenedBy } from '#manager/data/rules/recorded-backups.js'
 import type { DaemonConfig } from '../config.js'
 import type { HostParts } from '../host-parts.js'
@@ -34,6 +35,7 @@ interface BackupsDeps {
   engineId: string
   ids: IdSource
   clock: Clock
+  log: Logger
 }
 
 /** The backups of this host's volumes, after it has recovered from a restore that was interrupted. */
@@ -46,12 +48,20 @@ export async function openBackups({
   engineId,
   ids,
   clock,
+  log,
 }: BackupsDeps): Promise<HostBackups> {
   const { volumes, db } = parts
   const backups = new HostBackups({
     ...restic,
     volumes,
     restores: db.bucket('volume-restores'),
+    stagedRestores: db.bucket('staged-restores'),
+    filledDirectories: db.bucket('backup-directories'),
+    engine: parts.engine,
+    files: parts.engine.context.files,
+    listBinds: () => listBinds(parts),
+    ownFolders: [config['data-root'], config['exec-root']],
+    log,
     usedRepositories: db.bucket('backup-repositories'),
     onRestored: (names) => agent.copiedVolumes.noteRestored(names),
     runningUsers: (volume, exceptTaskIds = []) =>

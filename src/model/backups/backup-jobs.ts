@@ -17,7 +17,7 @@ export interface RestoreTarget {
 export interface BackupJobs {
   /** Opens the repository, and returns restic's id of it. */
   probe: { order: RepositoryAccess; result: { repositoryId: string } }
-  /** Backs up exactly these sources from one moment. With `owner`, the volumes must belong to that stack. */
+  /** Backs up exactly these sources from one moment. With `owner`, volumes of other stacks are skipped. */
   save: {
     order: RepositoryAccess & { stack: string; sources: DataSource[]; isScheduled: boolean; owner?: string | undefined }
     result: {
@@ -30,9 +30,17 @@ export interface BackupJobs {
       heldIds: string[]
     }
   }
-  /** Downloads and verifies data beside the present one, which may be in use. It stays there until `swap` or `discard`. */
+  /**
+   * Downloads and verifies data beside the present one, which may be in use. It stays there until `swap` or `discard`, or
+   * for a day. With `owner`, the volumes that it is to replace must belong to that stack.
+   */
   stage: {
-    order: RepositoryAccess & { restoreId: string; snapshotId: string; targets: RestoreTarget[] }
+    order: RepositoryAccess & {
+      restoreId: string
+      snapshotId: string
+      targets: RestoreTarget[]
+      owner?: string | undefined
+    }
     result: Record<string, never>
   }
   /** Puts all that was staged for a restore in place, or nothing. The former data is kept. */

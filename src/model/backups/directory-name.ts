@@ -17,3 +17,6 @@ export function directoryNameOf(path: string): string {
 export function isDirectoryName(name: string): boolean {
   return /^_[\w.-]+$/.test(name)
 }
+
+/** A bound file has this name in its directory of a snapshot, and in a volume that is restored from it. */
+export const singleFileName = 'file'

@@ -56,6 +56,8 @@ export interface DataSource {
 export interface SavedSource extends DataSource {
   /** See `backupSeriesLabel`. Empty for a directory. */
   series: string
+  /** Set if the path is a single file. See `singleFileName`. */
+  isFile?: boolean | undefined
   bytes: number
 }
 
@@ -81,15 +83,7 @@ export interface SavedImage {
 }
 
 export type LeftOutReason =
-  | 'opted-out'
-  | 'system'
-  | 'read-only'
-  | 'remote'
-  | 'unnamed'
-  | 'cache'
-  | 'unused'
-  | 'too-large'
-  | 'not-permitted'
+  'opted-out' | 'system' | 'read-only' | 'remote' | 'unnamed' | 'cache' | 'unused' | 'too-large' | 'not-permitted'
 
 /** A mount whose contents a backup does not have. */
 export interface LeftOut {

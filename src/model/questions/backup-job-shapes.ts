@@ -48,7 +48,7 @@ export const backupJobShapes: {
     }),
     result: complete<ResultOf<'save'>>({
       backup: maybe(volumeBackup),
-      sources: listOf(complete<SavedSource>({ ...sourceFields, series: text, bytes: fraction })),
+      sources: listOf(complete<SavedSource>({ ...sourceFields, series: text, bytes: fraction, isFile: maybe(flag) })),
       skipped: listOf(
         complete<ResultOf<'save'>['skipped'][number]>({
           name: text,
@@ -64,6 +64,7 @@ export const backupJobShapes: {
       ...access,
       restoreId: text,
       snapshotId: text,
+      owner: maybe(text),
       targets: listOf(complete<RestoreTarget>({ from: maybe(text), to: source, labels: maybe(mapOf(text)) })),
     }),
     result: empty,

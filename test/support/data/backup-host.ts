@@ -1,11 +1,13 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { Bind } from '#agent/data/backups/bound-paths.js'
 import { HostBackups } from '#agent/data/backups/host-backups.js'
 import { LockOwners } from '#agent/data/backups/lock-owners.js'
 import type { BackupIdentity } from '#agent/data/backups/snapshots.js'
 import type { Clock } from '#base/clock.js'
 import { idSource } from '#base/id.js'
 import { nullLogger } from '#base/log.js'
+import { userFilesHere } from '#engine/containers/files/user-files.js'
 import { VolumeMoments } from '#engine/volume/volume-moments.js'
 import { VolumeStore } from '#engine/volume/volume-store.js'
 import { systemClock } from '#sys/system-clock.js'
@@ -20,6 +22,9 @@ export class BackupHost {
   mounted = ['data', 'wal']
   /** What its stamps are made of. By default, its folder. */
   hostId: string | undefined
+  binds: Bind[] = []
+  /** Called at each freeze, with the volumes and paths whose writers it is for. */
+  onFreeze: (names: readonly string[]) => void = () => undefined
   volumes!: VolumeStore
   backups!: HostBackups
 
@@ -33,13 +38,17 @@ export class BackupHost {
   async start(clock: Clock = systemClock): Promise<this> {
     const { store, environment } = this
     const ids = idSource(systemRng)
+    this.backups?.staged[Symbol.dispose]()
     store.momentsLeft = Infinity
     const [root, users] = [join(this.folder, 'volumes'), { users: () => new Map() }]
     const volumes = new VolumeStore(root, store, ids, clock, users, undefined, undefined, this.hostId)
     await volumes.recover()
     const engine: ConstructorParameters<typeof VolumeMoments>[0]['engine'] = {
       findVolumesBeside: (name) => [name, ...this.mounted.filter((other) => other !== name && volumes.has(other))],
-      whileWritersFrozen: (_names, _signal, work) => work(0),
+      whileWritersFrozen: (names, _signal, work) => {
+        this.onFreeze(names)
+        return work(0)
+      },
     }
     this.volumes = volumes
     this.backups = new HostBackups({
@@ -49,6 +58,13 @@ export class BackupHost {
       clock,
       moments: new VolumeMoments({ volumes, engine, environment, clock, ids, log: nullLogger }),
       restores: store.bucket('volume-restores'),
+      stagedRestores: store.bucket('staged-restores'),
+      filledDirectories: store.bucket('backup-directories'),
+      engine,
+      files: userFilesHere,
+      listBinds: () => this.binds,
+      ownFolders: [this.folder],
+      log: nullLogger,
       usedRepositories: store.bucket('backup-repositories'),
       checks: store.bucket('backup-checks'),
       lockOwners: new LockOwners(join(this.folder, 'cache/lock-owners'), { ids, clock }),

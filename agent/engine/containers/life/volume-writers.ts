@@ -1,5 +1,7 @@
 import { unlessAborted } from '#base/abort.js'
+import { cleanPath } from '#model/data/task-data.js'
 import type { Container } from '../container.js'
+import type { MountRecord } from '../container-record.js'
 import type { EngineContext } from '../context.js'
 import { whileAllFrozen } from './freeze.js'
 
@@ -11,6 +13,23 @@ function writtenVolumes(context: EngineContext, { record }: Container): string[]
     if (type === 'volume') return name ?? []
     return type === 'bind' && source.startsWith(root) ? source.slice(root.length).split('/', 1) : []
   })
+}
+
+/** `names` has volumes, and absolute paths of the host. A path counts if the container mounts exactly it. */
+function writesAny(context: EngineContext, container: Container, names: readonly string[]): boolean {
+  const paths = container.record.mounts.flatMap(
+    (mount) => (mount.readWrite && hostPathOf(context.volumes, mount)) || [],
+  )
+  return [...writtenVolumes(context, container), ...paths].some((name) => names.includes(name))
+}
+
+/** The path of a bind mount, or the one behind a volume with `o=bind`. */
+export function hostPathOf(
+  volumes: EngineContext['volumes'],
+  { type, name = '', source }: MountRecord,
+): string | undefined {
+  const path = type === 'bind' ? source : volumes.boundPathOf(name)
+  return path && cleanPath(path)
 }
 
 /**
@@ -27,7 +46,7 @@ export function findVolumesBeside(context: EngineContext, name: string): string[
 }
 
 /**
- * Runs `work` while no container writes to these volumes: the running writers are frozen together, and others wait
+ * Runs `work` while no container writes to these volumes or paths: the running writers are frozen together, and others wait
  * with their start. A stop or any other change of a frozen container waits too. `work` learns how many are frozen.
  */
 export async function whileWritersFrozen<T>(
@@ -40,7 +59,7 @@ export async function whileWritersFrozen<T>(
     context.store
       .all()
       .filter((one) => one.isUp || one.record.state.starting)
-      .filter((one) => writtenVolumes(context, one).some((name) => names.includes(name)))
+      .filter((one) => writesAny(context, one, names))
   for (;;) {
     const writers = findWriters()
     const { promise: released, release } = createLatch()
@@ -73,8 +92,7 @@ export async function whileWritersFrozen<T>(
 
 /** Resolves when the container may start. Undefined if `whileWritersFrozen` holds none of its volumes. */
 export function findVolumeHold(context: EngineContext, container: Container): Promise<void> | undefined {
-  for (const { names, released } of context.volumeHolds)
-    if (writtenVolumes(context, container).some((name) => names.includes(name))) return released
+  for (const { names, released } of context.volumeHolds) if (writesAny(context, container, names)) return released
   return undefined
 }
 

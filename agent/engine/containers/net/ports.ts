@@ -66,6 +66,8 @@ export interface VolumeMountPoint {
 export interface VolumeProvider {
   /** The directory that has a directory for each local volume. */
   readonly root: string
+  /** The host's path behind a volume with the option `o=bind`. */
+  boundPathOf(name: string): string | undefined
   /**
    * Finds or creates the volume of this name. Without a name, creates an anonymous one (`anonymous`). Throws `notFound`
    * for an unknown driver, `conflict` for a name with another driver.

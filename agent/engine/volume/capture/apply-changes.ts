@@ -90,7 +90,10 @@ async function writeBlocks(fd: number, change: BlockChange): Promise<void> {
         : (await writeInPool(fd, change.data, done, length - done, offset + done)).bytesWritten
 }
 
-function setAttributes(path: string | Buffer, { mode, uid, gid, xattrs, accessedNs, modifiedNs }: Attributes): void {
+export function setAttributes(
+  path: string | Buffer,
+  { mode, uid, gid, xattrs, accessedNs, modifiedNs }: Attributes,
+): void {
   // First, because chown removes setuid and capabilities.
   lchownSync(path, uid, gid)
   // SELinux lets no file be without a label.

@@ -1,6 +1,7 @@
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { removeTree } from '#sys/remove-tree.js'
+import type { BoundSource } from './bound-source.js'
 import type { CaptureDeps, Capturer } from './capturer.js'
 import { hasClockStepped, readClockOffsetMs } from './change-tracker.js'
 import { LocalCopy } from './local-copy.js'
@@ -52,15 +53,22 @@ export class CaptureSeries {
     return isFull
   }
 
-  /** `isPlain` says that the source is a directory in the data root. */
-  async chooseCapturer(name: string, source: string, isPlain: boolean): Promise<Capturer> {
+  /** `isPlain` says that the source is a directory in the data root. `once` is set if no further moment follows. */
+  async chooseCapturer(
+    name: string,
+    source: string,
+    isPlain: boolean,
+    once?: { bound: BoundSource | undefined },
+  ): Promise<Capturer> {
     const { deps } = this
     const usesSnapshots = isPlain && canSnapshot(source, deps.environment)
     const known = this.capturers.get(name)
     if (known && (known.method === 'snapshot') === usesSnapshots && known.isReusable !== false) return known
     const [copy, snapshots] = [join(this.folder, name, 'copy'), join(this.folder, name, 'snapshots')]
     await removeCopies(usesSnapshots ? copy : snapshots, deps.environment)
-    const capturer = usesSnapshots ? new Snapshots(deps, snapshots) : new LocalCopy(deps, copy, !isPlain)
+    const capturer = usesSnapshots
+      ? new Snapshots(deps, snapshots)
+      : new LocalCopy(deps, copy, !isPlain && !once?.bound, once)
     this.capturers.set(name, capturer)
     return capturer
   }

@@ -60,7 +60,7 @@ export const hasClockStepped = (clock: Clock, earlierOffsetMs: number): boolean 
  */
 export class ChangeTracker {
   listing: Listing = new Map()
-  private last: { root: string; clockOffsetMs: number } | undefined
+  private start: PassStart | undefined
 
   constructor(private readonly clock: Clock) {}
 
@@ -79,30 +79,61 @@ export class ChangeTracker {
       yield change
       if (change.kind !== 'content') continue
       const { path } = change
-      using file = interruptWriters ? ignoreVanished(() => tree.open(path)) : tree.open(path)
-      if (!file) continue
       const isNew = plan[at - 1]?.kind === 'create' && plan[at - 1]?.path === path
-      const [entry, old] = [entryOf(path), isNew ? undefined : before.get(path)]
-      let hasChanged = false
-      for await (const blocks of pass.compare({ path, fd: file.fd, entry, old })) {
-        hasChanged = true
-        yield blocks
-      }
-      // The name may have been another file's when it was opened.
-      if (stampOf(fstatSync(file.fd, { bigint: true })) !== entry.stamp) continue
-      entry.isTrusted = canTrust && entry.isSettled
-      if (hasChanged && old?.isTrusted && old.stamp === entry.stamp) pass.onMissed?.(textOf(path))
+      yield* compareFile(
+        pass,
+        tree,
+        { path, entry: entryOf(path), old: isNew ? undefined : before.get(path) },
+        canTrust,
+      )
     }
   }
 
   private async list({ source, isFull, signal }: TrackedPass): Promise<FileChange[]> {
-    const { clock, last, listing: before } = this
-    const [{ dev, ino }, { type }] = await Promise.all([stat(source), statfs(source)])
-    this.last = { root: `${dev}:${ino}`, clockOffsetMs: readClockOffsetMs(clock) }
-    if (last?.root !== this.last.root || hasClockStepped(clock, last.clockOffsetMs))
-      for (const entry of before.values()) entry.isTrusted = false
-    const settledBeforeMs = trustedFileSystems.includes(type) ? clock.nowMs() - settleMs : -Infinity
+    const before = this.listing
+    this.start = await beginPass(this.clock, source, this.start)
+    const { keepsTrust, settledBeforeMs } = this.start
+    if (!keepsTrust) for (const entry of before.values()) entry.isTrusted = false
     this.listing = await listTree(source, { previous: isFull ? new Map() : before, settledBeforeMs, signal })
     return planChanges(before, this.listing)
   }
+}
+
+export interface PassStart {
+  root: string
+  clockOffsetMs: number
+  /** Whether the stamps of the pass before still mean anything. */
+  keepsTrust: boolean
+  settledBeforeMs: number
+}
+
+export async function beginPass(clock: Clock, source: string, last: PassStart | undefined): Promise<PassStart> {
+  const [{ dev, ino }, { type }] = await Promise.all([stat(source), statfs(source)])
+  const root = `${dev}:${ino}`
+  return {
+    root,
+    clockOffsetMs: readClockOffsetMs(clock),
+    keepsTrust: last?.root === root && !hasClockStepped(clock, last.clockOffsetMs),
+    settledBeforeMs: trustedFileSystems.includes(type) ? clock.nowMs() - settleMs : -Infinity,
+  }
+}
+
+/** Yields the blocks that the copy lacks, and notes in the entry whether the next pass may pass the file over. */
+export async function* compareFile(
+  pass: TrackedPass,
+  tree: HeldTree,
+  { path, entry, old }: Omit<SuspectFile, 'fd'>,
+  canTrust: boolean,
+): AsyncGenerator<BlockChange> {
+  using file = pass.interruptWriters ? ignoreVanished(() => tree.open(path)) : tree.open(path)
+  if (!file) return
+  let hasChanged = false
+  for await (const blocks of pass.compare({ path, fd: file.fd, entry, old })) {
+    hasChanged = true
+    yield blocks
+  }
+  // The name may have been another file's when it was opened.
+  if (stampOf(fstatSync(file.fd, { bigint: true })) !== entry.stamp) return
+  entry.isTrusted = canTrust && entry.isSettled
+  if (hasChanged && old?.isTrusted && old.stamp === entry.stamp) pass.onMissed?.(textOf(path))
 }

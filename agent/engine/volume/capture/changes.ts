@@ -56,7 +56,7 @@ export function planChanges(before: Listing, after: Listing): FileChange[] {
 }
 
 /** Whether the copy of one can be changed in place into a copy of the other. */
-function isSameKind(one: Entry, other: Entry): boolean {
+export function isSameKind(one: Entry, other: Entry): boolean {
   return (
     typeOf(one.attributes) === typeOf(other.attributes) &&
     one.target === other.target &&

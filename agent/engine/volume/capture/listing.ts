@@ -55,14 +55,24 @@ export const stampOf = ({ ino, ctimeNs, size }: BigIntStats): string => [ino, ct
 /** Lists a tree that may change meanwhile. Throws `ListingError`. */
 export async function listTree(root: string, { previous, settledBeforeMs, signal }: ListOptions): Promise<Listing> {
   const listing = new Map<ByteString, Entry>()
+  const readEntry = createEntryReader(settledBeforeMs)
+  for await (const visited of walkTree(root, signal)) {
+    if (listing.size >= entriesMax) throw new ListingError(`it has more than ${entriesMax} files`)
+    const entry = readEntry(visited, previous.get(visited.path))
+    if (entry) listing.set(visited.path, entry)
+  }
+  return listing
+}
+
+/** The reader is for the files of one walk. It returns `old` if that still holds, and undefined if the file is gone. */
+export function createEntryReader(settledBeforeMs: number): (visited: Visited, old?: Entry) => Entry | undefined {
   const firstNames = new Map<string, ByteString>()
   let rootDevice: bigint | undefined
-  for await (const { path, full, stat } of walkTree(root, signal)) {
-    if (listing.size >= entriesMax) throw new ListingError(`it has more than ${entriesMax} files`)
+  return ({ path, full, stat }, old) => {
     rootDevice ??= stat.dev
     const inode = stat.nlink > 1 && !stat.isDirectory() ? [stat.dev, stat.ino, stat.mode].join() : undefined
     const firstName = inode === undefined ? undefined : firstNames.get(inode)
-    const [old, stamp] = [previous.get(path), stampOf(stat)]
+    const stamp = stampOf(stat)
     // Nothing is known about the times of another file system that is mounted in the tree.
     const isSettled = stat.dev === rootDevice && Number(stat.ctimeMs) < settledBeforeMs
     const entry =
@@ -77,11 +87,9 @@ export async function listTree(root: string, { previous, settledBeforeMs, signal
             isSettled,
             isTrusted: isSettled && !stat.isFile(),
           }))
-    if (!entry) continue
-    listing.set(path, entry)
-    if (inode !== undefined && firstName === undefined) firstNames.set(inode, path)
+    if (entry && inode !== undefined && firstName === undefined) firstNames.set(inode, path)
+    return entry
   }
-  return listing
 }
 
 /** Leaves out the attributes that belong to one kind of file system, such as xfs's second names for ACLs. */
@@ -89,7 +97,7 @@ export function listPortableXattrs(path: RawPath): string[] {
   return listXattrs(path).filter((name) => /^(user\.|security\.|system\.posix_acl_|trusted\.(?!SGI_ACL_))/.test(name))
 }
 
-function readAttributes(path: RawPath, stat: BigIntStats): Attributes {
+export function readAttributes(path: RawPath, stat: BigIntStats): Attributes {
   const xattrs: Record<string, string> = {}
   for (const name of listPortableXattrs(path)) {
     if (name.includes('\ufffd')) throw new ListingError('the name of an extended attribute is not UTF-8')
@@ -122,11 +130,24 @@ interface Visited {
   stat: BigIntStats
 }
 
+/** The order of `walkTree`: a directory comes before its content, and the names in it descend. */
+export function isVisitedBefore(path: ByteString, other: ByteString): boolean {
+  if (path === other) return false
+  const [names, otherNames] = [path.split('/'), other.split('/')]
+  const at = names.findIndex((name, index) => name !== otherNames[index])
+  const [name, otherName] = [names[at], otherNames[at]]
+  return name === undefined || (otherName !== undefined && name > otherName)
+}
+
 /**
  * Visits names in a fixed order. Directories are kept open, so that a container cannot lead the walk outside with a
  * link. Throws `ListingError`.
  */
-export async function* walkTree(root: string, signal: AbortSignal): AsyncGenerator<Visited, void, undefined> {
+export async function* walkTree(
+  root: string,
+  signal: AbortSignal,
+  accepts?: (path: ByteString) => boolean,
+): AsyncGenerator<Visited, void, undefined> {
   const slice = new TimeSlice()
   const levels: { folder: HeldFolder; path: ByteString; names?: ByteString[] }[] = []
   const enter = (folder: HeldFolder, path: ByteString): Visited => {
@@ -145,6 +166,7 @@ export async function* walkTree(root: string, signal: AbortSignal): AsyncGenerat
         continue
       }
       const [path, full] = [`${at.path}/${name}`, osPath(at.folder.child(name))]
+      if (accepts && !accepts(path)) continue
       if (path.length > pathBytesMax) throw new ListingError(`a path has more than ${pathBytesMax} bytes`)
       const stat = lstatSync(full, { bigint: true, throwIfNoEntry: false })
       const folder = stat?.isDirectory() ? ignoreVanished(() => at.folder.folder(name)) : undefined

@@ -1,24 +1,26 @@
 import { constants } from 'node:fs'
-import { mkdir } from 'node:fs/promises'
+import { mkdir, rename } from 'node:fs/promises'
 import { join } from 'node:path'
-import { must } from '#base/assert.js'
 import { messageOf, unavailable } from '#base/errors.js'
+import { singleFileName } from '#model/backups/directory-name.js'
 import { removeTree } from '#sys/remove-tree.js'
 import { cloneContent, syncFileSystem } from '../../kernel/files.js'
 import type { ByteString } from '../../snapshot/paths.js'
-import { checkRoom, NoRoomError } from '../room.js'
+import { checkRoom, findRoom, NoRoomError } from '../room.js'
 import { checkRsync } from '../rsync.js'
 import { canClone } from '../tree-clone.js'
 import { copyTreeLocally } from '../tree-copy.js'
-import { measureTree } from '../tree-size.js'
+import { measureTree, surveyTree, type TreeSize, type TreeSurvey } from '../tree-size.js'
 import { applyChanges } from './apply-changes.js'
 import { BlockReader, chunkBytes, emptyBaseline, pageBytes } from './blocks.js'
+import { boundSizeMax, TooLargeError, type BoundSource } from './bound-source.js'
 import type { CaptureDeps, CaptureMethod, Capturer, Preparation } from './capturer.js'
 import { ChangeLog } from './change-log.js'
 import { ChangeTracker, type SuspectFile, type TrackedPass } from './change-tracker.js'
 import { planChanges, type BlockChange, type Change } from './changes.js'
 import { HeldTree, openFile } from './held-tree.js'
-import { ListingError, type Listing } from './listing.js'
+import { ListingError, type Entry, type Listing } from './listing.js'
+import { TwoPassTracker } from './two-pass-tracker.js'
 
 /**
  * Captures moments in a copy on this host, of which each pass writes only the changed blocks. Where files can share
@@ -30,28 +32,36 @@ export class LocalCopy implements Capturer {
   method: CaptureMethod = 'copy'
   isReusable = true
   /** Undefined while rsync does the passes. */
-  private tracker: ChangeTracker | undefined
+  private tracker: ChangeTracker | TwoPassTracker | undefined
   private version: string | undefined
   /** The moment before this one, and the changes since. */
   private base: { version: string; listing: Listing; log: ChangeLog } | undefined
   /** The files whose reflinks wait for `finish`, each under its index. */
-  private readonly staged: ByteString[] = []
+  private readonly staged: { path: ByteString; entry: Entry }[] = []
   private readonly stage: string
 
-  /** `mayHang` is for a source on another disk or a file server, which only a child process may read. */
+  /** `mayHang` is for a source on a file server, which only a child process may read. `once` is for a single moment. */
   constructor(
     private readonly deps: CaptureDeps,
     private readonly home: string,
     mayHang: boolean,
+    private readonly once?: { bound: BoundSource | undefined },
   ) {
     this.folder = join(home, '_data')
     this.stage = join(home, 'staged')
-    this.tracker = mayHang ? undefined : new ChangeTracker(deps.clock)
+    if (mayHang) return
+    this.tracker = once
+      ? new TwoPassTracker(deps.clock, join(home, 'listing'), once.bound ?? {})
+      : new ChangeTracker(deps.clock)
+  }
+
+  private get listing(): Listing | undefined {
+    return this.tracker instanceof ChangeTracker ? this.tracker.listing : undefined
   }
 
   async prepare(source: string, { version, ...pass }: Preparation): Promise<void> {
     if (this.version === undefined) await this.create(source, pass.signal)
-    else this.base = this.tracker && { version: this.version, listing: this.tracker.listing, log: new ChangeLog() }
+    else this.base = this.listing && { version: this.version, listing: this.listing, log: new ChangeLog() }
     this.version = version
     await this.runPass({ source, ...pass })
     // A reflink waits for the file's dirty pages. One call writes them far faster than one for each file.
@@ -63,32 +73,46 @@ export class LocalCopy implements Capturer {
   }
 
   async finish(signal: AbortSignal): Promise<void> {
-    if (this.tracker && this.staged.length > 0) await this.apply(this.compareStaged(this.tracker.listing, signal))
+    if (this.tracker && this.staged.length > 0) await this.apply(this.compareStaged(signal))
     this.staged.length = 0
     await removeTree(this.stage)
+    const only = this.once?.bound?.only
+    if (only !== undefined) await rename(join(this.folder, only), join(this.folder, singleFileName))
   }
 
   checkInodes(count: number): void {
-    if (!this.tracker) return
+    if (!this.listing) return
     let listed = 0
-    for (const { firstName } of this.tracker.listing.values()) if (firstName === undefined) listed++
+    for (const { firstName } of this.listing.values()) if (firstName === undefined) listed++
     if (listed === count) return
     this.isReusable = false
     throw unavailable(`another program has added or removed files in ${this.folder}: the next round copies them again`)
   }
 
   findChanges(baseVersion: string, signal: AbortSignal): AsyncIterable<Change> | undefined {
-    const { base, tracker } = this
-    if (!tracker || base?.version !== baseVersion || !base.log.isComplete) return undefined
-    return base.log.replay(this.folder, signal, planChanges(base.listing, tracker.listing))
+    const { base, listing } = this
+    if (!listing || base?.version !== baseVersion || !base.log.isComplete) return undefined
+    return base.log.replay(this.folder, signal, planChanges(base.listing, listing))
   }
 
   private async create(source: string, signal: AbortSignal): Promise<void> {
     await removeTree(this.home)
     await mkdir(this.folder, { recursive: true, mode: 0o700 })
     if (this.tracker && (await canClone(source, this.home))) this.method = 'reflink'
-    const { bytes, inodes } = await measureTree(source, this.deps.environment, signal)
-    await checkRoom(this.home, { bytes: this.method === 'reflink' ? inodes * pageBytes : bytes, inodes })
+    const { environment } = this.deps
+    const bound = this.once?.bound
+    if (!bound) return checkRoom(this.home, this.sizeOfCopy(await measureTree(source, environment, signal)))
+    const room = await findRoom(this.home)
+    const isTooLarge = ({ size, apparentBytes }: TreeSurvey): boolean =>
+      this.sizeOfCopy(size).bytes > room.bytes ||
+      size.inodes > Math.min(room.inodes, boundSizeMax.inodes) ||
+      apparentBytes > boundSizeMax.apparentBytes
+    if (isTooLarge(await surveyTree(source, environment, signal, { ...bound, isEnough: isTooLarge })))
+      throw new TooLargeError()
+  }
+
+  private sizeOfCopy({ bytes, inodes }: TreeSize): TreeSize {
+    return { bytes: this.method === 'reflink' ? inodes * pageBytes : bytes, inodes }
   }
 
   private async runPass(pass: Omit<TrackedPass, 'compare'>): Promise<void> {
@@ -108,7 +132,7 @@ export class LocalCopy implements Capturer {
       this.method = 'copy'
     }
     if (!isExact) await checkRsync(environment)
-    await copyTreeLocally(source, { folder: this.folder, isExact, environment, signal })
+    await copyTreeLocally(source, { folder: this.folder, isExact, environment, signal }, this.once?.bound)
   }
 
   private apply(changes: AsyncIterable<Change>): Promise<void> {
@@ -126,26 +150,26 @@ export class LocalCopy implements Capturer {
     using file = copy.open(path, constants.O_RDWR)
     if (this.method === 'reflink') {
       if (!old && (await cloneContent(fd, file.fd))) return
-      if (isExact && entry.size > chunkBytes && (await this.stageFile(path, fd))) return
+      if (isExact && entry.size > chunkBytes && (await this.stageFile(path, fd, entry))) return
     }
     yield* reader.compare(fd, 0, entry.size, old ? reader.fileBaseline(file.fd) : emptyBaseline)
   }
 
   /** False if the file cannot be reflinked: on btrfs, one with `chattr +C`. */
-  private async stageFile(path: ByteString, fd: number): Promise<boolean> {
+  private async stageFile(path: ByteString, fd: number, entry: Entry): Promise<boolean> {
     await mkdir(this.stage, { recursive: true })
     const flags = constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC
     using clone = openFile(join(this.stage, String(this.staged.length)), flags)
     if (!(await cloneContent(fd, clone.fd))) return false
-    this.staged.push(path)
+    this.staged.push({ path, entry })
     return true
   }
 
-  private async *compareStaged(listing: Listing, signal: AbortSignal): AsyncGenerator<Change> {
+  private async *compareStaged(signal: AbortSignal): AsyncGenerator<Change> {
     using copy = new HeldTree(this.folder)
     const reader = new BlockReader(signal)
-    for (const [index, path] of this.staged.entries()) {
-      const { size, attributes } = must(listing.get(path), 'a staged file is listed')
+    for (const [index, { path, entry }] of this.staged.entries()) {
+      const { size, attributes } = entry
       using clone = openFile(join(this.stage, String(index)), constants.O_RDONLY)
       using file = copy.open(path)
       yield { kind: 'content', path, size }

@@ -1,0 +1,118 @@
+import { lstatSync, type Stats } from 'node:fs'
+import { mkdir, readdir, rename, rmdir } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { conflict, errnoOf } from '#base/errors.js'
+import { syncFileSystem } from '#engine/kernel/files.js'
+import { byteString, osPath, type ByteString } from '#engine/snapshot/paths.js'
+import { resolveInRoot } from '#engine/snapshot/resolve-in-root.js'
+import { setAttributes } from '#engine/volume/capture/apply-changes.js'
+import { readAttributes } from '#engine/volume/capture/listing.js'
+import { partWithin } from '#model/data/directory-move.js'
+import { syncFolder } from '#sys/atomic-file.js'
+import { isTopOfDisk, restoreFolderPattern } from './bound-paths.js'
+
+/** A bound directory or file whose new content waits on the same file system. */
+export interface StagedDirectory {
+  name: string
+  realPath: string
+  stagedPath: string
+  /** See `BoundPlace`. */
+  excluded: string[]
+  /** Set if a volume with `o=bind` leads to it. */
+  volume?: { device: string; labels: Record<string, string> }
+}
+
+/** One step of a swap, which can be taken back even if it was interrupted. */
+export interface Move {
+  from: string
+  to: string
+  /** If set, the directory itself stays, as a mount point must. Its entries move, except for these paths. */
+  pinned?: string[]
+}
+
+export interface SwapPlan {
+  moves: Move[]
+  kept: { name: string; keptAs: string }[]
+}
+
+/** All present data is moved away first. The new data follows, outer directories before those in them. */
+export async function planSwap(directories: readonly StagedDirectory[], id: string): Promise<SwapPlan> {
+  const [away, into]: [Move[], Move[]] = [[], []]
+  const kept: SwapPlan['kept'] = []
+  const outerFirst = directories.toSorted((a, b) => a.realPath.length - b.realPath.length)
+  for (const { name, realPath, stagedPath, excluded } of outerFirst) {
+    const isTop = isFolder(realPath) && (await isTopOfDisk(realPath))
+    const how = isTop || excluded.length > 0 ? { pinned: [...excluded, ...(isTop ? ['/lost+found'] : [])] } : {}
+    const outer = away.find(({ from }) => partWithin(from, realPath) !== undefined)
+    const ownPlace = isTop ? join(realPath, `.skep-old-${id}`) : `${realPath}.old-${id}`
+    if (exists(realPath)) kept.push({ name, keptAs: outer ? outer.to + realPath.slice(outer.from.length) : ownPlace })
+    // The backup of the outer directory has a copy of this one, perhaps from another moment.
+    if (outer) into.push({ from: realPath, to: `${stagedPath}.surplus`, ...how })
+    else away.push({ from: realPath, to: ownPlace, ...how })
+    into.push({ from: stagedPath, to: realPath, ...how })
+  }
+  return { moves: [...away, ...into], kept }
+}
+
+export async function applyMove(move: Move): Promise<void> {
+  const { from, to, pinned } = move
+  const linked = findLinkedPath(move)
+  if (linked !== undefined) throw conflict(`a symbolic link is in the way to ${linked}`)
+  if (!exists(from)) return
+  const firstCreated = await mkdir(dirname(to), { recursive: true, mode: 0o755 })
+  if (pinned) await moveEntries(byteString(from), byteString(to), pinned.map(byteString))
+  else await rename(from, to)
+  if (pinned || firstCreated !== undefined) await syncFileSystem(pinned ? to : dirname(to))
+  else for (const path of [from, to]) await syncFolder(dirname(path))
+}
+
+/** May be repeated, and does nothing for a move that has not begun. */
+export async function undoMove(move: Move): Promise<void> {
+  const { from, to, pinned } = move
+  if (findLinkedPath(move) !== undefined || (!pinned && exists(from))) return
+  await applyMove({ ...move, from: to, to: from })
+  // This only succeeds for the directory that was to keep the old data.
+  if (pinned && /[.-]old-\w+$/.test(to)) await rmdir(to).catch(() => undefined)
+}
+
+function findLinkedPath({ from, to, pinned }: Move): string | undefined {
+  return [from, to].map((path) => (pinned ? path : dirname(path))).find(hasLinks)
+}
+
+function hasLinks(path: string): boolean {
+  try {
+    return resolveInRoot('/', path) !== path
+  } catch {
+    // A loop of links, or a file in the place of a directory, is in the way just as well.
+    return true
+  }
+}
+
+async function moveEntries(from: ByteString, to: ByteString, pinned: readonly ByteString[]): Promise<void> {
+  if (!isFolder(osPath(to))) await mkdir(osPath(to), { mode: 0o700 })
+  for (const name of await readdir(osPath(from), 'latin1')) {
+    if (pinned.includes(`/${name}`) || restoreFolderPattern.test(name)) continue
+    const [source, target] = [`${from}/${name}`, `${to}/${name}`]
+    const below = pinned.flatMap((path) => (path.startsWith(`/${name}/`) ? path.slice(name.length + 1) : []))
+    if (below.length > 0 && isFolder(osPath(source))) await moveEntries(source, target, below)
+    else await rename(osPath(source), osPath(target))
+  }
+}
+
+/** Gives `to` the owner, mode, times and extended attributes of `from`. */
+export function copyAttributes(from: string, to: string): void {
+  setAttributes(to, readAttributes(from, lstatSync(from, { bigint: true })))
+}
+
+/** A link counts, wherever it leads. */
+export const exists = (path: string): boolean => findEntry(path) !== undefined
+export const isFolder = (path: string | Buffer): boolean => findEntry(path)?.isDirectory() === true
+
+function findEntry(path: string | Buffer): Stats | undefined {
+  try {
+    return lstatSync(path, { throwIfNoEntry: false })
+  } catch (thrown) {
+    if (errnoOf(thrown) === 'ENOTDIR') return undefined
+    throw thrown
+  }
+}

@@ -1,0 +1,45 @@
+import { lstat, mkdir } from 'node:fs/promises'
+import { join } from 'node:path'
+import { internal } from '#base/errors.js'
+import { checkRoom } from '#engine/volume/room.js'
+import type { JobCall } from '#model/backups/backup-jobs.js'
+import { isAtLeast } from '#model/release.js'
+import { removeTree } from '#sys/remove-tree.js'
+import type { ResticRepository } from './repository.js'
+import type { ManifestVolume } from './snapshots.js'
+
+/** Some of the top directories of a snapshot. */
+export interface SnapshotPart {
+  repository: ResticRepository
+  snapshotId: string
+  volumes: ManifestVolume[]
+}
+
+/** Downloads and verifies each directory as `TARGET/NAME`, without waiting for the disk. Throws `NoRoomError`. */
+export async function downloadSnapshot(
+  { repository, snapshotId, volumes }: SnapshotPart,
+  target: string,
+  { signal, onProgress }: JobCall,
+): Promise<void> {
+  await mkdir(target, { recursive: true, mode: 0o700 })
+  const keepsHoles = isAtLeast(repository.resticVersion, '0.15.0')
+  const sum = (key: 'bytes' | 'apparentBytes' | 'inodes'): number =>
+    volumes.reduce((total, volume) => total + volume[key], 0)
+  await checkRoom(target, {
+    bytes: Math.max(sum('bytes'), keepsHoles ? 0 : sum('apparentBytes')),
+    inodes: sum('inodes'),
+  })
+  onProgress?.({ phase: 'restoring' })
+  const args = ['restore', snapshotId, '--target', target, '--verify', '--json', ...(keepsHoles ? ['--sparse'] : [])]
+  const includes = volumes.flatMap(({ name }) => ['--include', `/${name}`])
+  const onJson = (value: unknown): void => {
+    const { bytes_restored: doneBytes, total_bytes: totalBytes = 0 } = value as Record<string, number | undefined>
+    if (doneBytes !== undefined) onProgress?.({ phase: 'restoring', doneBytes, totalBytes })
+  }
+  const end = await repository.attemptReading([...args, ...includes], { onJson, signal }, () => removeTree(target))
+  if (end.code !== 0 || /ignoring error/.test(end.messages))
+    throw repository.explain(`restore backup ${snapshotId.slice(0, 8)}, so nothing was changed`, end)
+  for (const { name } of volumes)
+    if (!(await lstat(join(target, name)).catch(() => undefined))?.isDirectory())
+      throw internal(`backup ${snapshotId.slice(0, 8)} lacks volume ${name}: restore an earlier one with --at`)
+}

@@ -1,0 +1,60 @@
+import { invalid, notFound } from '#base/errors.js'
+import type { BoundSource } from '#engine/volume/capture/bound-source.js'
+import type { VolumeStore } from '#engine/volume/volume-store.js'
+import type { OrderOf, ResultOf } from '#model/backups/backup-jobs.js'
+import { isDirectoryName } from '#model/backups/directory-name.js'
+import type { SavedSource } from '#model/backups/stack-backup.js'
+import { partWithin } from '#model/data/directory-move.js'
+import { cleanPath } from '#model/data/task-data.js'
+import { backupSeriesLabel } from '#model/data/volume-backup.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import { BoundPaths, type BoundPathsDeps } from './bound-paths.js'
+import type { ManifestVolume } from './snapshots.js'
+
+interface SortedSources {
+  /** The plain volumes. */
+  names: string[]
+  /** These two have the bound paths, also those behind volumes, by their names. */
+  bound: Map<string, BoundSource>
+  paths: Map<string, Pick<ManifestVolume, 'path' | 'isFile'>>
+  skipped: ResultOf<'save'>['skipped']
+}
+
+/** Finds out what each source of a `save` is on this node. Throws if one has vanished. */
+export async function sortSources(
+  deps: BoundPathsDeps & { volumes: VolumeStore },
+  { sources, owner, repository }: OrderOf<'save'>,
+): Promise<SortedSources> {
+  const { volumes } = deps
+  const sorted: SortedSources = { names: [], bound: new Map(), paths: new Map(), skipped: [] }
+  const context = { repository, paths: sources.flatMap(({ name, path }) => volumes.boundPathOf(name) ?? path ?? []) }
+  for (const [at, { name, path: given }] of sources.entries()) {
+    if (sources.findIndex((one) => one.name === name) < at) throw invalid(`the backup names ${given ?? name} twice`)
+    const isVolume = given === undefined || !isDirectoryName(name)
+    if (isVolume && !volumes.has(name))
+      throw notFound(`volume ${name} has vanished from this node: "skep volume copies ${name}" lists its copies`)
+    const path = isVolume ? volumes.boundPathOf(name) : given
+    if (isVolume && owner !== undefined && volumes.labelsOf(name)[stackLabel] !== owner)
+      sorted.skipped.push({ name, reason: 'not-permitted' })
+    else if (path !== undefined) {
+      const source = await new BoundPaths(deps).findSource(path, context)
+      if (typeof source === 'string') sorted.skipped.push({ name, reason: source })
+      else {
+        sorted.bound.set(name, source)
+        sorted.paths.set(name, { path, ...(source.only !== undefined && { isFile: true }) })
+      }
+    } else if (!volumes.isPlainFolder(name)) sorted.skipped.push({ name, reason: 'remote' })
+    else if (holdsRepository(volumes, name, repository)) sorted.skipped.push({ name, reason: 'system' })
+    else sorted.names.push(name)
+  }
+  return sorted
+}
+
+export function holdsRepository({ root }: VolumeStore, volume: string, repository: string): boolean {
+  return repository.startsWith('/') && partWithin(`${root}/${volume}`, cleanPath(repository)) !== undefined
+}
+
+export function describeSaved({ name, path, isFile, labels, apparentBytes: bytes }: ManifestVolume): SavedSource {
+  if (path === undefined) return { name, series: labels[backupSeriesLabel] ?? '', bytes }
+  return { name, path, series: '', bytes, ...(isFile && { isFile }) }
+}

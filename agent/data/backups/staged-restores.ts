@@ -1,0 +1,276 @@
+import { rename } from 'node:fs/promises'
+import { join } from 'node:path'
+import { anySignal } from '#base/abort.js'
+import type { Timer } from '#base/clock.js'
+import { conflict, invalid, messageOf, StatusError, withMessage } from '#base/errors.js'
+import type { Bucket } from '#base/key-value.js'
+import { KeyedSequencer } from '#base/keyed-sequencer.js'
+import type { Logger } from '#base/log.js'
+import type { VolumeWriters } from '#engine/volume/volume-moments.js'
+import type { JobCall, OrderOf, ResultOf } from '#model/backups/backup-jobs.js'
+import { describeRestored } from '#model/data/kept-volume.js'
+import { removeTree } from '#sys/remove-tree.js'
+import { BoundPaths } from './bound-paths.js'
+import {
+  applyMove,
+  copyAttributes,
+  exists,
+  planSwap,
+  undoMove,
+  type StagedDirectory,
+  type SwapPlan,
+} from './directory-swap.js'
+import type { Restorer } from './restorer.js'
+import { Stager, type StagedData, type StagerDeps } from './stager.js'
+
+/** What this node has of one restore of a stack. */
+export interface StagedRestore extends StagedData {
+  changedMs: number
+  /** The orders whose data is complete, and the directories that have it. */
+  orders: string[]
+  folders: string[]
+  /** The directories of the download that is under way. */
+  unverified?: string[] | undefined
+  swap?: Swap | undefined
+  /** Set once the data is in place. */
+  result?: ResultOf<'swap'>
+}
+
+/** A swap under way. After a failure or a crash, one that is committed is finished, and any other is undone. */
+interface Swap extends SwapPlan {
+  id: string
+  begunMoves: number
+  isCommitted: boolean
+}
+
+export interface StagedRestoresDeps extends StagerDeps {
+  stagedRestores: Bucket<StagedRestore>
+  engine: Pick<VolumeWriters, 'whileWritersFrozen'>
+  log: Logger
+}
+
+/** The other nodes of a restore may need many hours for their downloads. */
+export const stagedLifeMs = 24 * 3600_000
+
+/** The jobs `stage`, `swap` and `discard`. */
+export class StagedRestores implements Disposable {
+  /** These three are by the id of the restore. */
+  private readonly turns = new KeyedSequencer()
+  private readonly downloads = new Map<string, AbortController>()
+  private readonly expiries = new Map<string, Timer>()
+
+  constructor(
+    private readonly deps: StagedRestoresDeps,
+    private readonly restorer: Restorer,
+  ) {}
+
+  /** Call it before containers start. A failure is logged, and the restore's next job tries again. */
+  async recover(): Promise<void> {
+    for (const { key: restoreId } of this.deps.stagedRestores.list())
+      await this.takeTurn(restoreId, () => Promise.resolve()).catch((err: unknown) =>
+        this.deps.log.error('cannot finish or undo an interrupted restore', { restoreId, err }),
+      )
+  }
+
+  async stage(order: OrderOf<'stage'>, call: JobCall): Promise<ResultOf<'stage'>> {
+    const { restoreId, snapshotId, targets } = order
+    const key = JSON.stringify([snapshotId, targets.map(({ from, to }) => [from, to.name])])
+    const discarded = this.downloads.get(restoreId) ?? new AbortController()
+    this.downloads.set(restoreId, discarded)
+    using signal = anySignal(call.signal, discarded.signal)
+    await this.takeTurn(restoreId, async ({ orders, folders, volumes, directories, result }) => {
+      signal.throwIfAborted()
+      if (orders.includes(key)) return this.update(restoreId, {})
+      if (result) throw conflict(`restore ${restoreId} has replaced its data already: start another`)
+      const taken = [...volumes, ...directories].find(({ name }) => targets.some(({ to }) => to.name === name))
+      if (taken) throw invalid(`the restore names ${taken.name} twice`)
+      const noteFolders = (unverified: string[]): Promise<void> => this.update(restoreId, { unverified })
+      const staged = await new Stager(this.deps).stage(order, { ...call, signal }, noteFolders)
+      await this.update(restoreId, {
+        orders: [...orders, key],
+        folders: [...folders, ...(this.read(restoreId).unverified ?? [])],
+        unverified: undefined,
+        volumes: [...volumes, ...staged.volumes],
+        directories: [...directories, ...staged.directories],
+      })
+    })
+    return {}
+  }
+
+  /** Throws with the code `volume-in-use` or `not-staged`, and has then changed nothing. */
+  swap({ restoreId }: OrderOf<'swap'>, { signal, onProgress }: JobCall): Promise<ResultOf<'swap'>> {
+    return this.takeTurn(restoreId, async (record) => {
+      if (record.result) return record.result
+      const { volumes, directories } = record
+      await this.checkStaged(restoreId, record)
+      onProgress?.({ phase: 'replacing' })
+      const paths = await this.checkUnused(directories)
+      const id = this.deps.ids.hexId().slice(0, 12)
+      const swap = { ...(await planSwap(directories, id)), id, begunMoves: 0, isCommitted: false }
+      await this.update(restoreId, { swap })
+      const names = volumes.map(({ name }) => name)
+      await this.restorer.lock(id, names)
+      await this.restorer.waitUntilReplaceable(names)
+      // No container starts with a directory meanwhile, and none that binds its parent can put a link in the way.
+      await this.deps.engine.whileWritersFrozen(paths, signal, async () => {
+        await this.checkUnused(directories)
+        await this.moveDirectories(restoreId, swap)
+      })
+      return this.finishSwap(restoreId, swap)
+    })
+  }
+
+  async discard({ restoreId }: OrderOf<'discard'>): Promise<ResultOf<'discard'>> {
+    this.downloads.get(restoreId)?.abort(new StatusError('cancelled', 'the restore was cancelled'))
+    this.downloads.delete(restoreId)
+    await this.takeTurn(restoreId, () => this.forget(restoreId))
+    return {}
+  }
+
+  [Symbol.dispose](): void {
+    for (const timer of this.expiries.values()) timer.cancel()
+  }
+
+  /** `work` finds nothing half done, and leaves nothing half done if it fails. */
+  private takeTurn<T>(restoreId: string, work: (record: StagedRestore) => Promise<T>): Promise<T> {
+    return this.turns.run(restoreId, async () => {
+      this.expiries.get(restoreId)?.cancel()
+      this.expiries.delete(restoreId)
+      try {
+        await this.settle(restoreId)
+        return await work(this.read(restoreId))
+      } catch (thrown) {
+        await this.settle(restoreId)
+        throw thrown
+      } finally {
+        this.scheduleExpiry(restoreId)
+      }
+    })
+  }
+
+  private scheduleExpiry(restoreId: string): void {
+    const { stagedRestores, clock, log } = this.deps
+    const record = stagedRestores.get(restoreId)
+    if (!record) return
+    // After a long outage, the leader gets an hour to come back. A removal that fails is repeated at that pace too.
+    const leftMs = Math.min(stagedLifeMs, Math.max(3600_000, record.changedMs + stagedLifeMs - clock.nowMs()))
+    const expire = (): void =>
+      void this.discard({ restoreId }).catch((err: unknown) =>
+        log.warn('cannot remove the data of an abandoned restore', { restoreId, err }),
+      )
+    this.expiries.set(restoreId, clock.setTimer(leftMs, expire))
+  }
+
+  private async settle(restoreId: string): Promise<void> {
+    const { unverified, swap, volumes } = this.read(restoreId)
+    if (unverified) {
+      for (const folder of unverified) await removeTree(folder)
+      await this.update(restoreId, { unverified: undefined })
+    }
+    if (swap?.isCommitted) await this.finishSwap(restoreId, swap)
+    else if (swap) {
+      for (const [at, move] of [...swap.moves.slice(0, swap.begunMoves).entries()].reverse()) {
+        await undoMove(move)
+        await this.update(restoreId, { swap: { ...swap, begunMoves: at } })
+      }
+      for (const { name } of volumes) await this.deps.volumes.unlock(name, swap.id)
+      await this.update(restoreId, { swap: undefined })
+    }
+  }
+
+  private async checkStaged(restoreId: string, { orders, volumes, directories }: StagedRestore): Promise<void> {
+    const paths = [
+      ...volumes.map(({ from }) => join(this.deps.volumes.root, from, '_data')),
+      ...directories.map(({ stagedPath }) => stagedPath),
+    ]
+    if (orders.length > 0 && paths.every(exists)) return
+    await this.forget(restoreId)
+    throw new StatusError('notFound', 'this node no longer has the data that it has downloaded: restore again', {
+      errorCode: 'not-staged',
+    })
+  }
+
+  /** A container that only reads counts too, because it would keep the old directory. Returns the paths of all mounts. */
+  private async checkUnused(directories: readonly StagedDirectory[]): Promise<string[]> {
+    const paths: string[] = []
+    for (const { realPath } of directories) {
+      const binds = await new BoundPaths(this.deps).findBinds(realPath)
+      const user = binds.find(({ isRunning, isAbove }) => isRunning && !isAbove)
+      if (user)
+        throw new StatusError(
+          'conflict',
+          `${realPath} is in use by container ${user.container}: stop it, and restore again`,
+          { errorCode: 'volume-in-use' },
+        )
+      paths.push(realPath, ...binds.map(({ path }) => path))
+    }
+    return paths
+  }
+
+  /** Directories go before volumes, because their renames can fail for many reasons, and can be taken back. */
+  private async moveDirectories(restoreId: string, swap: Swap): Promise<void> {
+    try {
+      for (const [at, move] of swap.moves.entries()) {
+        await this.update(restoreId, { swap: { ...swap, begunMoves: at + 1 } })
+        await applyMove(move)
+      }
+    } catch (thrown) {
+      await this.settle(restoreId)
+      throw withMessage(
+        thrown,
+        `cannot put a restored directory in place, so nothing was changed: ${messageOf(thrown)}`,
+      )
+    }
+    await this.update(restoreId, { swap: { ...swap, isCommitted: true } })
+  }
+
+  /** May be repeated. */
+  private async finishSwap(restoreId: string, { id, kept }: Swap): Promise<ResultOf<'swap'>> {
+    const { volumes, filledDirectories } = this.deps
+    const record = this.read(restoreId)
+    for (const { name, realPath, stagedPath, volume } of record.directories) {
+      // It is still there if only its entries have moved.
+      if (exists(stagedPath)) copyAttributes(stagedPath, realPath)
+      await filledDirectories.delete(realPath)
+      if (volume && !volumes.has(name))
+        await volumes.ensure({
+          name,
+          labels: volume.labels,
+          options: { type: 'none', o: 'bind', device: volume.device },
+        })
+    }
+    await this.restorer.replace(id, record)
+    const result = { kept: [...kept] }
+    for (const { name } of record.volumes) {
+      await volumes.unlock(name, id)
+      const { KeptAs: keptAs } = describeRestored(volumes, name, id)
+      if (keptAs !== undefined) result.kept.push({ name, keptAs })
+    }
+    for (const folder of record.folders) await removeTree(folder)
+    await this.update(restoreId, { swap: undefined, folders: [], result })
+    return result
+  }
+
+  private async forget(restoreId: string): Promise<void> {
+    const { stagedRestores } = this.deps
+    const record = stagedRestores.get(restoreId)
+    if (!record) return
+    for (const folder of record.folders) {
+      // Data that is half removed must not pass for staged. A rename says so even on a disk that is too full for a record.
+      if (exists(folder)) await rename(folder, `${folder}.discarded`)
+      await removeTree(`${folder}.discarded`)
+    }
+    await stagedRestores.delete(restoreId)
+  }
+
+  private read(restoreId: string): StagedRestore {
+    return (
+      this.deps.stagedRestores.get(restoreId) ?? { changedMs: 0, orders: [], folders: [], volumes: [], directories: [] }
+    )
+  }
+
+  private update(restoreId: string, change: Partial<StagedRestore>): Promise<void> {
+    const { stagedRestores, clock } = this.deps
+    return stagedRestores.put(restoreId, { ...this.read(restoreId), ...change, changedMs: clock.nowMs() })
+  }
+}

@@ -1,0 +1,216 @@
+import { lstat, mkdir, realpath, writeFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { anySignal } from '#base/abort.js'
+import { conflict, errnoOf, internal, invalid, kindOf, notFound } from '#base/errors.js'
+import { groupBy } from '#base/group.js'
+import type { IdSource } from '#base/id.js'
+import { syncFileSystem } from '#engine/kernel/files.js'
+import { makeDataFolder } from '#engine/volume/capture/subvolumes.js'
+import { NoRoomError, watchRoom } from '#engine/volume/room.js'
+import { moveToDataFolder } from '#engine/volume/tree-clone.js'
+import { checkVolumeName } from '#engine/volume/volume-record.js'
+import { incomingFolder } from '#engine/volume/volume-renames.js'
+import type { VolumeStore } from '#engine/volume/volume-store.js'
+import type { JobCall, OrderOf, RestoreTarget } from '#model/backups/backup-jobs.js'
+import { isDirectoryName, singleFileName } from '#model/backups/directory-name.js'
+import { asksForBackups, mergeVolumeLabels } from '#model/data/backup-labels.js'
+import { nextSeries } from '#model/data/backup-lineage.js'
+import { backupSeriesLabel } from '#model/data/volume-backup.js'
+import { withLossesOf } from '#model/data/volume-loss.js'
+import {
+  BoundPaths,
+  isTopOfDisk,
+  type BoundPathsDeps,
+  type BoundPlace,
+  type PathContext,
+  type Refusal,
+} from './bound-paths.js'
+import { copyAttributes, exists, isFolder, type StagedDirectory } from './directory-swap.js'
+import { downloadSnapshot, type SnapshotPart } from './download.js'
+import { readManifest } from './manifest.js'
+import { ResticRepository, type RepositoryDeps } from './repository.js'
+import { checkPlain, type RestoreRecord } from './restorer.js'
+import { isComplete, listStored, type BackupIdentity, type ManifestVolume } from './snapshots.js'
+import { checkOfStack } from './stack-backups.js'
+
+export interface StagerDeps extends RepositoryDeps, BoundPathsDeps {
+  volumes: VolumeStore
+  identity(): Promise<BackupIdentity>
+  ids: IdSource
+}
+
+/** The verified data of one order. */
+export interface StagedData {
+  volumes: Required<RestoreRecord['volumes'][number]>[]
+  directories: StagedDirectory[]
+}
+
+interface Target extends RestoreTarget {
+  /** Where its data waits, on the file system that it will be on. */
+  folder: string
+  /** Absent for a plain volume. */
+  place?: BoundPlace
+}
+
+interface OpenSnapshot extends SnapshotPart {
+  isMadeHere: boolean
+}
+
+const refusals: Record<Refusal, string> = {
+  system: 'it belongs to the system, to skep or to the repository',
+  remote: 'it is on a network share or in memory',
+  'not-permitted': 'a symbolic link leads it out of a directory that a container writes',
+}
+const copyRemedy = 'restore the stack under another name with --as'
+
+/** Downloads the data of a restore to where a rename can put it in place. */
+export class Stager {
+  constructor(private readonly deps: StagerDeps) {}
+
+  /** `noteFolders` is called before any of them is created. The caller removes them, also after a failure. */
+  async stage(
+    order: OrderOf<'stage'>,
+    call: JobCall,
+    noteFolders: (folders: string[]) => Promise<void>,
+  ): Promise<StagedData> {
+    const id = this.deps.ids.hexId().slice(0, 12)
+    const byFolder = groupBy(await this.placeTargets(order, id), ({ folder }) => folder)
+    const snapshot = await this.openSnapshot(order, call)
+    const staged: StagedData = { volumes: [], directories: [] }
+    await noteFolders([...byFolder.keys()])
+    try {
+      for (const [folder, targets] of byFolder) {
+        await mkdir(folder, { recursive: true, mode: 0o700 })
+        const volumes = snapshot?.volumes.filter(({ name }) => targets.some(({ from }) => from === name)) ?? []
+        // The stack goes on serving, perhaps from the same disk.
+        using room = await watchRoom(folder, this.deps.clock)
+        using signal = anySignal(call.signal, room.signal)
+        if (snapshot && volumes.length > 0)
+          await downloadSnapshot({ ...snapshot, volumes }, join(folder, '.snapshot'), { ...call, signal })
+        for (const target of targets) {
+          const {
+            place,
+            to: { name, path },
+          } = target
+          const saved = volumes.find((one) => one.name === target.from)
+          const labels = target.labels ?? this.continueLabels(name, saved, snapshot?.isMadeHere === true)
+          if (place) {
+            const { realPath, excluded } = place
+            const volume = !isDirectoryName(name) && { volume: { device: path ?? realPath, labels } }
+            const stagedPath = await prepareDirectory(target, place, saved)
+            staged.directories.push({ name, realPath, excluded, stagedPath, ...volume })
+          } else {
+            await prepareVolume(target, signal)
+            staged.volumes.push({ name, labels, from: join(incomingFolder, id, name) })
+          }
+        }
+        await syncFileSystem(folder)
+      }
+    } catch (thrown) {
+      const isFull = kindOf(thrown) === 'exhausted' || ['ENOSPC', 'EDQUOT'].includes(errnoOf(thrown) ?? '')
+      throw isFull ? new NoRoomError('the disk became full during the restore', thrown) : thrown
+    }
+    return staged
+  }
+
+  private async placeTargets({ targets, repository, owner }: OrderOf<'stage'>, id: string): Promise<Target[]> {
+    const { volumes } = this.deps
+    await mkdir(volumes.root, { recursive: true, mode: 0o755 })
+    const incoming = join(await realpath(volumes.root), incomingFolder, id)
+    const context = { repository, paths: targets.flatMap(({ to }) => to.path ?? []) }
+    const placed: Target[] = []
+    for (const target of targets) {
+      const { name } = target.to
+      if (placed.some(({ from, to }) => to.name === name || (from !== undefined && from === target.from)))
+        throw invalid(`the restore names ${target.from ?? name} twice`)
+      const path = volumes.has(name) ? volumes.boundPathOf(name) : target.to.path
+      if (path === undefined || !isDirectoryName(name)) checkVolumeName(name)
+      if (volumes.has(name))
+        checkOfStack({ volume: name, stack: owner }, [volumes.labelsOf(name)], 'Ask an admin to restore it')
+      if (path === undefined) {
+        checkPlain(volumes, name)
+        placed.push({ ...target, folder: incoming })
+        continue
+      }
+      const place = await this.examine(path, context)
+      const top = await findTopOfDisk(place.realPath)
+      const folder = top === (await findTopOfDisk(incoming)) ? incoming : join(top, `.skep-restore-${id}`)
+      placed.push({ ...target, folder, place })
+    }
+    return placed
+  }
+
+  private async examine(path: string, context: PathContext): Promise<BoundPlace> {
+    const place = await new BoundPaths(this.deps).examine(path, context)
+    if (typeof place === 'string') throw invalid(`cannot restore ${path}, because ${refusals[place]}: ${copyRemedy}`)
+    if (place.disks.length > 0)
+      throw conflict(
+        `cannot replace ${path} while a disk is mounted at ${place.disks[0]}: unmount it, or ${copyRemedy}`,
+      )
+    if (place.kind === 'missing' && exists(place.realPath))
+      throw conflict(`${path} is a symbolic link to nothing: create the directory that it names, or remove the link`)
+    return place
+  }
+
+  /** Undefined if all targets become empty. */
+  private async openSnapshot(order: OrderOf<'stage'>, call: JobCall): Promise<OpenSnapshot | undefined> {
+    const { snapshotId } = order
+    const names = order.targets.flatMap(({ from }) => from ?? [])
+    if (names.length === 0) return undefined
+    for (const name of names) if (!isDirectoryName(name)) checkVolumeName(name)
+    call.onProgress?.({ phase: 'opening' })
+    const repository = await ResticRepository.prepare(this.deps, { ...order, ...call })
+    const identity = await this.deps.identity()
+    const stored = (await listStored(repository, names, identity)).find(
+      (one) => isComplete(one) && one.backup.ID === snapshotId,
+    )
+    if (!stored)
+      throw notFound(
+        `the repository has no snapshot ${snapshotId.slice(0, 8)} of ${names[0]}: restore another backup with --at`,
+      )
+    const volumes = await readManifest(repository, stored, names)
+    return { repository, snapshotId, volumes, isMadeHere: stored.engineId === identity.engineId }
+  }
+
+  /** A volume that starts empty gets no series, so that its backups replace none of the former data. */
+  private continueLabels(name: string, saved: ManifestVolume | undefined, isMadeHere: boolean): Record<string, string> {
+    const { volumes, ids } = this.deps
+    const old = saved?.labels ?? {}
+    const merged = mergeVolumeLabels(old, volumes.has(name) ? volumes.labelsOf(name) : {})
+    const { [backupSeriesLabel]: _, ...labels } = withLossesOf(merged, old)
+    const series = old[backupSeriesLabel]
+    if (series === undefined) return labels
+    // A schedule in the labels goes on by itself on the old node. Its backups must not count as this volume's.
+    const hasRival = !isMadeHere && asksForBackups(old)
+    return { ...labels, [backupSeriesLabel]: hasRival ? nextSeries(series, ids.hexId().slice(0, 16)) : series }
+  }
+}
+
+async function prepareVolume({ folder, from, to }: Target, signal: AbortSignal): Promise<void> {
+  const data = join(folder, to.name, '_data')
+  await mkdir(dirname(data), { mode: 0o755 })
+  if (from === undefined) await makeDataFolder(data, process.env)
+  else await moveToDataFolder(join(folder, '.snapshot', from), data, process.env, signal)
+}
+
+/** Returns the path of what will take the place. */
+async function prepareDirectory(
+  { folder, to }: Target,
+  place: BoundPlace,
+  saved: ManifestVolume | undefined,
+): Promise<string> {
+  if (saved) {
+    const path = join(folder, '.snapshot', saved.name, saved.isFile ? singleFileName : '')
+    if (saved.isFile && !(await lstat(path).catch(() => undefined))?.isFile())
+      throw internal(`the backup lacks the file ${place.realPath}: restore an earlier one with --at`)
+    return path
+  }
+  const path = join(folder, to.name)
+  await (place.kind === 'file' ? writeFile(path, '') : mkdir(path, { mode: 0o755 }))
+  if (place.kind !== 'missing') copyAttributes(place.realPath, path)
+  return path
+}
+
+async function findTopOfDisk(path: string): Promise<string> {
+  return isFolder(path) && (await isTopOfDisk(path)) ? path : findTopOfDisk(dirname(path))
+}

@@ -1,0 +1,25 @@
+import { realpath } from 'node:fs/promises'
+import { join } from 'node:path'
+import { conflict } from '#base/errors.js'
+import type { TreeSelection } from '../tree-selection.js'
+
+/** A directory or file on a disk of the host, which is captured together with volumes. */
+export interface BoundSource extends TreeSelection {
+  /** Has no links. For a single file, it is the directory that has the file. */
+  folder: string
+  /** The paths by which containers mount it, a part of it, or a directory above it. */
+  mountedAs: readonly string[]
+}
+
+/** A bound directory beyond these limits is an archive, which a nightly copy would take hours to read. */
+export const boundSizeMax = { apparentBytes: 500e9, inodes: 5e6 }
+
+/** Throws `conflict` if a link has taken the place of a part of the path. */
+export async function checkNoLinks({ folder, only = '' }: BoundSource): Promise<void> {
+  const path = join(folder, only)
+  if ((await realpath(path).catch(() => undefined)) !== path)
+    throw conflict(`${path} was removed or replaced by a link during its backup: check it, and back up again`)
+}
+
+/** A bound directory is beyond `boundSizeMax`, or its copy would not fit. Nothing of it was copied. */
+export class TooLargeError extends Error {}
