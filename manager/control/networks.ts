@@ -25,6 +25,7 @@ import {
   checkVni,
   validateNetwork,
 } from './network-validate.js'
+import { withNetworkSeal } from '../specs/sealed.js'
 
 /** The control API's methods for networks. */
 export class NetworkControl {
@@ -56,7 +57,14 @@ export class NetworkControl {
 }
 
 /** A refusal throws before anything is written. */
-export function createNetwork(tx: WriteTx, id: string, spec: NetworkSpec, actor: Actor, isFromFile?: boolean): Network {
+export function createNetwork(
+  tx: WriteTx,
+  id: string,
+  given: NetworkSpec,
+  actor: Actor,
+  isFromFile?: boolean,
+): Network {
+  const spec = withNetworkSeal(tx, given, actor)
   checkNetworkAccess(tx, actor, spec)
   validateNetwork(spec)
   if (tx.byName('network', spec.name)) throw conflict(`network with name ${spec.name} already exists`)

@@ -47,6 +47,7 @@ import { checkName, serviceChecks } from './service-validate.js'
 import { settleContainerNames, sharedAliasWarnings } from './shared-names.js'
 import { sharedVolumeWarnings } from './shared-volumes.js'
 import { checkShippedFiles } from './shipped-files.js'
+import { checkSealedNetworks } from './sealed.js'
 
 /** Whether the spec makes sense by itself. */
 const formChecks: readonly FormCheck[] = [
@@ -76,6 +77,7 @@ const fitChecks: readonly Check[] = [
   checkSameService,
   checkRestoredReferences,
   ...networkChecks,
+  checkSealedNetworks,
   checkIngress,
   checkPorts,
   ...routeConflictChecks,

@@ -27,6 +27,7 @@ import { recordDecision } from '../activities/rules/decisions.js'
 import { checkNewBackupsUnprotected, checkUpdateUnprotected } from '../stacks/rules/protection.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { rightsOf } from '../users/rules/rights.js'
+import { confineIfSealed, withSeal } from './sealed.js'
 
 /** A spec to write, and why. `service` is as the transaction has it, with the caller's changes to other fields. */
 export type SpecChange =
@@ -75,11 +76,14 @@ export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Writ
   const [id, present] = 'service' in change ? [change.service.id, change.service] : [change.id, undefined]
   const sent = 'spec' in change ? change.spec : previousSpecOf(change.service)
   const source = change.cause === 'restore' ? 'revision' : file && 'file'
-  const { spec: given, warnings: ofMounts } = source
+  const { spec: mounted, warnings: ofMounts } = source
     ? withProjectMounts(tx.base, sent, source)
     : { spec: sent, warnings: [] }
   const isRollback = !('spec' in change) || change.cause === 'restore'
   const owner = 'owner' in change ? change.owner : undefined
+  const { spec: given, warnings: ofSeal } = owner
+    ? { spec: mounted, warnings: [] }
+    : withSeal(tx, mounted, present, actor)
   const isFromFile = file !== undefined
   // The other causes are steps of loops, which keep the defaults that the spec has.
   const isNewSpec = isRollback || change.cause === 'create' || change.cause === 'update'
@@ -115,7 +119,9 @@ export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Writ
     isRollback,
   })
   if (file) releaseSuccessors(tx, admitted.spec.name, file)
-  const confinement = owner ? owner.confinement : confinementOf(tx, actor, admitted.spec, present)
+  const confinement = owner
+    ? owner.confinement
+    : confineIfSealed(tx, admitted.spec, confinementOf(tx, actor, admitted.spec, present))
   const records = { ...(names.length > 0 && { replaces: { names } }), ...(confinement && { confinement }) }
   if ('service' in change) {
     let next = changed(tx, change, admitted, nowMs)
@@ -147,7 +153,7 @@ export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Writ
   }
   return {
     service: must(tx.get('service', id), 'a written service is there'),
-    warnings: [...ofMounts, ...admitted.warnings, ...warnings],
+    warnings: [...ofMounts, ...ofSeal, ...admitted.warnings, ...warnings],
   }
 }
 

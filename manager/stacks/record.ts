@@ -21,6 +21,7 @@ import { steerStack } from './steering.js'
 import type { Origin } from '../specs/write-spec.js'
 import { finishSteps, type Steps } from '../store/steps.js'
 import type { ReadTx, Store, WriteTx } from '../store/store.js'
+import { endSealIfRemoved } from './rules/seal.js'
 
 /**
  * A user's change is one entry of the log with its revision, however large, so that no failure leaves a part of it. A
@@ -89,6 +90,7 @@ export function* recordChanges(tx: WriteTx, origin: Origin, intent: Intent = {})
     steerStack(tx, name, touched, origin, intent)
     unfollowIfRemoved(tx, name, origin.actor)
     endDefaultsIfRemoved(tx, name)
+    endSealIfRemoved(tx, name)
     if (isRemoved(tx, name)) {
       if (tx.get('stack', name)) removeStack(tx, name)
       continue

@@ -35,6 +35,7 @@ import type { StackRestore } from '#model/backups/stack-restore.js'
 import type { Volume } from '#model/volume.js'
 import type { skep } from '#wire/gen/skep.js'
 import { storedTask } from './stored-task.js'
+import type { BackupDrill } from '#model/backups/backup-drill.js'
 
 /** The declaration of one table, without its rows. */
 export interface TableDeclaration<T> {
@@ -221,6 +222,7 @@ const tables = {
   stackBackup: table<StackBackupRecord>(),
   stackGrants: table<StackGrants>(),
   stackSource: table<StackSource>(),
+  backupDrill: table<BackupDrill>(),
   problem: table<Problem>(),
   serviceRestarts: table<ServiceRestarts>(),
   alertChannel: table<AlertChannel>({ name: (channel) => channel.name, uniqueNames: true }),

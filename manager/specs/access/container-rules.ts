@@ -5,6 +5,7 @@ import type { ContainerSpec, FileReference, MountSpec } from '#model/containers/
 import { labelsOn } from './labels.js'
 import { fileById, imageNeeds, mountSource } from './references.js'
 import { allow, checkedAbove, closed, each, fields, only, onlyKeys, open, quoted, type Rule } from './rules.js'
+import { safeTmpfsOption } from '../../stacks/rules/seal/mounts.js'
 
 /** The safe set of Kubernetes' baseline Pod Security Standard. Each holds only for the container's own namespaces. */
 const safeSysctls = [
@@ -22,9 +23,6 @@ const safeSysctls = [
 
 /** The limits of getrlimit(2), except those that put a process ahead of the host's own. */
 export const safeUlimits = 'as core cpu data fsize locks memlock msgqueue nofile nproc rss sigpending stack'.split(' ')
-
-/** Other options, such as `bind`, can make it another kind of mount. */
-const safeTmpfsOption = /^(r[ow]|(no)?(exec|suid|atime)|nodev|(size|mode|uid|gid|nr_inodes)=\w+%?)$/
 
 /** The manager that takes a request replaces the client's value with a build of the image's repository. */
 export const pinnedImageRule = fields<PinnedImage>({

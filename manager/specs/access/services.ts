@@ -133,7 +133,7 @@ function volumesOf(spec: ServiceSpec): string[] {
   return sourcesOf(spec, 'volume')
 }
 
-function imagesOf(spec: ServiceSpec): string[] {
+export function imagesOf(spec: ServiceSpec): string[] {
   const run = [spec.task.container, ...(spec.before?.preStart ?? [])].flatMap((part) => part?.image || [])
   return [...run, ...sourcesOf(spec, 'image')]
 }

@@ -6,6 +6,7 @@ import type { StackHold } from '../stacks/stack-hold.js'
 import { formatLifetime, readLifetime, type StackLifetime } from '../stacks/stack-lifetime.js'
 import type { StackMaintenance } from '../stacks/stack-maintenance.js'
 import { matchesStack as matches } from './user.js'
+import type { StackSeal } from '../stacks/stack-seal.js'
 
 /** Each is a flag of `skep stack grant`. */
 export const grantKinds = [
@@ -85,6 +86,7 @@ export interface StackGrants {
   page?: Uint8Array
   /** Whether the stack has the defaults of `skep deploy`. */
   hasDefaults?: boolean
+  seal?: StackSeal
 }
 
 export interface GrantChange {

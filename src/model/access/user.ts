@@ -1,6 +1,7 @@
 import { invalid } from '#base/errors.js'
 import type { Meta } from '../object.js'
 import type { SignInOrigin } from './issuer.js'
+import { isDrillCopyName } from '../stacks/stack-seal.js'
 
 /** The first release whose managers have the table `user`, and serve the API port. */
 export const usersSince = '0.3.0'
@@ -114,7 +115,8 @@ export function matchesStack(pattern: string, name: string): boolean {
   const [first = '', ...middle] = pattern.split('*')
   const last = middle.pop()
   if (last === undefined) return name === pattern
-  if (!name.startsWith(first)) return false
+  // The copy in a test of a backup has the data of another stack, so no pattern gives rights to it.
+  if (!name.startsWith(first) || isDrillCopyName(name)) return false
   let from = first.length
   for (const part of middle) {
     const at = name.indexOf(part, from)

@@ -2996,6 +2996,9 @@ export namespace skep {
             /** StackGrants hasDefaults. */
             hasDefaults?: (boolean|null);
 
+            /** StackGrants seal. */
+            seal?: (skep.v1.StackSeal.$Properties|null);
+
             /**
              * Creates a new StackGrants instance using the specified properties.
              * @param [properties] Properties to set
@@ -3055,12 +3058,543 @@ export namespace skep {
                 /** StackGrants hasDefaults */
                 hasDefaults?: (boolean|null);
 
+                /** StackGrants seal */
+                seal?: (skep.v1.StackSeal.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StackGrants. */
             type $Shape = skep.v1.StackGrants.$Properties;
+        }
+
+        /**
+         * Properties of a StackSeal.
+         * @deprecated Use skep.v1.StackSeal.$Properties instead.
+         */
+        interface IStackSeal extends skep.v1.StackSeal.$Properties {
+        }
+
+        /** Represents a StackSeal. */
+        class StackSeal {
+
+            /**
+             * Constructs a new StackSeal.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StackSeal.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StackSeal original. */
+            original: string;
+
+            /** StackSeal isDrill. */
+            isDrill: boolean;
+
+            /**
+             * Creates a new StackSeal instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StackSeal instance
+             */
+            static create(properties: skep.v1.StackSeal.$Shape): skep.v1.StackSeal & skep.v1.StackSeal.$Shape;
+            static create(properties?: skep.v1.StackSeal.$Properties): skep.v1.StackSeal;
+
+            /**
+             * Encodes the specified StackSeal message. Does not implicitly {@link skep.v1.StackSeal.verify|verify} messages.
+             * @param message StackSeal message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StackSeal.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StackSeal message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StackSeal & skep.v1.StackSeal.$Shape} StackSeal
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackSeal & skep.v1.StackSeal.$Shape;
+        }
+
+        namespace StackSeal {
+
+            /** Properties of a StackSeal. */
+            interface $Properties {
+
+                /** StackSeal original */
+                original?: (string|null);
+
+                /** StackSeal isDrill */
+                isDrill?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StackSeal. */
+            type $Shape = skep.v1.StackSeal.$Properties;
+        }
+
+        /**
+         * Properties of a BackupDrill.
+         * @deprecated Use skep.v1.BackupDrill.$Properties instead.
+         */
+        interface IBackupDrill extends skep.v1.BackupDrill.$Properties {
+        }
+
+        /** Represents a BackupDrill. */
+        class BackupDrill {
+
+            /**
+             * Constructs a new BackupDrill.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.BackupDrill.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BackupDrill id. */
+            id: string;
+
+            /** BackupDrill meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** BackupDrill run. */
+            run?: (skep.v1.DrillRun.$Properties|null);
+
+            /** BackupDrill last. */
+            last?: (skep.v1.DrillResult.$Properties|null);
+
+            /** BackupDrill postponed. */
+            postponed?: (skep.v1.DrillResult.$Properties|null);
+
+            /** BackupDrill leftovers. */
+            leftovers: skep.v1.DrillLeftover.$Properties[];
+
+            /**
+             * Creates a new BackupDrill instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BackupDrill instance
+             */
+            static create(properties: skep.v1.BackupDrill.$Shape): skep.v1.BackupDrill & skep.v1.BackupDrill.$Shape;
+            static create(properties?: skep.v1.BackupDrill.$Properties): skep.v1.BackupDrill;
+
+            /**
+             * Encodes the specified BackupDrill message. Does not implicitly {@link skep.v1.BackupDrill.verify|verify} messages.
+             * @param message BackupDrill message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.BackupDrill.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupDrill message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.BackupDrill & skep.v1.BackupDrill.$Shape} BackupDrill
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BackupDrill & skep.v1.BackupDrill.$Shape;
+        }
+
+        namespace BackupDrill {
+
+            /** Properties of a BackupDrill. */
+            interface $Properties {
+
+                /** BackupDrill id */
+                id?: (string|null);
+
+                /** BackupDrill meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** BackupDrill run */
+                run?: (skep.v1.DrillRun.$Properties|null);
+
+                /** BackupDrill last */
+                last?: (skep.v1.DrillResult.$Properties|null);
+
+                /** BackupDrill postponed */
+                postponed?: (skep.v1.DrillResult.$Properties|null);
+
+                /** BackupDrill leftovers */
+                leftovers?: (skep.v1.DrillLeftover.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BackupDrill. */
+            type $Shape = skep.v1.BackupDrill.$Properties;
+        }
+
+        /**
+         * Properties of a DrillLeftover.
+         * @deprecated Use skep.v1.DrillLeftover.$Properties instead.
+         */
+        interface IDrillLeftover extends skep.v1.DrillLeftover.$Properties {
+        }
+
+        /** Represents a DrillLeftover. */
+        class DrillLeftover {
+
+            /**
+             * Constructs a new DrillLeftover.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.DrillLeftover.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** DrillLeftover copy. */
+            copy: string;
+
+            /** DrillLeftover nodeId. */
+            nodeId: string;
+
+            /**
+             * Creates a new DrillLeftover instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns DrillLeftover instance
+             */
+            static create(properties: skep.v1.DrillLeftover.$Shape): skep.v1.DrillLeftover & skep.v1.DrillLeftover.$Shape;
+            static create(properties?: skep.v1.DrillLeftover.$Properties): skep.v1.DrillLeftover;
+
+            /**
+             * Encodes the specified DrillLeftover message. Does not implicitly {@link skep.v1.DrillLeftover.verify|verify} messages.
+             * @param message DrillLeftover message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.DrillLeftover.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DrillLeftover message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.DrillLeftover & skep.v1.DrillLeftover.$Shape} DrillLeftover
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.DrillLeftover & skep.v1.DrillLeftover.$Shape;
+        }
+
+        namespace DrillLeftover {
+
+            /** Properties of a DrillLeftover. */
+            interface $Properties {
+
+                /** DrillLeftover copy */
+                copy?: (string|null);
+
+                /** DrillLeftover nodeId */
+                nodeId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a DrillLeftover. */
+            type $Shape = skep.v1.DrillLeftover.$Properties;
+        }
+
+        /**
+         * Properties of a DrillRun.
+         * @deprecated Use skep.v1.DrillRun.$Properties instead.
+         */
+        interface IDrillRun extends skep.v1.DrillRun.$Properties {
+        }
+
+        /** Represents a DrillRun. */
+        class DrillRun {
+
+            /**
+             * Constructs a new DrillRun.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.DrillRun.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** DrillRun copy. */
+            copy: string;
+
+            /** DrillRun phase. */
+            phase: string;
+
+            /** DrillRun startedAtMs. */
+            startedAtMs: number;
+
+            /** DrillRun backupId. */
+            backupId: string;
+
+            /** DrillRun backupTimeMs. */
+            backupTimeMs: number;
+
+            /** DrillRun notes. */
+            notes: string[];
+
+            /** DrillRun volumes. */
+            volumes: skep.v1.DrillVolume.$Properties[];
+
+            /** DrillRun result. */
+            result?: (skep.v1.DrillResult.$Properties|null);
+
+            /**
+             * Creates a new DrillRun instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns DrillRun instance
+             */
+            static create(properties: skep.v1.DrillRun.$Shape): skep.v1.DrillRun & skep.v1.DrillRun.$Shape;
+            static create(properties?: skep.v1.DrillRun.$Properties): skep.v1.DrillRun;
+
+            /**
+             * Encodes the specified DrillRun message. Does not implicitly {@link skep.v1.DrillRun.verify|verify} messages.
+             * @param message DrillRun message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.DrillRun.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DrillRun message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.DrillRun & skep.v1.DrillRun.$Shape} DrillRun
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.DrillRun & skep.v1.DrillRun.$Shape;
+        }
+
+        namespace DrillRun {
+
+            /** Properties of a DrillRun. */
+            interface $Properties {
+
+                /** DrillRun copy */
+                copy?: (string|null);
+
+                /** DrillRun phase */
+                phase?: (string|null);
+
+                /** DrillRun startedAtMs */
+                startedAtMs?: (number|null);
+
+                /** DrillRun backupId */
+                backupId?: (string|null);
+
+                /** DrillRun backupTimeMs */
+                backupTimeMs?: (number|null);
+
+                /** DrillRun notes */
+                notes?: (string[]|null);
+
+                /** DrillRun volumes */
+                volumes?: (skep.v1.DrillVolume.$Properties[]|null);
+
+                /** DrillRun result */
+                result?: (skep.v1.DrillResult.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a DrillRun. */
+            type $Shape = skep.v1.DrillRun.$Properties;
+        }
+
+        /**
+         * Properties of a DrillVolume.
+         * @deprecated Use skep.v1.DrillVolume.$Properties instead.
+         */
+        interface IDrillVolume extends skep.v1.DrillVolume.$Properties {
+        }
+
+        /** Represents a DrillVolume. */
+        class DrillVolume {
+
+            /**
+             * Constructs a new DrillVolume.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.DrillVolume.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** DrillVolume name. */
+            name: string;
+
+            /** DrillVolume bytes. */
+            bytes: number;
+
+            /**
+             * Creates a new DrillVolume instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns DrillVolume instance
+             */
+            static create(properties: skep.v1.DrillVolume.$Shape): skep.v1.DrillVolume & skep.v1.DrillVolume.$Shape;
+            static create(properties?: skep.v1.DrillVolume.$Properties): skep.v1.DrillVolume;
+
+            /**
+             * Encodes the specified DrillVolume message. Does not implicitly {@link skep.v1.DrillVolume.verify|verify} messages.
+             * @param message DrillVolume message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.DrillVolume.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DrillVolume message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.DrillVolume & skep.v1.DrillVolume.$Shape} DrillVolume
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.DrillVolume & skep.v1.DrillVolume.$Shape;
+        }
+
+        namespace DrillVolume {
+
+            /** Properties of a DrillVolume. */
+            interface $Properties {
+
+                /** DrillVolume name */
+                name?: (string|null);
+
+                /** DrillVolume bytes */
+                bytes?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a DrillVolume. */
+            type $Shape = skep.v1.DrillVolume.$Properties;
+        }
+
+        /**
+         * Properties of a DrillResult.
+         * @deprecated Use skep.v1.DrillResult.$Properties instead.
+         */
+        interface IDrillResult extends skep.v1.DrillResult.$Properties {
+        }
+
+        /** Represents a DrillResult. */
+        class DrillResult {
+
+            /**
+             * Constructs a new DrillResult.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.DrillResult.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** DrillResult copy. */
+            copy: string;
+
+            /** DrillResult backupId. */
+            backupId: string;
+
+            /** DrillResult backupTimeMs. */
+            backupTimeMs: number;
+
+            /** DrillResult notes. */
+            notes: string[];
+
+            /** DrillResult outcome. */
+            outcome: string;
+
+            /** DrillResult timeMs. */
+            timeMs: number;
+
+            /** DrillResult durationMs. */
+            durationMs: number;
+
+            /** DrillResult message. */
+            message: string;
+
+            /** DrillResult output. */
+            output: string;
+
+            /**
+             * Creates a new DrillResult instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns DrillResult instance
+             */
+            static create(properties: skep.v1.DrillResult.$Shape): skep.v1.DrillResult & skep.v1.DrillResult.$Shape;
+            static create(properties?: skep.v1.DrillResult.$Properties): skep.v1.DrillResult;
+
+            /**
+             * Encodes the specified DrillResult message. Does not implicitly {@link skep.v1.DrillResult.verify|verify} messages.
+             * @param message DrillResult message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.DrillResult.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DrillResult message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.DrillResult & skep.v1.DrillResult.$Shape} DrillResult
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.DrillResult & skep.v1.DrillResult.$Shape;
+        }
+
+        namespace DrillResult {
+
+            /** Properties of a DrillResult. */
+            interface $Properties {
+
+                /** DrillResult copy */
+                copy?: (string|null);
+
+                /** DrillResult backupId */
+                backupId?: (string|null);
+
+                /** DrillResult backupTimeMs */
+                backupTimeMs?: (number|null);
+
+                /** DrillResult notes */
+                notes?: (string[]|null);
+
+                /** DrillResult outcome */
+                outcome?: (string|null);
+
+                /** DrillResult timeMs */
+                timeMs?: (number|null);
+
+                /** DrillResult durationMs */
+                durationMs?: (number|null);
+
+                /** DrillResult message */
+                message?: (string|null);
+
+                /** DrillResult output */
+                output?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a DrillResult. */
+            type $Shape = skep.v1.DrillResult.$Properties;
         }
 
         /**
@@ -12455,6 +12989,9 @@ export namespace skep {
             /** StoreAction alert. */
             alert?: (skep.v1.Alert.$Properties|null);
 
+            /** StoreAction backupDrill. */
+            backupDrill?: (skep.v1.BackupDrill.$Properties|null);
+
             /** StoreAction deploymentReport. */
             deploymentReport?: (skep.v1.DeploymentReport.$Properties|null);
 
@@ -12480,7 +13017,7 @@ export namespace skep {
             stackBackup?: (skep.v1.StackBackupRecord.$Properties|null);
 
             /** StoreAction object. */
-            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"stackSource"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"deploymentReport"|"event"|"directoryLocation"|"user"|"issuer"|"usedToken"|"stackRestore"|"stackBackup");
+            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"stackSource"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"backupDrill"|"deploymentReport"|"event"|"directoryLocation"|"user"|"issuer"|"usedToken"|"stackRestore"|"stackBackup");
 
             /**
              * Creates a new StoreAction instance using the specified properties.
@@ -12598,6 +13135,9 @@ export namespace skep {
                 /** StoreAction alert */
                 alert?: (skep.v1.Alert.$Properties|null);
 
+                /** StoreAction backupDrill */
+                backupDrill?: (skep.v1.BackupDrill.$Properties|null);
+
                 /** StoreAction deploymentReport */
                 deploymentReport?: (skep.v1.DeploymentReport.$Properties|null);
 
@@ -12623,7 +13163,7 @@ export namespace skep {
                 stackBackup?: (skep.v1.StackBackupRecord.$Properties|null);
 
                 /** StoreAction object */
-                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"stackSource"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"deploymentReport"|"event"|"directoryLocation"|"user"|"issuer"|"usedToken"|"stackRestore"|"stackBackup");
+                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"stackSource"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"backupDrill"|"deploymentReport"|"event"|"directoryLocation"|"user"|"issuer"|"usedToken"|"stackRestore"|"stackBackup");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -12659,6 +13199,7 @@ export namespace skep {
               alertChannel?: skep.v1.AlertChannel.$Shape|null;
               alertSilence?: skep.v1.AlertSilence.$Shape|null;
               alert?: skep.v1.Alert.$Shape|null;
+              backupDrill?: skep.v1.BackupDrill.$Shape|null;
               deploymentReport?: skep.v1.DeploymentReport.$Shape|null;
               event?: skep.v1.StoredEvent.$Shape|null;
               directoryLocation?: skep.v1.DirectoryLocation.$Shape|null;
@@ -12669,7 +13210,7 @@ export namespace skep {
               stackBackup?: skep.v1.StackBackupRecord.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "volumeStandby"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby: skep.v1.VolumeStandby.$Shape; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "httpCertificate"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate: skep.v1.HttpCertificate.$Shape; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "acmeAccount"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount: skep.v1.AcmeAccount.$Shape; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "httpAuthority"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority: skep.v1.HttpAuthority.$Shape; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "progress"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress: skep.v1.TaskProgress.$Shape; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "stack"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack: skep.v1.Stack.$Shape; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "stackEntry"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry: skep.v1.StackEntry.$Shape; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "stackGrants"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants: skep.v1.StackGrants.$Shape; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "stackSource"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource: skep.v1.StackSource.$Shape; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "problem"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem: skep.v1.Problem.$Shape; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "serviceRestarts"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts: skep.v1.ServiceRestarts.$Shape; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "alertChannel"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel: skep.v1.AlertChannel.$Shape; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "alertSilence"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence: skep.v1.AlertSilence.$Shape; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "alert"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert: skep.v1.Alert.$Shape; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "deploymentReport"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport: skep.v1.DeploymentReport.$Shape; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "event"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event: skep.v1.StoredEvent.$Shape; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "directoryLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation: skep.v1.DirectoryLocation.$Shape; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "user"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user: skep.v1.User.$Shape; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "issuer"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer: skep.v1.Issuer.$Shape; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "usedToken"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken: skep.v1.UsedToken.$Shape; stackRestore?: null; stackBackup?: null }|{ object?: "stackRestore"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore: skep.v1.StackRestore.$Shape; stackBackup?: null }|{ object?: "stackBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup: skep.v1.StackBackupRecord.$Shape })
+              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "volumeStandby"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby: skep.v1.VolumeStandby.$Shape; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "httpCertificate"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate: skep.v1.HttpCertificate.$Shape; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "acmeAccount"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount: skep.v1.AcmeAccount.$Shape; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "httpAuthority"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority: skep.v1.HttpAuthority.$Shape; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "progress"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress: skep.v1.TaskProgress.$Shape; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "stack"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack: skep.v1.Stack.$Shape; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "stackEntry"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry: skep.v1.StackEntry.$Shape; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "stackGrants"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants: skep.v1.StackGrants.$Shape; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "stackSource"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource: skep.v1.StackSource.$Shape; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "problem"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem: skep.v1.Problem.$Shape; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "serviceRestarts"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts: skep.v1.ServiceRestarts.$Shape; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "alertChannel"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel: skep.v1.AlertChannel.$Shape; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "alertSilence"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence: skep.v1.AlertSilence.$Shape; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "alert"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert: skep.v1.Alert.$Shape; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "backupDrill"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill: skep.v1.BackupDrill.$Shape; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "deploymentReport"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport: skep.v1.DeploymentReport.$Shape; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "event"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event: skep.v1.StoredEvent.$Shape; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "directoryLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation: skep.v1.DirectoryLocation.$Shape; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "user"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user: skep.v1.User.$Shape; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "issuer"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer: skep.v1.Issuer.$Shape; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "usedToken"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken: skep.v1.UsedToken.$Shape; stackRestore?: null; stackBackup?: null }|{ object?: "stackRestore"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore: skep.v1.StackRestore.$Shape; stackBackup?: null }|{ object?: "stackBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup: skep.v1.StackBackupRecord.$Shape })
             );
         }
 

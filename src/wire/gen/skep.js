@@ -4538,6 +4538,7 @@ export const skep = $root.skep = (() => {
             StackGrants.prototype.maintenance = null;
             StackGrants.prototype.page = null;
             StackGrants.prototype.hasDefaults = null;
+            StackGrants.prototype.seal = null;
 
             let $oneOfFields;
 
@@ -4589,6 +4590,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(66).bytes(message.page);
                 if (message.hasDefaults != null)
                     writer.uint32(72).bool(message.hasDefaults);
+                if (message.seal != null)
+                    $root.skep.v1.StackSeal.encode(message.seal, writer.uint32(82).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -4684,6 +4687,12 @@ export const skep = $root.skep = (() => {
                             message._hasDefaults = "hasDefaults";
                             continue;
                         }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            message.seal = $root.skep.v1.StackSeal.decode(reader, reader.size(), $undefined, _depth + 1, message.seal);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -4702,6 +4711,787 @@ export const skep = $root.skep = (() => {
             };
 
             return StackGrants;
+        })();
+
+        v1.StackSeal = (function() {
+
+            const StackSeal = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            StackSeal.prototype.original = "";
+            StackSeal.prototype.isDrill = false;
+
+            StackSeal.create = function(properties) {
+                return new StackSeal(properties);
+            };
+
+            StackSeal.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.original != null && message.original !== "")
+                    writer.uint32(10).string(message.original);
+                if (message.isDrill != null && message.isDrill !== false)
+                    writer.uint32(16).bool(message.isDrill);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            StackSeal.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.StackSeal();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.original = value;
+                            else
+                                delete message.original;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isDrill = value;
+                            else
+                                delete message.isDrill;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return StackSeal;
+        })();
+
+        v1.BackupDrill = (function() {
+
+            const BackupDrill = function (properties) {
+                this.leftovers = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            BackupDrill.prototype.id = "";
+            BackupDrill.prototype.meta = null;
+            BackupDrill.prototype.run = null;
+            BackupDrill.prototype.last = null;
+            BackupDrill.prototype.postponed = null;
+            BackupDrill.prototype.leftovers = $util.emptyArray;
+
+            BackupDrill.create = function(properties) {
+                return new BackupDrill(properties);
+            };
+
+            BackupDrill.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && message.id !== "")
+                    writer.uint32(10).string(message.id);
+                if (message.meta != null)
+                    $root.skep.v1.Meta.encode(message.meta, writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.run != null)
+                    $root.skep.v1.DrillRun.encode(message.run, writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.last != null)
+                    $root.skep.v1.DrillResult.encode(message.last, writer.uint32(34).fork(), _depth + 1).ldelim();
+                if (message.postponed != null)
+                    $root.skep.v1.DrillResult.encode(message.postponed, writer.uint32(42).fork(), _depth + 1).ldelim();
+                if (message.leftovers != null && message.leftovers.length)
+                    for (let i = 0; i < message.leftovers.length; ++i)
+                        $root.skep.v1.DrillLeftover.encode(message.leftovers[i], writer.uint32(50).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            BackupDrill.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.BackupDrill();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.meta = $root.skep.v1.Meta.decode(reader, reader.size(), $undefined, _depth + 1, message.meta);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.run = $root.skep.v1.DrillRun.decode(reader, reader.size(), $undefined, _depth + 1, message.run);
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.last = $root.skep.v1.DrillResult.decode(reader, reader.size(), $undefined, _depth + 1, message.last);
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            message.postponed = $root.skep.v1.DrillResult.decode(reader, reader.size(), $undefined, _depth + 1, message.postponed);
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.leftovers && message.leftovers.length))
+                                message.leftovers = [];
+                            message.leftovers.push($root.skep.v1.DrillLeftover.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return BackupDrill;
+        })();
+
+        v1.DrillLeftover = (function() {
+
+            const DrillLeftover = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            DrillLeftover.prototype.copy = "";
+            DrillLeftover.prototype.nodeId = "";
+
+            DrillLeftover.create = function(properties) {
+                return new DrillLeftover(properties);
+            };
+
+            DrillLeftover.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.copy != null && message.copy !== "")
+                    writer.uint32(10).string(message.copy);
+                if (message.nodeId != null && message.nodeId !== "")
+                    writer.uint32(18).string(message.nodeId);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            DrillLeftover.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.DrillLeftover();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.copy = value;
+                            else
+                                delete message.copy;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.nodeId = value;
+                            else
+                                delete message.nodeId;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return DrillLeftover;
+        })();
+
+        v1.DrillRun = (function() {
+
+            const DrillRun = function (properties) {
+                this.notes = [];
+                this.volumes = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            DrillRun.prototype.copy = "";
+            DrillRun.prototype.phase = "";
+            DrillRun.prototype.startedAtMs = 0;
+            DrillRun.prototype.backupId = "";
+            DrillRun.prototype.backupTimeMs = 0;
+            DrillRun.prototype.notes = $util.emptyArray;
+            DrillRun.prototype.volumes = $util.emptyArray;
+            DrillRun.prototype.result = null;
+
+            DrillRun.create = function(properties) {
+                return new DrillRun(properties);
+            };
+
+            DrillRun.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.copy != null && message.copy !== "")
+                    writer.uint32(10).string(message.copy);
+                if (message.phase != null && message.phase !== "")
+                    writer.uint32(18).string(message.phase);
+                if (message.startedAtMs != null && !$Object.is(message.startedAtMs, 0))
+                    writer.uint32(25).double(message.startedAtMs);
+                if (message.backupId != null && message.backupId !== "")
+                    writer.uint32(34).string(message.backupId);
+                if (message.backupTimeMs != null && !$Object.is(message.backupTimeMs, 0))
+                    writer.uint32(41).double(message.backupTimeMs);
+                if (message.notes != null && message.notes.length)
+                    for (let i = 0; i < message.notes.length; ++i)
+                        writer.uint32(50).string(message.notes[i]);
+                if (message.volumes != null && message.volumes.length)
+                    for (let i = 0; i < message.volumes.length; ++i)
+                        $root.skep.v1.DrillVolume.encode(message.volumes[i], writer.uint32(58).fork(), _depth + 1).ldelim();
+                if (message.result != null)
+                    $root.skep.v1.DrillResult.encode(message.result, writer.uint32(66).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            DrillRun.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.DrillRun();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.copy = value;
+                            else
+                                delete message.copy;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.phase = value;
+                            else
+                                delete message.phase;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.startedAtMs = value;
+                            else
+                                delete message.startedAtMs;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.backupId = value;
+                            else
+                                delete message.backupId;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.backupTimeMs = value;
+                            else
+                                delete message.backupTimeMs;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.notes && message.notes.length))
+                                message.notes = [];
+                            message.notes.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.volumes && message.volumes.length))
+                                message.volumes = [];
+                            message.volumes.push($root.skep.v1.DrillVolume.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            message.result = $root.skep.v1.DrillResult.decode(reader, reader.size(), $undefined, _depth + 1, message.result);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return DrillRun;
+        })();
+
+        v1.DrillVolume = (function() {
+
+            const DrillVolume = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            DrillVolume.prototype.name = "";
+            DrillVolume.prototype.bytes = 0;
+
+            DrillVolume.create = function(properties) {
+                return new DrillVolume(properties);
+            };
+
+            DrillVolume.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && message.name !== "")
+                    writer.uint32(10).string(message.name);
+                if (message.bytes != null && !$Object.is(message.bytes, 0))
+                    writer.uint32(17).double(message.bytes);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            DrillVolume.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.DrillVolume();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.bytes = value;
+                            else
+                                delete message.bytes;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return DrillVolume;
+        })();
+
+        v1.DrillResult = (function() {
+
+            const DrillResult = function (properties) {
+                this.notes = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            DrillResult.prototype.copy = "";
+            DrillResult.prototype.backupId = "";
+            DrillResult.prototype.backupTimeMs = 0;
+            DrillResult.prototype.notes = $util.emptyArray;
+            DrillResult.prototype.outcome = "";
+            DrillResult.prototype.timeMs = 0;
+            DrillResult.prototype.durationMs = 0;
+            DrillResult.prototype.message = "";
+            DrillResult.prototype.output = "";
+
+            DrillResult.create = function(properties) {
+                return new DrillResult(properties);
+            };
+
+            DrillResult.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.copy != null && message.copy !== "")
+                    writer.uint32(10).string(message.copy);
+                if (message.backupId != null && message.backupId !== "")
+                    writer.uint32(18).string(message.backupId);
+                if (message.backupTimeMs != null && !$Object.is(message.backupTimeMs, 0))
+                    writer.uint32(25).double(message.backupTimeMs);
+                if (message.notes != null && message.notes.length)
+                    for (let i = 0; i < message.notes.length; ++i)
+                        writer.uint32(34).string(message.notes[i]);
+                if (message.outcome != null && message.outcome !== "")
+                    writer.uint32(42).string(message.outcome);
+                if (message.timeMs != null && !$Object.is(message.timeMs, 0))
+                    writer.uint32(49).double(message.timeMs);
+                if (message.durationMs != null && !$Object.is(message.durationMs, 0))
+                    writer.uint32(57).double(message.durationMs);
+                if (message.message != null && message.message !== "")
+                    writer.uint32(66).string(message.message);
+                if (message.output != null && message.output !== "")
+                    writer.uint32(74).string(message.output);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            DrillResult.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.DrillResult();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.copy = value;
+                            else
+                                delete message.copy;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.backupId = value;
+                            else
+                                delete message.backupId;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.backupTimeMs = value;
+                            else
+                                delete message.backupTimeMs;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.notes && message.notes.length))
+                                message.notes = [];
+                            message.notes.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.outcome = value;
+                            else
+                                delete message.outcome;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.timeMs = value;
+                            else
+                                delete message.timeMs;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.durationMs = value;
+                            else
+                                delete message.durationMs;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.message = value;
+                            else
+                                delete message.message;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.output = value;
+                            else
+                                delete message.output;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return DrillResult;
         })();
 
         v1.StackMaintenance = (function() {
@@ -19142,6 +19932,7 @@ export const skep = $root.skep = (() => {
             StoreAction.prototype.alertChannel = null;
             StoreAction.prototype.alertSilence = null;
             StoreAction.prototype.alert = null;
+            StoreAction.prototype.backupDrill = null;
             StoreAction.prototype.deploymentReport = null;
             StoreAction.prototype.event = null;
             StoreAction.prototype.directoryLocation = null;
@@ -19154,7 +19945,7 @@ export const skep = $root.skep = (() => {
             let $oneOfFields;
 
             $Object.defineProperty(StoreAction.prototype, "object", {
-                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "secret", "config", "volume", "cluster", "volumeLocation", "volumeMove", "volumeBackup", "volumeStandby", "httpCertificate", "acmeAccount", "httpAuthority", "progress", "stack", "stackEntry", "stackGrants", "stackSource", "problem", "serviceRestarts", "alertChannel", "alertSilence", "alert", "deploymentReport", "event", "directoryLocation", "user", "issuer", "usedToken", "stackRestore", "stackBackup"]),
+                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "secret", "config", "volume", "cluster", "volumeLocation", "volumeMove", "volumeBackup", "volumeStandby", "httpCertificate", "acmeAccount", "httpAuthority", "progress", "stack", "stackEntry", "stackGrants", "stackSource", "problem", "serviceRestarts", "alertChannel", "alertSilence", "alert", "backupDrill", "deploymentReport", "event", "directoryLocation", "user", "issuer", "usedToken", "stackRestore", "stackBackup"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -19241,6 +20032,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.StackBackupRecord.encode(message.stackBackup, writer.uint32(562).fork(), _depth + 1).ldelim();
                 if (message.stackRestore != null)
                     $root.skep.v1.StackRestore.encode(message.stackRestore, writer.uint32(570).fork(), _depth + 1).ldelim();
+                if (message.backupDrill != null)
+                    $root.skep.v1.BackupDrill.encode(message.backupDrill, writer.uint32(578).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -19474,6 +20267,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.alert = $root.skep.v1.Alert.decode(reader, reader.size(), $undefined, _depth + 1, message.alert);
                             message.object = "alert";
+                            continue;
+                        }
+                    case 72: {
+                            if (wireType !== 2)
+                                break;
+                            message.backupDrill = $root.skep.v1.BackupDrill.decode(reader, reader.size(), $undefined, _depth + 1, message.backupDrill);
+                            message.object = "backupDrill";
                             continue;
                         }
                     case 60: {

@@ -1,0 +1,91 @@
+import { conflict } from '#base/errors.js'
+import type { Actor } from '#model/access/actor.js'
+import type { Confinement } from '#model/access/grant.js'
+import { isShippedBy } from '#model/images/shipped-image.js'
+import type { NetworkSpec } from '#model/network.js'
+import { deepEqual } from '#model/schema/equality.js'
+import type { Service, ServiceSpec } from '#model/service.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import { membersOf } from '../stacks/rules/members.js'
+import { ownerOf } from '../stacks/rules/owner.js'
+import { isDrillCopy, sealOf } from '../stacks/rules/seal.js'
+import { isSealedNetwork, sealNetwork } from '../stacks/rules/seal/network.js'
+import { sealService } from '../stacks/rules/seal/service.js'
+import type { ReadTx } from '../store/store.js'
+import { imageAccess } from './access/owners.js'
+import { imagesOf } from './access/services.js'
+import { forEach, type Check } from './check.js'
+import { withNetworkIds } from './networks.js'
+
+/** The spec as the seal of its stack allows it, if there is one. Helper jobs are made from specs that are sealed already. */
+export function withSeal(
+  tx: ReadTx,
+  given: ServiceSpec,
+  present: Service | undefined,
+  actor: Actor,
+): { spec: ServiceSpec; warnings: string[] } {
+  const [before, stack] = [present?.spec.labels[stackLabel], given.labels[stackLabel]]
+  if (present && before !== stack && (sealOf(tx, before) || sealOf(tx, stack)))
+    throw conflict(`service ${given.name} cannot join or leave a sealed copy: keep its label ${stackLabel}`)
+  const seal = sealOf(tx, stack)
+  if (!seal || stack === undefined) return { spec: given, warnings: [] }
+  checkNotDrillCopy(tx, stack, actor)
+  const own = membersOf(tx, stack, 'network').filter(({ spec }) => isSealedNetwork(spec, stack))
+  const { spec, losses } = sealService(withNetworkIds(tx, given), {
+    ...seal,
+    stack,
+    findNetwork: (id) => tx.get('network', id)?.spec,
+    fallbackNetwork: (own.find((one) => one.spec.name === `${stack}_default`) ?? own[0])?.id,
+  })
+  const warning = `service ${spec.name} runs without ${losses.join(', ')}, because ${stack} is a sealed copy`
+  // The store and the loops recognize an unchanged task by its identity.
+  return { spec: deepEqual(spec, given) ? given : spec, warnings: losses.length > 0 ? [warning] : [] }
+}
+
+/** The network as the seal of its stack allows it, if there is one. */
+export function withNetworkSeal(tx: ReadTx, spec: NetworkSpec, actor: Actor): NetworkSpec {
+  const stack = spec.labels[stackLabel]
+  checkNotDrillCopy(tx, stack, actor)
+  return sealOf(tx, stack) ? sealNetwork(spec) : spec
+}
+
+/** The drill would remove whatever a user adds to its copy, and a change would falsify its result. */
+function checkNotDrillCopy(tx: ReadTx, stack: string | undefined, actor: Actor): void {
+  if (actor.kind !== 'loop' && isDrillCopy(tx, stack))
+    throw conflict(`${stack} tests a backup, and is removed afterwards: use another name for your stack`)
+}
+
+/** The copy could reach a service that joins one of its networks. */
+export const checkSealedNetworks: Check = forEach(
+  ({ task }) => task.networks,
+  ({ target }, spec, { tx }) => {
+    const stack = tx.get('network', target)?.spec.labels[stackLabel]
+    if (stack !== undefined && sealOf(tx, stack) && ownerOf(tx, { spec }) !== stack)
+      throw conflict(`service ${spec.name} cannot join a network of a sealed copy: use another network`)
+  },
+)
+
+/** Nodes give a sealed service only the volumes of its own stack, whoever has written it. */
+export function confineIfSealed(
+  tx: ReadTx,
+  spec: ServiceSpec,
+  usual: Confinement | undefined,
+): Confinement | undefined {
+  const stack = spec.labels[stackLabel]
+  const seal = sealOf(tx, stack)
+  if (!seal || stack === undefined) return usual
+  const exemptImages = usual?.exemptImages ?? imagesOf(spec).filter((image) => mayRun(tx, seal.original, image))
+  return { stack, exemptVolumes: [], exemptImages }
+}
+
+/** A deployer must not get to run an image in a copy that nodes refuse to the original. */
+function mayRun(tx: ReadTx, original: string, image: string): boolean {
+  const services = membersOf(tx, original, 'service')
+  if (services.every(({ confinement }) => !confinement) || isShippedBy(original, image)) return true
+  if (['own', 'granted'].includes(imageAccess(tx, [original], image))) return true
+  return services.some(
+    ({ id, spec, confinement }) =>
+      (confinement?.exemptImages ?? imagesOf(spec)).includes(image) ||
+      tx.tasksByService(id).some((task) => task.spec.container?.image === image && task.status.container?.containerId),
+  )
+}

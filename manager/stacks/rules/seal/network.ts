@@ -1,0 +1,30 @@
+import { mtuOption, type NetworkSpec } from '#model/network.js'
+import { stackLabel } from '#model/stacks/stack.js'
+
+/**
+ * An internal overlay network has its bridge in a namespace of its own. So its containers get no gateway, cannot reach
+ * their node, and have no names forwarded. The swarm chooses its subnets, because the original has those of the file.
+ */
+export function sealNetwork({
+  name,
+  labels,
+  driver,
+  ipv6Enabled,
+}: Pick<NetworkSpec, 'name' | 'labels' | 'driver' | 'ipv6Enabled'>): NetworkSpec {
+  const options = Object.entries(driver.options).filter(([key]) => key === 'encrypted' || key === mtuOption)
+  return {
+    name,
+    labels,
+    driver: { name: 'overlay', options: driver.name === 'overlay' ? Object.fromEntries(options) : {} },
+    ipv6Enabled,
+    internal: true,
+    attachable: false,
+    ingress: false,
+    scope: 'swarm',
+    configFrom: '',
+  } satisfies Required<Omit<NetworkSpec, 'ipam'>>
+}
+
+export function isSealedNetwork({ labels, driver, internal, attachable }: NetworkSpec, stack: string): boolean {
+  return labels[stackLabel] === stack && driver.name === 'overlay' && internal && !attachable
+}

@@ -1,0 +1,46 @@
+import type { Meta } from '../object.js'
+
+/** The tests of a stack's backups. A drill restores the newest backup as a sealed copy, checks the copy, and removes it. */
+export interface BackupDrill {
+  /** The stack's name. */
+  id: string
+  meta: Meta
+  /** The drill that runs, or waits for its turn. */
+  run?: DrillRun
+  /** The last drill that has passed or failed. */
+  last?: DrillResult
+  /** A later drill that had no room. It proves nothing, so it does not replace `last`. */
+  postponed?: DrillResult
+  /** The copies whose volumes may still be on nodes that were down, or could not remove them. */
+  leftovers: { copy: string; nodeId: string }[]
+}
+
+export type DrillPhase = 'waiting' | 'restoring' | 'starting' | 'checking' | 'removing'
+
+export interface DrillRun {
+  /** The name of the copy, which also identifies the drill. */
+  copy: string
+  phase: DrillPhase
+  /** When its turn came, or until then, when it was asked for. */
+  startedAtMs: number
+  /** Empty while it waits. */
+  backupId: string
+  backupTimeMs: number
+  /** Sentences about what the copy lacks, compared with the original. */
+  notes: string[]
+  /** The volumes of the copy that get data from the backup. */
+  volumes: { name: string; bytes: number }[]
+  /** Set in the phase `removing`. */
+  result?: DrillResult
+}
+
+export interface DrillResult extends Pick<DrillRun, 'copy' | 'backupId' | 'backupTimeMs' | 'notes'> {
+  outcome: 'passed' | 'failed' | 'no-room'
+  timeMs: number
+  /** From the start of the restore until the result. */
+  durationMs: number
+  /** Whole sentences that say why it has not passed. */
+  message: string
+  /** The last output of the service or check that has failed. It is private, so alerts must not have it. */
+  output: string
+}
