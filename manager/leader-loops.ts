@@ -58,6 +58,7 @@ import type { GitHost } from './sources/git-host.js'
 import { sourceLoop } from './sources/source-loop.js'
 import { stackOutcomeLoop } from './stacks/outcome-loop.js'
 import type { LoopDeps } from './store/store-loop.js'
+import { takeBackup } from './swarm-backup/take-backup.js'
 import { externalSigner } from './trust/ca/external-ca.js'
 import { rootRenewalLoop } from './trust/ca/renewal-loop.js'
 import { rotationLoop } from './trust/ca/rotation-loop.js'
@@ -153,7 +154,14 @@ export function leaderLoops({
     failoverLoop(asking),
     standbyLoop({ ...asking, allowImage }),
     restoreLoop(asking),
-    backupLoop(asking),
+    backupLoop({
+      ...asking,
+      stacks: deps.openCatalog && {
+        openCatalog: deps.openCatalog,
+        holdersOf: (id) => dispatcher.images.holdersOf(id),
+        takeSwarmBackup: (passphrase) => takeBackup({ ...deps, raft, identity }, passphrase),
+      },
+    }),
     imageCopiesLoop({ ...asking, images: dispatcher.images }),
     privateImagesLoop({ ...asking, images: dispatcher.images, loginUses }),
     certificateLoop({ ...deps, log: deps.log.child({ part: 'https' }) }, httpSigner),

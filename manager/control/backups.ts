@@ -3,13 +3,11 @@ import type { BackupRecord, ManualBackup } from '#model/data/backup-record.js'
 import { afterManualBackup } from '#model/data/backup-schedule.js'
 import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
-import { nodeName } from '#model/node.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { mention } from '#model/access/mention.js'
 import { scheduledMountsOf } from '../data/rules/backup-plans.js'
 import { repeatBackupsBeforeCreation, repeatBackupsBeforeLoss } from '../data/rules/lost-backups.js'
-import { withBackup } from '../data/rules/recorded-backups.js'
-import { resolve } from '../store/resolve.js'
+import { addRecordedBackup } from '../data/rules/recorded-backups.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 
 /** Throws `invalid` if the backups of a service's volume need the secret. */
@@ -22,19 +20,9 @@ export function checkUnusedByBackups(tx: ReadTx, name: string): void {
         )
 }
 
-/** Records a backup that a user has made, once for each service that uses the volume on that node. */
+/** Records a backup that a user has made, and repeats the scheduled ones that it shows to be lost. */
 export function recordBackup(tx: WriteTx, { nodeId, volume, last }: ManualBackup, nowMs: number): void {
-  const place = { volume, nodeId, nodeName: nodeName(resolve(tx, 'node', nodeId)) }
-  const locations = tx.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity)
-  const ids = locations.filter((location) => location.nodeId === nodeId).map(({ id }) => id)
-  for (const id of locations.length > 0 ? ids : [volumeLocationId(volume)]) {
-    const old = tx.get('volumeBackup', id)
-    const backups = withBackup(old, last, nowMs)
-    if (old) {
-      const { others: _, ...rest } = old
-      tx.update('volumeBackup', { ...rest, ...((backups.last ?? last) === last && place), ...backups })
-    } else tx.create('volumeBackup', { id, ...place, ...backups, problem: '' })
-  }
+  const ids = addRecordedBackup(tx, { nodeId, volume, last }, nowMs)
   repeatBackupsBeforeLoss(tx, last, nodeId)
   repeatBackupsBeforeCreation(tx, last)
   for (const record of ids.flatMap((id) => tx.get('volumeBackup', id) ?? [])) {

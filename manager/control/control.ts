@@ -2,6 +2,7 @@ import { unknownActor } from '#model/access/actor.js'
 import type { Control, LogSelector, TaskSelection } from '#model/control.js'
 import type { Task } from '#model/task.js'
 import { AlertControl } from './alerts.js'
+import { backupRunControl } from './backup-runs.js'
 import { recordBackup } from './backups.js'
 import { ClusterControl } from './clusters.js'
 import type { ControlDeps } from './deps.js'
@@ -170,6 +171,7 @@ export function createControl(deps: ControlDeps): Control {
         if (holdsSchedules(tx)) for (const { id } of tx.list('stackGrants')) restartLifetime(tx, id, clock.nowMs())
         setScheduleHold(tx, false, clock.nowMs())
       }),
+    ...backupRunControl(deps),
     recordBackup: (backup) => deps.store.update((tx) => recordBackup(tx, backup, deps.clock.nowMs())),
     recordRestoredVolumes: (restored) => deps.store.update((tx) => recordRestoredVolumes(tx, deps, restored)),
     planDrain: async (ref) => {

@@ -2,6 +2,7 @@ import type { Clock } from '#base/clock.js'
 import type { OpenCatalog } from '#model/backups/backup-catalog.js'
 import type { AccessBackend } from './access/backend.js'
 import type { AuditBackend } from './audit/backend.js'
+import type { BackupRunsBackend } from './backups/runs-backend.js'
 import type { BuildBackend } from './build/backend.js'
 import type { ContainersBackend } from './containers/backend.js'
 import type { DockerBackend } from './migration/docker-route.js'
@@ -42,6 +43,7 @@ export interface Backends {
   volumeArchives: VolumeArchivesBackend
   backups: BackupsBackend
   openCatalog: OpenCatalog
+  backupRuns: BackupRunsBackend
   standbys: StandbysBackend
   copies: CopiesBackend
   migration: MigrationBackend

@@ -1,4 +1,5 @@
 import { AlertsClient } from './alerts.js'
+import { BackupRunsClient } from './backup-runs.js'
 import { BuildClient } from './build.js'
 import type { Client } from './client.js'
 import { ContainersClient } from './containers.js'
@@ -24,6 +25,7 @@ import { VolumesClient } from './volumes.js'
 /** The Engine API of one daemon, with typed calls for each noun. Connects on the first call. */
 export class EngineApi {
   readonly alerts: AlertsClient
+  readonly backupRuns: BackupRunsClient
   readonly build: BuildClient
   readonly containers: ContainersClient
   readonly exec: ExecClient
@@ -50,6 +52,7 @@ export class EngineApi {
 
   constructor(private readonly client: Client) {
     this.alerts = new AlertsClient(client)
+    this.backupRuns = new BackupRunsClient(client)
     this.build = new BuildClient(client)
     this.containers = new ContainersClient(client)
     this.exec = new ExecClient(client)

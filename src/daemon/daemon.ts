@@ -51,6 +51,7 @@ import { createResticDeps, serveImageJobs } from './backends/repositories.js'
 import { askServiceNeeds, isOfLiveTask, localManager } from './backends/service-needs.js'
 import { standbysBackend } from './backends/standbys.js'
 import { swarmBackend } from './backends/swarm.js'
+import { backupRunsBackend } from './backends/backup-runs.js'
 import { swarmBackupsBackend } from './backends/swarm-backups.js'
 import { systemBackend } from './backends/system.js'
 import { proxySettings, type DaemonConfig } from './config.js'
@@ -472,6 +473,7 @@ export async function startDaemon(
       plugins: pluginsBackend(parts.managedPlugins),
       swarm: swarmApi,
       swarmBackups,
+      backupRuns: backupRunsBackend(swarm, clock, openCatalog),
       users,
       serviceImages: new ImagePinner(imageSearch),
       system: systemBackend({

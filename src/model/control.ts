@@ -2,6 +2,7 @@ import type { Actor } from './access/actor.js'
 import type { AlertChannelSpec, AlertOverview } from './monitoring/alert.js'
 import type { ApplyResult, ChangePlan, ChangeRequest } from './stacks/change-plan.js'
 import type { Cluster, ClusterSpec } from './cluster.js'
+import type { RequestedBackup, TestedPlace } from './backups/backup-runs.js'
 import type { ManualBackup } from './data/backup-record.js'
 import type { RestoredVolumes } from './data/volume-backup.js'
 import type { MoveRequest, PlannedMove, PlannedPromotion, PromotionRequest, VolumeMove } from './data/volume-move.js'
@@ -212,6 +213,9 @@ export interface Control {
   recordRestoredVolumes(restored: RestoredVolumes): Promise<void>
   /** Notes where the volume's last good backup is. */
   recordBackup(backup: ManualBackup): Promise<void>
+  setBackupPlace(place: TestedPlace, actor?: Actor): Promise<void>
+  /** Makes the backups of these stacks due at once, or without names those of all the actor's stacks. */
+  requestBackups(stacks: string[], actor?: Actor): Promise<RequestedBackup[]>
 
   /** Changes of the whole cluster from now on, until the signal is aborted. For events and progress. */
   watch(signal: AbortSignal): AsyncIterable<ClusterEvent>

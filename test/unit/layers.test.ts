@@ -13,7 +13,7 @@ const containerParts = [
 
 const withWire = [...foundations, 'src/wire', 'src/pki']
 /** What other parts must know of a feature, such as the node of a volume. They use only the store and each other. */
-const rules = ['activities', 'data', 'http', 'orchestrator', 'specs', 'stacks', 'trust', 'users'].map(
+const rules = ['activities', 'backups', 'data', 'http', 'orchestrator', 'specs', 'stacks', 'trust', 'users'].map(
   (feature) => `manager/${feature}/rules`,
 )
 const onStore = ['src/model', 'src/base', 'manager/store', ...rules]
@@ -133,6 +133,9 @@ const layers: Record<string, readonly string[]> = {
   'manager/activities': [...onOrchestrator, 'manager/specs', 'manager/monitoring'],
   // The balancer moves the members of clusters with their volumes.
   'manager/activities/balance': [...onOrchestrator, 'manager/data'],
+  'manager/backups': onStore,
+  'manager/backups/schedule': onStore,
+  'manager/data/backups': [...onStore, 'manager/backups/schedule'],
   'manager/data': onOrchestrator,
   'manager/data/restore': [...onOrchestrator, 'manager/data', 'manager/control'],
   'manager/stacks': [...onOrchestrator, 'manager/specs'],

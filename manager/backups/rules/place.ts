@@ -1,5 +1,15 @@
+import { must } from '#base/assert.js'
+import { conflict } from '#base/errors.js'
 import { placeSecretName, type BackupPlace } from '#model/backups/backup-place.js'
-import type { ReadTx } from '../../store/store.js'
+import { stackBackupsSince } from '#model/backups/stack-backup.js'
+import type { LastBackup } from '#model/data/backup-record.js'
+import { applySettings } from '#model/data/backup-schedule.js'
+import type { SecretId } from '#model/ids.js'
+import { listRecordedBackups, withBackup } from '../../data/rules/recorded-backups.js'
+import { checkManagersHave, useRelease } from '../../store/releases.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
+
+const feature = 'a place for backups'
 
 /** Undefined until `skep backup setup` has run. */
 export function findBackupPlace(tx: ReadTx): BackupPlace | undefined {
@@ -8,4 +18,58 @@ export function findBackupPlace(tx: ReadTx): BackupPlace | undefined {
   if (!cluster?.backups || !secret) return undefined
   const { repository, key } = cluster.backups
   return { clusterId: cluster.id, repository, key, credentials: Buffer.from(secret.spec.data).toString() }
+}
+
+/** Throws unless the swarm can take a place, or another one. */
+export function checkMaySetUp(tx: ReadTx): void {
+  checkManagersHave(tx, stackBackupsSince, feature)
+  if (!findBackupPlace(tx) && tx.byName('secret', placeSecretName))
+    throw conflict(
+      `the backups need the name of the secret ${placeSecretName}: replace it with a secret of another name`,
+    )
+}
+
+/** Without `repositoryId`, the repository is the same as before, perhaps at another address. `secretId` is a new id. */
+export function writeBackupPlace(
+  tx: WriteTx,
+  { repository, credentials, key }: BackupPlace,
+  given: { nowMs: number; secretId: string; repositoryId?: string },
+): void {
+  checkMaySetUp(tx)
+  useRelease(tx, stackBackupsSince, feature)
+  const cluster = must(tx.list('cluster')[0], 'a swarm has a cluster object')
+  const old = cluster.backups
+  const { nowMs, secretId, repositoryId = old?.repositoryId } = given
+  const isSame = old !== undefined && (old.repositoryId ?? repositoryId) === repositoryId
+  const createdMs = isSame ? old.createdMs : nowMs
+  tx.update('cluster', { ...cluster, backups: { repository, key, createdMs, ...(repositoryId && { repositoryId }) } })
+  const spec = { name: placeSecretName, labels: {}, data: Buffer.from(credentials) }
+  const secret = tx.byName('secret', placeSecretName)
+  if (secret) tx.update('secret', { ...secret, spec })
+  else tx.create('secret', { id: secretId as SecretId, spec, internal: false })
+  if (!old || (isSame && old.repository === repository)) return
+  readdressVolumeBackups(tx, old.repository, isSame ? repository : undefined)
+  if (isSame) return
+  for (const { last: _last, checkError: _error, ...record } of tx.list('stackBackup'))
+    tx.update('stackBackup', { ...record, schedule: applySettings(undefined, record.schedule, nowMs) })
+}
+
+/** Without a new address, the records forget the backups, because the swarm can no longer open them. */
+function readdressVolumeBackups(tx: WriteTx, from: string, repository: string | undefined): void {
+  const isAffected = (one: LastBackup): boolean => one.secret === placeSecretName && one.repository === from
+  for (const record of tx.list('volumeBackup')) {
+    const all = listRecordedBackups(record)
+    if (!all.some(isAffected)) continue
+    const backups = all.flatMap((one) => (isAffected(one) ? (repository ? { ...one, repository } : []) : one))
+    const { last: _last, others: _others, ...rest } = record
+    if (backups.length === 0 && !rest.schedule) tx.remove('volumeBackup', rest.id)
+    else tx.update('volumeBackup', { ...rest, ...withBackup({ others: { backups } }, undefined, Infinity) })
+  }
+}
+
+/** Throws `conflict` for a place that would make the swarm's recovery file useless, as after two setups at once. */
+export function checkOwnPlace(tx: ReadTx, { clusterId, key }: BackupPlace): void {
+  const [cluster] = tx.list('cluster')
+  if (cluster?.id !== clusterId || (cluster.backups?.key ?? key) !== key)
+    throw conflict('the recovery file does not have the key of this swarm: run "skep backup setup" with a new file')
 }

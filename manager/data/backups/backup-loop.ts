@@ -9,6 +9,8 @@ import { questions } from '#model/questions/questions.js'
 import { readReports, type Report } from './backup-reports.js'
 import { confinePlan } from './confined-plans.js'
 import { holdsSchedules, withoutHeldTime } from '../../activities/rules/schedule-hold.js'
+import type { StackBackupDeps } from '../../backups/schedule/run.js'
+import { StackSchedules } from '../../backups/schedule/stack-schedules.js'
 import { batch } from '../../store/batch.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import type { Loop } from '../../store/loop-scope.js'
@@ -18,7 +20,10 @@ import { planBackups, type BackupPlan } from '../rules/backup-plans.js'
 import { repeatBackupsBeforeCreation } from '../rules/lost-backups.js'
 import { withBackup } from '../rules/recorded-backups.js'
 
-export interface BackupLoopDeps extends LoopDeps, AskDeps {}
+export interface BackupLoopDeps extends LoopDeps, AskDeps {
+  /** Absent on a manager that cannot run restic itself, as in a simulation. */
+  stacks?: Omit<StackBackupDeps, keyof LoopDeps | keyof AskDeps> | undefined
+}
 
 /** Changes of the store are collected for this long, and a node whose backup runs or waits is asked this often. */
 const tickMs = 1_000
@@ -50,11 +55,14 @@ class BackupLoop implements LoopHandler {
   private readonly writers = new Map<string, string>()
   /** The latest reports by the ids of their records, until they are written. */
   private readonly reports = new Map<string, Report & { nodeId: string }>()
+  private readonly stacks: StackSchedules | undefined
 
   constructor(
     private readonly deps: BackupLoopDeps,
     private readonly loop: Loop,
   ) {
+    const isTaken = (repository: string): boolean => this.writers.has(repository)
+    this.stacks = deps.stacks && new StackSchedules({ ...deps, ...deps.stacks }, loop, isTaken)
     this.questions = loop.jobs({
       atOnce: askedAtOnce,
       run: async (question, signal) => {
@@ -71,6 +79,7 @@ class BackupLoop implements LoopHandler {
   }
 
   reset(tx: ReadTx): void {
+    this.stacks?.lookAgain()
     this.serviceIds.clear()
     for (const { id, spec } of tx.list('service')) if (mountsWithBackups(spec.task).length > 0) this.serviceIds.add(id)
     this.arePlansStale = true
@@ -79,6 +88,7 @@ class BackupLoop implements LoopHandler {
   }
 
   observe(change: StoreChange): void {
+    this.stacks?.observe(change)
     if (change.table === 'service') {
       const { id, spec } = change.object
       if (this.serviceIds.delete(id)) this.arePlansStale = true
@@ -107,10 +117,12 @@ class BackupLoop implements LoopHandler {
   }
 
   clockWasSet(): void {
+    this.stacks?.lookAgain()
     for (const nodeId of this.plans.keys()) this.askAtMs.set(nodeId, 0)
   }
 
   async run(): Promise<void> {
+    await this.stacks?.run()
     const { store } = this.deps
     const hasRecordsToClose = this.arePlansStale && store.view().count('volumeBackup') > 0
     const hasWork = this.serviceIds.size + this.plans.size + this.askAtMs.size > 0 || hasRecordsToClose
@@ -197,7 +209,8 @@ class BackupLoop implements LoopHandler {
   ): BackupOrder | undefined {
     const { schedule: state, last } = view.get('volumeBackup', id) ?? {}
     if (!state) return undefined
-    const isFree = (this.writers.get(settings.repository) ?? nodeId) === nodeId
+    const isFree =
+      (this.writers.get(settings.repository) ?? nodeId) === nodeId && !this.stacks?.uses(settings.repository)
     // The source of a move is copied and then set aside, and the target has the volume only at the end.
     const isAtRest = view.movesOfVolume(volume).every(hasEnded) && !view.get('volumeLocation', id)?.restore
     const mayStart = isFree && problem === '' && isAtRest
@@ -247,7 +260,7 @@ function closeRecord(tx: WriteTx, id: string): void {
   else tx.remove('volumeBackup', id)
 }
 
-/** The loop behind the scheduled backups of services' volumes. Start it while leading. */
+/** The loop behind the scheduled backups of stacks, of the swarm, and of volumes with their own repositories. Start it while leading. */
 export function backupLoop(deps: BackupLoopDeps): StoreLoop {
   return new StoreLoop(deps, BackupLoop)
 }

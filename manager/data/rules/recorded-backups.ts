@@ -1,6 +1,9 @@
-import type { BackupRecord, LastBackup } from '#model/data/backup-record.js'
+import type { BackupRecord, LastBackup, ManualBackup } from '#model/data/backup-record.js'
 import { compareBackups } from '#model/data/backup-schedule.js'
-import type { ReadTx } from '../../store/store.js'
+import { volumeLocationId } from '#model/data/volume-location.js'
+import { nodeName } from '#model/node.js'
+import { resolve } from '../../store/resolve.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
 
 type RecordedBackups = Pick<BackupRecord, 'last' | 'others'>
 
@@ -40,4 +43,20 @@ function replaces(newer: LastBackup, older: LastBackup): boolean {
 /** A record whose last backup needs the secret. It outlives its service. */
 export function findBackupOpenedBy(tx: ReadTx, secret: string): BackupRecord | undefined {
   return tx.list('volumeBackup').find(({ last }) => last?.secret.toLowerCase() === secret.toLowerCase())
+}
+
+/** Records a backup once for each service that uses the volume on that node. Returns the ids of their records. */
+export function addRecordedBackup(tx: WriteTx, { nodeId, volume, last }: ManualBackup, nowMs: number): string[] {
+  const place = { volume, nodeId, nodeName: nodeName(resolve(tx, 'node', nodeId)) }
+  const locations = tx.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity)
+  const ids = locations.filter((location) => location.nodeId === nodeId).map(({ id }) => id)
+  for (const id of locations.length > 0 ? ids : [volumeLocationId(volume)]) {
+    const old = tx.get('volumeBackup', id)
+    const backups = withBackup(old, last, nowMs)
+    if (old) {
+      const { others: _, ...rest } = old
+      tx.update('volumeBackup', { ...rest, ...((backups.last ?? last) === last && place), ...backups })
+    } else tx.create('volumeBackup', { id, ...place, ...backups, problem: '' })
+  }
+  return ids
 }

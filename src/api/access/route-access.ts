@@ -51,6 +51,7 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'GET /skep/v1/http/proxy-problems': { role: 'viewer' },
   'GET /skep/v1/http/logs': { role: 'viewer' },
   'GET /skep/v1/volume-statuses': { role: 'viewer' },
+  'GET /skep/v1/backups/runs': { role: 'deployer' },
   'GET /skep/v1/volume-moves': { role: 'viewer' },
   'GET /skep/v1/volume-protection': { role: 'viewer' },
   'GET /skep/v1/stats/services': { role: 'viewer', check: 'selection' },
@@ -92,6 +93,7 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'POST /skep/v1/stacks/:name/approve': { role: 'deployer', check: 'stack' },
 
   // The leader checks the content of these changes, in the transaction that writes them.
+  'POST /skep/v1/backups/runs': { role: 'deployer' },
   'POST /skep/v1/plan': { role: 'deployer' },
   'POST /skep/v1/apply': { role: 'deployer' },
   'POST /services/create': { role: 'deployer' },
@@ -217,6 +219,9 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'GET /skep/v1/nodes/:id/warnings': { role: 'admin' },
   'PUT /skep/v1/stacks/:name/protection': { role: 'admin' },
   'DELETE /skep/v1/stacks/:name/protection': { role: 'admin' },
+  'POST /skep/v1/backups/place/recovery-file': { role: 'admin' },
+  'POST /skep/v1/backups/place/test': { role: 'admin' },
+  'PUT /skep/v1/backups/place': { role: 'admin' },
   'POST /skep/v1/swarm/backup': { role: 'admin' },
   'POST /skep/v1/swarm/backup/verify': { role: 'admin' },
   'GET /skep/v1/swarm/rebalance': { role: 'admin' },

@@ -1,7 +1,9 @@
 import type { ApiDeps } from '../backends.js'
 import type { Route } from '../route.js'
+import { runRoutes } from './now.js'
+import { setupRoutes } from './setup.js'
 
-const routeLists: readonly ((deps: ApiDeps) => Route[])[] = []
+const routeLists: readonly ((deps: ApiDeps) => Route[])[] = [setupRoutes, runRoutes]
 
 /** The backups of whole stacks. They are not in Docker's API. */
 export function backupRoutes(deps: ApiDeps): Route[] {

@@ -3,7 +3,7 @@
  * key. The key comes last and has a fixed length, so a file that was cut anywhere is refused.
  */
 import { invalid, messageOf, StatusError } from '#base/errors.js'
-import { parseCredentials, parseRepository } from '../data/backup-repository.js'
+import { formatCredential, parseCredentials, parseRepository } from '../data/backup-repository.js'
 import type { BackupPlace } from './backup-place.js'
 
 /** Has a recovery file in base64. Authorization plugins do not get it. */
@@ -69,10 +69,7 @@ export function recoveryHeaders(place: BackupPlace | undefined): Record<string, 
 /** Puts the values in quotes, so that blanks which an editor adds or removes at the end of a line change nothing. */
 function normalizeCredentials({ repository, credentials }: Pick<BackupPlace, 'repository' | 'credentials'>): string {
   return Object.entries(parseCredentials(credentials, parseRepository(repository).kind))
-    .map(([variable, value]) => {
-      const quote = ['"', "'"].find((one) => !value.includes(one)) ?? ''
-      return `${variable}=${quote}${value}${quote}\n`
-    })
+    .map(([variable, value]) => formatCredential(variable, value))
     .join('')
 }
 

@@ -19,8 +19,20 @@ export interface StackBackupRecord {
   served: number
   /** Only for a run that a user waits for. */
   progress?: RunProgress
-  /** Only for the swarm: when the repository has last passed its check, and old backups were removed. */
+
+  // The other fields are only for the swarm.
+  /** The open requests are for the swarm's state, and not for the data of services outside stacks. */
+  isStateOnly?: boolean
+  /** Set while the state is saved, so that the state itself names the data of its own backup. */
+  pending?: { data: SavedGroup[] }
+  /** When the repository was last checked, and old backups were removed. 0 makes that due at once. */
   checkedMs?: number
+  /** Why that has failed. It is also the schedule's error, unless the last run has its own. */
+  checkError?: string
+}
+
+export function isRequested({ requested, served }: Pick<StackBackupRecord, 'requested' | 'served'>): boolean {
+  return requested > served
 }
 
 export interface LastStackBackup {

@@ -85,6 +85,17 @@ export function explainStrayText(content: string): Credentials {
   return sentences
 }
 
+/** Throws as `parseCredentials`, but not for what the credentials lack. */
+export function findPassword(content: string): string | undefined {
+  return parseEntries(content).findLast(({ name }) => name === 'RESTIC_PASSWORD')?.value
+}
+
+/** A line of credentials, with the value in quotes if they can hold it. */
+export function formatCredential(variable: string, value: string): string {
+  const quote = ['"', "'"].find((one) => !value.includes(one)) ?? ''
+  return `${variable}=${quote}${value}${quote}\n`
+}
+
 function parseEntries(content: string): Entry[] {
   if (Buffer.byteLength(content) > credentialsBytesMax || content.includes('\0'))
     throw invalid(`the credentials must be text of at most ${credentialsBytesMax} bytes`)

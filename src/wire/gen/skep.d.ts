@@ -7329,6 +7329,15 @@ export namespace skep {
             /** StackBackupRecord checkedMs. */
             checkedMs?: (number|null);
 
+            /** StackBackupRecord checkError. */
+            checkError?: (string|null);
+
+            /** StackBackupRecord isStateOnly. */
+            isStateOnly?: (boolean|null);
+
+            /** StackBackupRecord pending. */
+            pending?: (skep.v1.SavedGroups.$Properties|null);
+
             /**
              * Creates a new StackBackupRecord instance using the specified properties.
              * @param [properties] Properties to set
@@ -7385,12 +7394,86 @@ export namespace skep {
                 /** StackBackupRecord checkedMs */
                 checkedMs?: (number|null);
 
+                /** StackBackupRecord checkError */
+                checkError?: (string|null);
+
+                /** StackBackupRecord isStateOnly */
+                isStateOnly?: (boolean|null);
+
+                /** StackBackupRecord pending */
+                pending?: (skep.v1.SavedGroups.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StackBackupRecord. */
             type $Shape = skep.v1.StackBackupRecord.$Properties;
+        }
+
+        /**
+         * Properties of a SavedGroups.
+         * @deprecated Use skep.v1.SavedGroups.$Properties instead.
+         */
+        interface ISavedGroups extends skep.v1.SavedGroups.$Properties {
+        }
+
+        /** Represents a SavedGroups. */
+        class SavedGroups {
+
+            /**
+             * Constructs a new SavedGroups.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SavedGroups.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SavedGroups data. */
+            data: skep.v1.SavedGroup.$Properties[];
+
+            /**
+             * Creates a new SavedGroups instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SavedGroups instance
+             */
+            static create(properties: skep.v1.SavedGroups.$Shape): skep.v1.SavedGroups & skep.v1.SavedGroups.$Shape;
+            static create(properties?: skep.v1.SavedGroups.$Properties): skep.v1.SavedGroups;
+
+            /**
+             * Encodes the specified SavedGroups message. Does not implicitly {@link skep.v1.SavedGroups.verify|verify} messages.
+             * @param message SavedGroups message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SavedGroups.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SavedGroups message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SavedGroups & skep.v1.SavedGroups.$Shape} SavedGroups
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SavedGroups & skep.v1.SavedGroups.$Shape;
+        }
+
+        namespace SavedGroups {
+
+            /** Properties of a SavedGroups. */
+            interface $Properties {
+
+                /** SavedGroups data */
+                data?: (skep.v1.SavedGroup.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SavedGroups. */
+            type $Shape = skep.v1.SavedGroups.$Properties;
         }
 
         /**
@@ -24663,6 +24746,237 @@ export namespace skep {
 
             /** Shape of a PlannedPromotion. */
             type $Shape = skep.v1.PlannedPromotion.$Properties;
+        }
+
+        /**
+         * Properties of a TestedBackupPlace.
+         * @deprecated Use skep.v1.TestedBackupPlace.$Properties instead.
+         */
+        interface ITestedBackupPlace extends skep.v1.TestedBackupPlace.$Properties {
+        }
+
+        /** Represents a TestedBackupPlace. */
+        class TestedBackupPlace {
+
+            /**
+             * Constructs a new TestedBackupPlace.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.TestedBackupPlace.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TestedBackupPlace repository. */
+            repository: string;
+
+            /** TestedBackupPlace credentials. */
+            credentials: string;
+
+            /** TestedBackupPlace clusterId. */
+            clusterId: string;
+
+            /** TestedBackupPlace key. */
+            key: string;
+
+            /** TestedBackupPlace repositoryId. */
+            repositoryId: string;
+
+            /**
+             * Creates a new TestedBackupPlace instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TestedBackupPlace instance
+             */
+            static create(properties: skep.v1.TestedBackupPlace.$Shape): skep.v1.TestedBackupPlace & skep.v1.TestedBackupPlace.$Shape;
+            static create(properties?: skep.v1.TestedBackupPlace.$Properties): skep.v1.TestedBackupPlace;
+
+            /**
+             * Encodes the specified TestedBackupPlace message. Does not implicitly {@link skep.v1.TestedBackupPlace.verify|verify} messages.
+             * @param message TestedBackupPlace message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.TestedBackupPlace.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TestedBackupPlace message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.TestedBackupPlace & skep.v1.TestedBackupPlace.$Shape} TestedBackupPlace
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TestedBackupPlace & skep.v1.TestedBackupPlace.$Shape;
+        }
+
+        namespace TestedBackupPlace {
+
+            /** Properties of a TestedBackupPlace. */
+            interface $Properties {
+
+                /** TestedBackupPlace repository */
+                repository?: (string|null);
+
+                /** TestedBackupPlace credentials */
+                credentials?: (string|null);
+
+                /** TestedBackupPlace clusterId */
+                clusterId?: (string|null);
+
+                /** TestedBackupPlace key */
+                key?: (string|null);
+
+                /** TestedBackupPlace repositoryId */
+                repositoryId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TestedBackupPlace. */
+            type $Shape = skep.v1.TestedBackupPlace.$Properties;
+        }
+
+        /**
+         * Properties of a RequestedBackup.
+         * @deprecated Use skep.v1.RequestedBackup.$Properties instead.
+         */
+        interface IRequestedBackup extends skep.v1.RequestedBackup.$Properties {
+        }
+
+        /** Represents a RequestedBackup. */
+        class RequestedBackup {
+
+            /**
+             * Constructs a new RequestedBackup.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RequestedBackup.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RequestedBackup stack. */
+            stack: string;
+
+            /** RequestedBackup number. */
+            number: number;
+
+            /** RequestedBackup skipped. */
+            skipped?: (string|null);
+
+            /**
+             * Creates a new RequestedBackup instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RequestedBackup instance
+             */
+            static create(properties: skep.v1.RequestedBackup.$Shape): skep.v1.RequestedBackup & skep.v1.RequestedBackup.$Shape;
+            static create(properties?: skep.v1.RequestedBackup.$Properties): skep.v1.RequestedBackup;
+
+            /**
+             * Encodes the specified RequestedBackup message. Does not implicitly {@link skep.v1.RequestedBackup.verify|verify} messages.
+             * @param message RequestedBackup message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RequestedBackup.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RequestedBackup message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RequestedBackup & skep.v1.RequestedBackup.$Shape} RequestedBackup
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RequestedBackup & skep.v1.RequestedBackup.$Shape;
+        }
+
+        namespace RequestedBackup {
+
+            /** Properties of a RequestedBackup. */
+            interface $Properties {
+
+                /** RequestedBackup stack */
+                stack?: (string|null);
+
+                /** RequestedBackup number */
+                number?: (number|null);
+
+                /** RequestedBackup skipped */
+                skipped?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RequestedBackup. */
+            type $Shape = skep.v1.RequestedBackup.$Properties;
+        }
+
+        /**
+         * Properties of a RequestedBackups.
+         * @deprecated Use skep.v1.RequestedBackups.$Properties instead.
+         */
+        interface IRequestedBackups extends skep.v1.RequestedBackups.$Properties {
+        }
+
+        /** Represents a RequestedBackups. */
+        class RequestedBackups {
+
+            /**
+             * Constructs a new RequestedBackups.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RequestedBackups.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RequestedBackups requests. */
+            requests: skep.v1.RequestedBackup.$Properties[];
+
+            /**
+             * Creates a new RequestedBackups instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RequestedBackups instance
+             */
+            static create(properties: skep.v1.RequestedBackups.$Shape): skep.v1.RequestedBackups & skep.v1.RequestedBackups.$Shape;
+            static create(properties?: skep.v1.RequestedBackups.$Properties): skep.v1.RequestedBackups;
+
+            /**
+             * Encodes the specified RequestedBackups message. Does not implicitly {@link skep.v1.RequestedBackups.verify|verify} messages.
+             * @param message RequestedBackups message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RequestedBackups.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RequestedBackups message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RequestedBackups & skep.v1.RequestedBackups.$Shape} RequestedBackups
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RequestedBackups & skep.v1.RequestedBackups.$Shape;
+        }
+
+        namespace RequestedBackups {
+
+            /** Properties of a RequestedBackups. */
+            interface $Properties {
+
+                /** RequestedBackups requests */
+                requests?: (skep.v1.RequestedBackup.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RequestedBackups. */
+            type $Shape = skep.v1.RequestedBackups.$Properties;
         }
 
         /**

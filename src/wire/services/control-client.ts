@@ -114,6 +114,8 @@ export function controlClient(client: Client<ControlMethods>): Control {
     rebalance: () => done(client.rebalance({})),
     planRebalance: () => client.planRebalance({}),
     resumeSchedules: () => done(client.resumeSchedules({})),
+    setBackupPlace: (place, actor) => done(client.setBackupPlace(place, { actor })),
+    requestBackups: async (ids, actor) => (await client.requestBackups({ ids }, { actor })).requests,
     recordBackup: (backup) => done(client.recordBackup(backup)),
     recordRestoredVolumes: (restored) => done(client.recordRestoredVolumes(restored)),
     planPromotion: (request) => client.planPromotion(request),

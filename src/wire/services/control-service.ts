@@ -12,6 +12,7 @@ import type {
   TokenRotation,
   WrittenService,
 } from '#model/control.js'
+import type { RequestedBackup, TestedPlace } from '#model/backups/backup-runs.js'
 import type { ManualBackup } from '#model/data/backup-record.js'
 import type { RestoredVolumes } from '#model/data/volume-backup.js'
 import type {
@@ -195,6 +196,12 @@ export const controlService = service('Control', {
   rebalance: unary(emptyCodec, emptyCodec, managers),
   planRebalance: unary(emptyCodec, codec<RebalancePlan>(skep.v1.RebalancePlan), managers, readOnly),
   resumeSchedules: unary(emptyCodec, emptyCodec, managers),
+  setBackupPlace: unary(codec<TestedPlace>(skep.v1.TestedBackupPlace), emptyCodec, managers),
+  requestBackups: unary(
+    codec<{ ids: string[] }>(skep.v1.IdsRequest),
+    codec<{ requests: RequestedBackup[] }>(skep.v1.RequestedBackups),
+    managers,
+  ),
   recordBackup: unary(codec<ManualBackup>(skep.v1.ManualBackup), emptyCodec, managers),
   recordRestoredVolumes: unary(codec<RestoredVolumes>(skep.v1.RestoredVolumes), emptyCodec, managers),
   planPromotion: unary(
@@ -342,6 +349,8 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     rebalance: () => done(control.rebalance()),
     planRebalance: () => control.planRebalance(),
     resumeSchedules: () => done(control.resumeSchedules()),
+    setBackupPlace: (place, { actor }) => done(control.setBackupPlace(place, actor)),
+    requestBackups: async ({ ids }, { actor }) => ({ requests: await control.requestBackups(ids, actor) }),
     recordBackup: (backup) => done(control.recordBackup(backup)),
     recordRestoredVolumes: (restored) => done(control.recordRestoredVolumes(restored)),
     planPromotion: (request) => control.planPromotion(request),

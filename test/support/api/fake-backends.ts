@@ -633,6 +633,7 @@ export function fakeDeps(): FakeDeps {
       checkIssuer: noState,
       verifyToken: noState,
     },
+    backupRuns: { proposePlace: noState, testPlace: noState, listRuns: async () => [] },
     swarmBackups: { backUp: noState, verify: noState, restore: noState },
     serviceImages: {
       hasOwn: async () => false,

@@ -334,6 +334,12 @@ export class FakeControl implements Control {
     return { moves: [], skipped: [], isPartial: false }
   }
   async resumeSchedules(): Promise<void> {}
+  async setBackupPlace(): Promise<void> {}
+
+  async requestBackups(): Promise<never[]> {
+    return []
+  }
+
   async recordBackup(): Promise<void> {}
   async recordRestoredVolumes(): Promise<void> {}
   async planDrain(): Promise<PlannedMove[]> {

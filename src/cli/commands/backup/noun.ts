@@ -1,3 +1,5 @@
 import { noun } from '../../command.js'
+import { now } from './now.js'
+import { setup } from './setup.js'
 
-export const backup = noun('backup', 'Back up, test and restore whole stacks', [])
+export const backup = noun('backup', 'Back up, test and restore whole stacks', [setup, now])

@@ -1,0 +1,103 @@
+import { kindOf } from '#base/errors.js'
+import type { BackupPlace } from '#model/backups/backup-place.js'
+import { wholeSwarm, type LastStackBackup } from '#model/backups/stack-backup-record.js'
+import { repositoryError } from '#model/data/repository-faults.js'
+import { isReplicaOf } from './groups.js'
+import { stepOf, type Run, type RunOutcome } from './run.js'
+import { saveData, type GroupResult } from './save-data.js'
+import { saveImages } from './save-images.js'
+import { findObstacle, surveyStack } from './survey.js'
+import { findSkipReason, toLeftOut, type IncludedData } from '../rules/stack-data.js'
+import { describeStackObjects } from '../rules/stack-objects.js'
+
+/** Throws if the repository cannot be used. It is opened first, so that no container is frozen in vain. */
+export async function backUp(run: Run, place: BackupPlace): Promise<RunOutcome> {
+  run.report(stepOf('opening the repository'))
+  const { imageIds } = await run.catalog.list().catch((thrown: unknown) => {
+    if (kindOf(thrown) !== 'notFound') throw thrown
+    throw repositoryError('repository-gone', place.repository, '. Mount its disk, or run "skep backup setup" again')
+  })
+  try {
+    return await (run.survey.stack === wholeSwarm ? backUpSwarm : backUpStack)(run, place, imageIds)
+  } catch (thrown) {
+    // The repository has lost a snapshot to which the backup refers.
+    if (kindOf(thrown) !== 'conflict' || !run.mayRefer) throw thrown
+    return backUp({ ...run, renews: 'all', mayRefer: false }, place)
+  }
+}
+
+async function backUpStack(run: Run, { clusterId }: BackupPlace, imageIds: string[]): Promise<RunOutcome> {
+  const { deps, survey, isScheduled } = run
+  const { stack } = survey
+  const view = deps.store.view()
+  const objects = describeStackObjects(view, stack)
+  const revision = view.get('stack', stack)?.revisions.at(-1)?.number ?? 0
+  let isOvertaken = false
+  const checkOvertaken = (): boolean => (isOvertaken ||= hasChanged(run))
+  const results = await saveData(run, checkOvertaken)
+  if (checkOvertaken()) return { failures: [], isOvertaken }
+  const { images, failures: ofImages } = await saveImages(run, imageIds)
+  const failures = [...listFailures(results), ...ofImages]
+  if (ofImages.length > 0 || !results.every((one) => !one.failure || hasStandIn(one, results))) return { failures }
+  run.report(stepOf('saving the services, secrets and configs'))
+  const summary = summarize(run, results)
+  const { timeMs, bytes, data, leftOut } = summary
+  const description = { stack, clusterId, timeMs, revision, bytes, isScheduled, objects, data, images, leftOut }
+  const { id } = await run.catalog.saveStack(description)
+  return { made: { ...summary, id, revision }, failures }
+}
+
+/** The state is saved whatever becomes of the services outside stacks, because every recovery begins with it. */
+async function backUpSwarm(run: Run, { key }: BackupPlace, imageIds: string[]): Promise<RunOutcome> {
+  const { deps } = run
+  const results = await saveData(run, () => false)
+  const { images, failures } = await saveImages(run, imageIds)
+  const summary = summarize(run, results)
+  run.report(stepOf("saving the swarm's state"))
+  await deps.store.update((tx) => {
+    const record = tx.get('stackBackup', wholeSwarm)
+    if (record) tx.update('stackBackup', { ...record, pending: { data: summary.data } })
+  })
+  const snapshotIds = summary.data.map(({ snapshotId }) => snapshotId)
+  const timeMs = Math.floor(deps.clock.nowMs())
+  const { id } = await run.catalog.saveSwarm(deps.takeSwarmBackup(key), timeMs, images, snapshotIds)
+  return { made: { ...summary, id, timeMs, revision: 0 }, failures: [...listFailures(results), ...failures] }
+}
+
+const listFailures = (results: readonly GroupResult[]): unknown[] => results.flatMap(({ failure }) => failure ?? [])
+
+/** A stack goes on working without one of its replicas, so its backups have to go on too. */
+function hasStandIn({ group }: GroupResult, results: readonly GroupResult[]): boolean {
+  return results.some((other) => !other.failure && other.saved[0]?.role !== 'away' && isReplicaOf(group, other.group))
+}
+
+function hasChanged({ deps, survey }: Run): boolean {
+  const view = deps.store.view()
+  const now = surveyStack(view, survey.stack)
+  if (now?.fingerprint !== survey.fingerprint) return true
+  const keyOf = ({ service, slot, source, nodeId }: IncludedData): string =>
+    `${service.id} ${slot || nodeId} ${source.name}`
+  const nodeIds = new Map(survey.included.map((one) => [keyOf(one), one.nodeId]))
+  const hasMoved = now.included.some((one) => (nodeIds.get(keyOf(one)) ?? one.nodeId) !== one.nodeId)
+  return hasMoved || (findObstacle(view, now)?.kind ?? 'deployment') !== 'deployment'
+}
+
+function summarize({ survey, startedMs, last }: Run, results: GroupResult[]): Omit<LastStackBackup, 'id' | 'revision'> {
+  const data = results.flatMap(({ saved }) => saved)
+  const skipped = results.flatMap((result) => result.skipped)
+  const ofNodes = survey.included.flatMap((one) => {
+    const reason = findSkipReason({ skipped }, one)
+    return reason ? toLeftOut(one, reason) : []
+  })
+  const heldIds = results.flatMap(({ fresh, saved }) => (saved.length > 0 ? ((fresh ?? last)?.heldIds ?? []) : []))
+  return {
+    timeMs: Math.floor(startedMs),
+    bytes: data.flatMap(({ sources }) => sources).reduce((sum, { bytes }) => sum + bytes, 0),
+    pauseMs: Math.max(0, ...results.map(({ fresh }) => fresh?.pauseMs ?? 0)),
+    fingerprint: survey.fingerprint,
+    data,
+    skipped,
+    leftOut: [...new Map([...survey.leftOut, ...ofNodes].map((one) => [JSON.stringify(one), one])).values()],
+    heldIds: [...new Set(heldIds)],
+  }
+}

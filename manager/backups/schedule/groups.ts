@@ -1,0 +1,87 @@
+import { groupBy } from '#base/group.js'
+import type { DataSource, SavedGroup } from '#model/backups/stack-backup.js'
+import { isDatabaseDirectory } from '#model/data/data-writer.js'
+import { clusterOf } from '#model/services/service-cluster.js'
+import { choosePrimary } from '#model/services/traffic.js'
+import { stateOfTask } from '../../orchestrator/rules/members.js'
+import type { ReadTx } from '../../store/store.js'
+import type { IncludedData } from '../rules/stack-data.js'
+
+/** The data that one node saves from one moment. */
+export interface Group {
+  nodeId: string
+  nodeName: string
+  schedule: string
+  sources: DataSource[]
+  mounts: IncludedData[]
+}
+
+const userKeyOf = ({ service, slot }: IncludedData): string => `${service.id} ${slot}`
+const isOfMember = ({ service, mount }: IncludedData): boolean => !mount.readOnly && !!clusterOf(service.spec)
+const countMembers = (mounts: readonly IncludedData[]): number => new Set(mounts.filter(isOfMember).map(userKeyOf)).size
+
+/**
+ * Puts the sources that a task writes on one schedule into one group. Databases come first, so that the uploads to which
+ * their rows refer are in the backup too.
+ */
+export function groupData(included: readonly IncludedData[], stackSchedule: string): Group[] {
+  const groups = [...groupBy(included, ({ nodeId }) => nodeId).values()].flatMap((ofNode) => {
+    let joined: Group[] = []
+    for (const mounts of groupBy(ofNode, ({ source }) => source.name).values()) {
+      const [first] = mounts
+      if (!first) continue
+      const schedule = mounts.find((one) => one.schedule !== stackSchedule)?.schedule ?? stackSchedule
+      let group: Group = { nodeId: first.nodeId, nodeName: first.nodeName, schedule, sources: [first.source], mounts }
+      joined = joined.filter((other) => {
+        if (!belongTogether(other, group)) return true
+        group = { ...other, sources: [...other.sources, ...group.sources], mounts: [...other.mounts, ...group.mounts] }
+        return false
+      })
+      joined.push(group)
+    }
+    return joined
+  })
+  const isDatabase = ({ mounts }: Group): boolean =>
+    mounts.some((one) => isOfMember(one) || isDatabaseDirectory(one.mount.target))
+  return groups.sort((a, b) => Number(isDatabase(b)) - Number(isDatabase(a)))
+}
+
+/** Members of a cluster stay apart even if they share a directory, because a restore chooses among them. */
+function belongTogether(a: Group, b: Group): boolean {
+  if (a.schedule !== b.schedule) return false
+  const writersOf = ({ mounts }: Group): string[] => mounts.filter(({ mount }) => !mount.readOnly).map(userKeyOf)
+  const writers = new Set(writersOf(a))
+  return writersOf(b).some((key) => writers.has(key)) && countMembers([...a.mounts, ...b.mounts]) <= 1
+}
+
+export function listUsers({ mounts }: Group): SavedGroup['users'] {
+  return [
+    ...new Map(mounts.map((one) => [userKeyOf(one), { service: one.service.spec.name, slot: one.slot }])).values(),
+  ]
+}
+
+/** Undefined unless the group is the data of one member of a cluster. */
+export function findRole(tx: ReadTx, { mounts, nodeId }: Group): SavedGroup['role'] {
+  const member = countMembers(mounts) === 1 && mounts.find(isOfMember)
+  if (!member) return undefined
+  const all = tx.tasksByService(member.service.id).filter((task) => stateOfTask(tx, task) !== 'away')
+  const own = all.filter((task) => task.slot === member.slot && task.nodeId === nodeId)
+  const primary = choosePrimary(all)
+  if (primary && own.includes(primary)) return 'primary'
+  return own.some((task) => stateOfTask(tx, task) !== 'failing') ? 'member' : 'away'
+}
+
+/** Whether all that `a` has is of replicas or members, and `b` has the same mounts of another one. */
+export function isReplicaOf(a: Group, b: Group): boolean {
+  const keyOf = ({ service, mount }: IncludedData): string =>
+    `${clusterOf(service.spec)?.key ?? service.id} ${mount.target}`
+  const others = new Set(b.mounts.map(keyOf))
+  return a.sources.every(({ name }) => a.mounts.some((one) => one.source.name === name && others.has(keyOf(one))))
+}
+
+/** A backup reads a volume without starting a task, so the node has to check its owner unless a task's start has. */
+export function findOwnerToCheck({ mounts }: Group): string | undefined {
+  const isUnchecked = ({ service: { confinement }, mount, wasMounted }: IncludedData): boolean =>
+    mount.type === 'volume' && !wasMounted && confinement?.exemptVolumes.includes(mount.source) === false
+  return mounts.find(isUnchecked)?.service.confinement?.stack
+}

@@ -1,0 +1,68 @@
+import { errorCodeOf, messageOf } from '#base/errors.js'
+import { placeSecretName } from '#model/backups/backup-place.js'
+import { wholeSwarm, type StackBackupRecord } from '#model/backups/stack-backup-record.js'
+import { repositoryFaults, type ScheduleState } from '#model/data/backup-record.js'
+import { afterRun } from '#model/data/backup-schedule.js'
+import type { RunOutcome } from './run.js'
+import { listRecordedBackups } from '../../data/rules/recorded-backups.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
+
+const errorLengthMax = 1_000
+
+/** `started` is the record as it was when the run began. */
+export function recordRun(
+  tx: WriteTx,
+  started: StackBackupRecord,
+  { made, failures }: RunOutcome,
+  times: { startedMs: number; endedMs: number },
+): void {
+  const present = tx.get('stackBackup', started.id)
+  if (!present) return
+  const { progress: _progress, pending: _pending, ...record } = present
+  const { settings, unusable } = record.schedule
+  const codes = failures.map(errorCodeOf)
+  // Only a check shows that damage is gone, and only a backup that the repository is back.
+  const faults = repositoryFaults.filter(
+    (fault) =>
+      codes.includes(fault) ||
+      (unusable?.faults.includes(fault) && (fault === 'repository-damaged' ? record.checkError !== undefined : !made)),
+  )
+  const schedule = afterRun(record.schedule, {
+    ...times,
+    isMade: failures.length === 0,
+    isPauseLimit: codes.includes('pause-limit'),
+    error: failures.map(messageOf).join('; ').slice(0, errorLengthMax) || (record.checkError ?? ''),
+    ...(faults.length > 0 && { unusable: { repository: settings.repository, faults } }),
+  })
+  tx.update('stackBackup', { ...record, schedule, served: started.requested, ...(made && { last: made }) })
+}
+
+/** A failed check is the error of the swarm's backups until a check passes. */
+export function recordCheck(tx: WriteTx, failure: unknown, nowMs: number): void {
+  const present = tx.get('stackBackup', wholeSwarm)
+  if (!present) return
+  const { checkError: former, ...record } = present
+  const { unusable, ...rest } = record.schedule
+  const wasDamaged = unusable?.faults.includes('repository-damaged') === true
+  const isDamaged = errorCodeOf(failure) === 'repository-damaged'
+  const text = `${isDamaged ? '' : 'old backups were not removed: '}${messageOf(failure)}`.slice(0, errorLengthMax)
+  const checkError = failure === undefined ? undefined : wasDamaged && !isDamaged ? (former ?? text) : text
+  const faults = unusable?.faults.filter((fault) => fault !== 'repository-damaged') ?? []
+  if (failure !== undefined && (isDamaged || wasDamaged)) faults.push('repository-damaged')
+  const schedule: ScheduleState = {
+    ...rest,
+    error: rest.error === '' || rest.error === former ? (checkError ?? '') : rest.error,
+    ...(faults.length > 0 && { unusable: { repository: rest.settings.repository, faults } }),
+  }
+  tx.update('stackBackup', { ...record, schedule, checkedMs: nowMs, ...(checkError !== undefined && { checkError }) })
+}
+
+/** The backups and snapshots that the store relies on. */
+export function listKeptIds(tx: ReadTx): string[] {
+  const ofVolumes = tx.list('volumeBackup').flatMap(listRecordedBackups)
+  return [
+    ...tx.list('stackBackup').flatMap(({ last }) => (last ? [last.id, ...last.heldIds] : [])),
+    ...tx.list('stackRestore').map(({ backupId }) => backupId),
+    ...ofVolumes.flatMap(({ id, secret }) => (secret === placeSecretName ? id : [])),
+  ]
+}

@@ -1,0 +1,115 @@
+import { conflict, kindOf } from '#base/errors.js'
+import type { BackupPlace } from '#model/backups/backup-place.js'
+import {
+  isRequested,
+  wholeSwarm,
+  type RunProgress,
+  type StackBackupRecord,
+} from '#model/backups/stack-backup-record.js'
+import { deepEqual } from '#model/schema/equality.js'
+import { backUp } from './back-up.js'
+import { listKeptIds, recordCheck, recordRun } from './outcomes.js'
+import type { Run, RunOutcome, StackBackupDeps } from './run.js'
+import type { Survey } from './survey.js'
+
+export interface BackupJob {
+  place: BackupPlace
+  survey: Survey
+  record: StackBackupRecord
+  /** Set if the run fails at once, because it has waited for too long. */
+  refusal?: string | undefined
+}
+
+const overtakenMax = 3
+const progressEveryMs = 2_000
+const stepLengthMax = 300
+
+/** Carries out backups and checks, and records how they end. */
+export class Runner {
+  /** How often in a row each stack has changed during its backup. */
+  private readonly overtaken = new Map<string, number>()
+  /** A backup has found no room since the last check. */
+  private isFull = false
+
+  constructor(private readonly deps: StackBackupDeps) {}
+
+  /** Resolves with false if the stack is still due, because the run has to start again. */
+  async backUp(job: BackupJob, signal: AbortSignal): Promise<boolean> {
+    const { store, clock, log } = this.deps
+    const { stack } = job.survey
+    const startedMs = clock.nowMs()
+    const outcome: RunOutcome =
+      job.refusal === undefined
+        ? await backUp(this.prepareRun(job, signal), job.place).catch((thrown: unknown) => ({ failures: [thrown] }))
+        : { failures: [conflict(job.refusal)] }
+    signal.throwIfAborted()
+    if (outcome.isOvertaken) {
+      const times = (this.overtaken.get(stack) ?? 0) + 1
+      this.overtaken.set(stack, times)
+      if (times < overtakenMax) return false
+      outcome.failures.push(conflict(`the stack was deployed, moved or restored during each of ${times} attempts`))
+    }
+    this.overtaken.delete(stack)
+    this.isFull ||= outcome.failures.some((failure) => kindOf(failure) === 'exhausted')
+    for (const err of outcome.failures) log.warn('the backup of a stack has failed', { stack, err })
+    await store.update((tx) => {
+      signal.throwIfAborted()
+      recordRun(tx, job.record, outcome, { startedMs, endedMs: clock.nowMs() })
+    })
+    return true
+  }
+
+  async check(place: BackupPlace, signal: AbortSignal): Promise<void> {
+    const { store, clock, log, openCatalog } = this.deps
+    let failure: unknown
+    try {
+      await openCatalog(place, signal).checkAndExpire(listKeptIds(store.view()), { isFull: this.isFull })
+      this.isFull = false
+    } catch (thrown) {
+      signal.throwIfAborted()
+      log.warn('cannot check the repository and remove old backups', { err: thrown })
+      failure = thrown
+    }
+    await store.update((tx) => recordCheck(tx, failure, clock.nowMs()))
+  }
+
+  /** The progress goes through the store, so that every manager can show it. Nothing is written unless a user waits. */
+  showProgress(stack: string, given: RunProgress): void {
+    const { store, log } = this.deps
+    const progress = { ...given, step: given.step.slice(0, stepLengthMax) }
+    store
+      .update((tx) => {
+        const record = tx.get('stackBackup', stack)
+        if (record && isRequested(record) && !deepEqual(record.progress, progress))
+          tx.update('stackBackup', { ...record, progress })
+      })
+      .catch((err: unknown) => log.debug("cannot record a backup's progress", { stack, err }))
+  }
+
+  private prepareRun({ place, survey, record }: BackupJob, signal: AbortSignal): Run {
+    const { deps } = this
+    const { last, schedule } = record
+    const wantsAll = isRequested(record) && !record.isStateOnly
+    const isOutdated =
+      survey.stack !== wholeSwarm && (last?.fingerprint !== survey.fingerprint || schedule.error !== '')
+    let shown = { step: '', atMs: 0 }
+    return {
+      deps,
+      survey,
+      last,
+      mayRefer: last !== undefined,
+      signal,
+      access: { repository: place.repository, credentials: place.credentials },
+      catalog: deps.openCatalog(place, signal),
+      startedMs: deps.clock.nowMs(),
+      isScheduled: !wantsAll,
+      renews: wantsAll ? 'all' : isOutdated ? 'usual' : 'none',
+      report: (progress) => {
+        const atMs = deps.clock.monotonicMs()
+        if (progress.step === shown.step && atMs < shown.atMs + progressEveryMs) return
+        shown = { step: progress.step, atMs }
+        this.showProgress(survey.stack, progress)
+      },
+    }
+  }
+}

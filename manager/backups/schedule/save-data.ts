@@ -1,0 +1,164 @@
+import { conflict, errorCodeOf, kindOf, messageOf, notFound, StatusError, unavailable } from '#base/errors.js'
+import { listSome } from '#base/list-some.js'
+import type { ResultOf } from '#model/backups/backup-jobs.js'
+import { belongsToHost, leftOutReasons } from '#model/backups/left-out.js'
+import { placeSecretName } from '#model/backups/backup-place.js'
+import { wholeSwarm, type SkippedSource } from '#model/backups/stack-backup-record.js'
+import { stackBackupsSince, type SavedGroup, type SavedSource } from '#model/backups/stack-backup.js'
+import { nextTimeMs } from '#model/data/backup-schedule.js'
+import type { BackupProgress, VolumeBackup } from '#model/data/volume-backup.js'
+import { volumeLocationId } from '#model/data/volume-location.js'
+import { hasEnded } from '#model/data/volume-move.js'
+import { stampField } from '#model/data/volume-stamp.js'
+import { NodeState } from '#model/node.js'
+import { runsAtLeast } from '#model/release.js'
+import { cleanPath } from '#model/data/task-data.js'
+import { findOwnerToCheck, findRole, groupData, listUsers, type Group } from './groups.js'
+import { stepOf, type Run } from './run.js'
+import { addRecordedBackup } from '../../data/rules/recorded-backups.js'
+import type { ReadTx } from '../../store/store.js'
+import { runBackupJob } from '../rules/node-jobs.js'
+import { findSavedGroup, findSkipReason } from '../rules/stack-data.js'
+
+export interface GroupResult {
+  group: Group
+  /** Empty if the node has skipped all sources. After a failure, what the earlier backup had. */
+  saved: SavedGroup[]
+  skipped: SkippedSource[]
+  /** Set if the node has made a snapshot in this run. */
+  fresh?: { pauseMs: number; heldIds: string[] }
+  failure?: unknown
+}
+
+/** restic's ids are SHA-256 digests. */
+const idLengthMax = 64
+const heldIdsMax = 100
+
+/**
+ * Saves one group after the other, so that no two members of a cluster are frozen at once. A failure does not keep the
+ * other groups from their snapshots, which can be restored as volumes.
+ */
+export async function saveData(run: Run, isOvertaken: () => boolean): Promise<GroupResult[]> {
+  const groups = groupData(run.survey.included, run.survey.schedule)
+  const results = new Map<Group, GroupResult>()
+  // The time of a group may come while the others are saved.
+  for (const group of [...groups, ...groups]) {
+    if (results.has(group) || isCurrent(run, group) || isOvertaken()) continue
+    try {
+      results.set(group, await saveGroup(run, group))
+    } catch (thrown) {
+      run.signal.throwIfAborted()
+      const earlier = referToEarlier(run, group)
+      const saved = earlier.saved.map((one): SavedGroup => (one.role ? { ...one, role: 'away' } : one))
+      results.set(group, { ...earlier, saved, failure: explainFailure(group, thrown) })
+    }
+  }
+  return groups.map((group) => results.get(group) ?? referToEarlier(run, group))
+}
+
+function isCurrent({ last, renews, survey, deps }: Run, group: Group): boolean {
+  if (!last || renews === 'all' || (renews === 'usual' && group.schedule === survey.schedule)) return false
+  // A node whose clock is ahead must not put its backups off.
+  const endedMs = deps.store.view().get('stackBackup', survey.stack)?.schedule.endedMs ?? 0
+  return group.mounts.every((mount) => {
+    const saved = findSavedGroup(last, mount)
+    const isSettled = saved ? saved.nodeId === group.nodeId : (findSkipReason(last, mount) ?? 'unused') !== 'unused'
+    return isSettled && deps.clock.nowMs() < nextTimeMs(group, Math.min((saved ?? last).timeMs, endedMs))
+  })
+}
+
+function referToEarlier({ last, mayRefer }: Run, group: Group): GroupResult {
+  if (!mayRefer) return { group, saved: [], skipped: [] }
+  const isOwn = ({ name }: { name: string }): boolean => group.sources.some((source) => source.name === name)
+  const earlier = new Set(group.mounts.flatMap((mount) => findSavedGroup(last, mount) ?? []))
+  return {
+    group,
+    saved: [...earlier].map((one) => ({ ...one, sources: one.sources.filter(isOwn), users: listUsers(group) })),
+    skipped: last?.skipped.filter((one) => one.nodeId === group.nodeId && isOwn(one)) ?? [],
+  }
+}
+
+async function saveGroup(run: Run, group: Group): Promise<GroupResult> {
+  const { deps, access, survey, isScheduled, signal } = run
+  const { nodeId, nodeName, sources } = group
+  checkSavable(deps.store.view(), group)
+  const role = findRole(deps.store.view(), group)
+  const onProgress = ({ waitsFor, ...bytes }: Partial<BackupProgress>): void =>
+    run.report(stepOf(waitsFor ? `waiting for ${waitsFor}` : `saving ${describeGroup(group)}`, bytes))
+  onProgress({})
+  const stack = survey.stack === wholeSwarm ? '' : survey.stack
+  const order = { ...access, stack, sources, isScheduled, owner: findOwnerToCheck(group) }
+  const result = await runBackupJob(deps, nodeId, 'save', order, { signal, onProgress })
+  const { backup } = result
+  const { saved, skipped } = readSources(run, group, result)
+  if (!backup || saved.length === 0) return { group, saved: [], skipped }
+  const snapshot = { snapshotId: backup.ID.slice(0, idLengthMax), timeMs: Date.parse(backup.Time) || run.startedMs }
+  const part = { ...snapshot, nodeId, nodeName, sources: saved, users: listUsers(group), ...(role && { role }) }
+  await recordVolumes(run, part, backup, result.pauseMs)
+  const heldIds = result.heldIds.slice(0, heldIdsMax).map((id) => id.slice(0, idLengthMax))
+  return { group, saved: [part], skipped, fresh: { pauseMs: result.pauseMs, heldIds } }
+}
+
+/** Takes only what was ordered, because a restore writes to these names and paths. Throws if data is missing. */
+function readSources(
+  { last }: Run,
+  group: Group,
+  result: ResultOf<'save'>,
+): { saved: SavedSource[]; skipped: SkippedSource[] } {
+  const [saved, skipped]: [SavedSource[], SkippedSource[]] = [[], []]
+  for (const source of group.sources) {
+    const { name } = source
+    const mounts = group.mounts.filter((mount) => mount.source.name === name)
+    const made = result.backup && result.sources.find((one) => one.name === name)
+    const reason = result.skipped.find((one) => one.name === name)?.reason
+    if (made) {
+      // Only its node knows the directory of a volume with `o=bind`.
+      if (made.path !== undefined && belongsToHost(cleanPath(source.path ?? made.path)))
+        skipped.push({ nodeId: group.nodeId, name, reason: 'system' })
+      else saved.push({ ...made, ...source, series: made.series.slice(0, idLengthMax) })
+    } else if (!reason || (reason === 'unused' && mounts.some(({ isKnown }) => isKnown)))
+      throw notFound(`${source.path ?? name} is missing there. See "skep status"`)
+    else if ((reason === 'too-large' || reason === 'not-permitted') && mounts.some((one) => findSavedGroup(last, one)))
+      // Backups without it would otherwise push out those that have it.
+      throw conflict(
+        `${source.path ?? name} has had backups, but now ${leftOutReasons[reason]}. Fix that, or turn its backups off with "x-backup"`,
+      )
+    else skipped.push({ nodeId: group.nodeId, name, reason })
+  }
+  return { saved, skipped }
+}
+
+function checkSavable(tx: ReadTx, { nodeId, mounts }: Group): void {
+  const node = tx.get('node', nodeId)
+  if (!node) throw unavailable('the node was removed. Restore the data on another one')
+  if (node.status.state === NodeState.down) throw unavailable('the node is down')
+  if (!runsAtLeast(node, stackBackupsSince)) throw unavailable(`the node needs skep ${stackBackupsSince}. Upgrade it`)
+  for (const { obstacle, source, service } of mounts) {
+    if (obstacle !== undefined) throw conflict(obstacle)
+    if (!tx.movesOfVolume(source.name).every(hasEnded)) throw conflict(`${source.name} is being moved`)
+    if (tx.get('volumeLocation', volumeLocationId(source.name, service.spec.name))?.restore)
+      throw conflict(`${source.name} has yet to be restored`)
+  }
+}
+
+/** The commands for single volumes, and a failover, find the snapshot through these records. */
+function recordVolumes(run: Run, part: SavedGroup, { Stamp }: VolumeBackup, pauseMs: number): Promise<void> {
+  const { snapshotId: id, timeMs, nodeId } = part
+  const made = { repository: run.access.repository, secret: placeSecretName, id, timeMs, pauseMs, ...stampField(Stamp) }
+  return run.deps.store.update((tx) => {
+    run.signal.throwIfAborted()
+    for (const { name: volume, path, series } of part.sources)
+      if (path === undefined)
+        addRecordedBackup(tx, { nodeId, volume, last: { ...made, series } }, run.deps.clock.nowMs())
+  })
+}
+
+function describeGroup({ sources, nodeName }: Group): string {
+  return `${listSome(sources.map(({ name, path }) => path ?? name))} on ${nodeName}`
+}
+
+function explainFailure(group: Group, thrown: unknown): StatusError {
+  const errorCode = errorCodeOf(thrown)
+  const message = `cannot save ${describeGroup(group)}: ${messageOf(thrown)}`
+  return new StatusError(kindOf(thrown), message, { ...(errorCode && { errorCode }) })
+}

@@ -1,0 +1,59 @@
+import { unavailable } from '#base/errors.js'
+import { groupBy } from '#base/group.js'
+import { listSome } from '#base/list-some.js'
+import { wholeSwarm } from '#model/backups/stack-backup-record.js'
+import type { SavedImage } from '#model/backups/stack-backup.js'
+import { isShippedImage } from '#model/images/shipped-image.js'
+import { canAnswer } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
+import { stepOf, type Run } from './run.js'
+import { runBackupJob } from '../rules/node-jobs.js'
+import { backupPolicyOf } from '../rules/policy.js'
+import { listSavedImages, savedSpecOf } from '../rules/stack-objects.js'
+
+/** Has nodes store the images that the repository lacks. Returns those that it has then. */
+export async function saveImages(
+  run: Run,
+  storedIds: readonly string[],
+): Promise<{ images: SavedImage[]; failures: unknown[] }> {
+  const { deps, access, survey, signal } = run
+  const view = deps.store.view()
+  // Outside stacks, each service opts out for itself.
+  const services = survey.services.filter(
+    (one) => survey.stack !== wholeSwarm || backupPolicyOf(view, '', [one]).schedule,
+  )
+  const wanted = listSavedImages(services.map(savedSpecOf))
+  const stored = new Set(storedIds)
+  const findHolder = ({ id }: SavedImage): string =>
+    deps.holdersOf(id).find((nodeId) => canAnswer(view.get('node', nodeId), questions.backupJob)) ?? ''
+  const missing = new Map(wanted.filter(({ id }) => !stored.has(id)).map((image) => [image.id, image]))
+  const failures: unknown[] = []
+  for (const [nodeId, images] of groupBy([...missing.values()], findHolder)) {
+    if (nodeId === '') continue
+    const step = `saving ${describeImages(images)}`
+    run.report(stepOf(step))
+    try {
+      await runBackupJob(
+        deps,
+        nodeId,
+        'saveImages',
+        { ...access, images },
+        { signal, onProgress: (bytes) => run.report(stepOf(step, bytes)) },
+      )
+      for (const { id } of images) stored.add(id)
+    } catch (thrown) {
+      signal.throwIfAborted()
+      failures.push(thrown)
+    }
+  }
+  const lost = wanted.filter(({ id }) => !stored.has(id))
+  if (lost.length > 0 && failures.length === 0)
+    failures.push(unavailable(`no node that is up has ${describeImages(lost)}. Bring its node back, or deploy again`))
+  return { images: wanted.filter(({ id }) => stored.has(id)), failures }
+}
+
+function describeImages(images: readonly SavedImage[]): string {
+  return listSome([
+    ...new Set(images.map(({ name }) => (isShippedImage(name) ? 'the shipped files' : `the image ${name}`))),
+  ])
+}

@@ -1,0 +1,209 @@
+import type { BackupPlace } from '#model/backups/backup-place.js'
+import { isRequested, wholeSwarm, type StackBackupRecord } from '#model/backups/stack-backup-record.js'
+import { nextRunMs, nextTimeMs, overdueAtMs } from '#model/data/backup-schedule.js'
+import { canAnswer } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
+import { deepEqual } from '#model/schema/equality.js'
+import { defaultBackupSchedule } from '#model/settings/backup-settings.js'
+import { EarlyRuns } from './early-runs.js'
+import { stepOf, type StackBackupDeps } from './run.js'
+import { Runner, type BackupJob } from './runner.js'
+import { findObstacle, surveyStack, type Survey } from './survey.js'
+import { holdsSchedules } from '../../activities/rules/schedule-hold.js'
+import { batch } from '../../store/batch.js'
+import type { Jobs } from '../../store/loop-jobs.js'
+import type { Loop } from '../../store/loop-scope.js'
+import type { StoreChange } from '../../store/store-loop.js'
+import type { ReadTx, TableName } from '../../store/store.js'
+import { findBackupPlace } from '../rules/place.js'
+import { groupSavedServices } from '../rules/policy.js'
+import { nextRecord, putRecord } from '../rules/records.js'
+import { findRunningRestore } from '../rules/restores.js'
+
+/** Changes of the store are collected for this long. */
+const tickMs = 2_000
+const stacksAtOnce = 3
+/** After this time, a backup goes ahead beside a deployment, and fails beside a move or restore. */
+export const waitMaxMs = 15 * 60_000
+const afterFailureMs = 10_000
+const unrelatedTables: readonly TableName[] = [
+  'event',
+  'problem',
+  'alert',
+  'serviceRestarts',
+  'volumeStandby',
+  'usedToken',
+]
+
+/**
+ * The part of the backup loop that serves the swarm's place. It starts the backups of stacks, then that of the swarm, and
+ * last the check of the repository. A new leader finds in the records what is still due.
+ */
+export class StackSchedules {
+  private isStale = true
+  private readonly runner: Runner
+  private readonly earlyRuns = new EarlyRuns()
+  /** By stack. */
+  private readonly backups: Jobs<BackupJob>
+  private readonly checks: Jobs<BackupPlace>
+  /** Since when each stack that is due has waited, on the monotonic clock. */
+  private waitsSinceMs = new Map<string, number>()
+  private readonly returnedNodeIds = new Set<string>()
+
+  /** `isTaken` says whether a node has its turn at a repository, for the schedule of a volume. */
+  constructor(
+    private readonly deps: StackBackupDeps,
+    private readonly loop: Loop,
+    private readonly isTaken: (repository: string) => boolean,
+  ) {
+    this.runner = new Runner(deps)
+    const common = {
+      onFailure: (_: unknown, err: unknown) => deps.log.warn('cannot record the end of a backup', { err }),
+      pauseMs: () => afterFailureMs,
+      onEnd: () => this.lookAgain(),
+    }
+    this.backups = loop.jobs<BackupJob>({
+      ...common,
+      run: async (job, signal) => {
+        if (await this.runner.backUp(job, signal)) this.earlyRuns.noteRun(job.survey, job.record)
+      },
+    })
+    this.checks = loop.jobs<BackupPlace>({ ...common, run: (place, signal) => this.runner.check(place, signal) })
+  }
+
+  uses(repository: string): boolean {
+    const places = [...this.backups.running().map(({ place }) => place), ...this.checks.running()]
+    return places.some((place) => place.repository === repository)
+  }
+
+  lookAgain(): void {
+    this.isStale = true
+    this.loop.cancelTimer('stacks-tick')
+  }
+
+  observe(change: StoreChange): void {
+    if (change.table === 'task') {
+      const { object: task, old } = change
+      this.isStale ||= old?.status.state !== task.status.state && Boolean(task.spec.container?.mounts.length)
+    } else if (change.table === 'stackBackup') {
+      if (change.object.requested !== (change.old?.requested ?? 0)) this.lookAgain()
+    } else this.isStale ||= !unrelatedTables.includes(change.table)
+    if (change.table === 'cluster' && !deepEqual(change.old?.backups, change.object.backups))
+      for (const jobs of [this.backups, this.checks]) jobs.cancelWhere(() => true)
+    const { backupJob } = questions
+    if (change.table === 'node' && canAnswer(change.object, backupJob) && !canAnswer(change.old, backupJob))
+      this.returnedNodeIds.add(change.object.id)
+  }
+
+  async run(): Promise<void> {
+    if (!this.isStale || this.loop.hasTimer('stacks-tick')) return
+    this.isStale = false
+    const { store } = this.deps
+    const view = store.view()
+    if (!findBackupPlace(view)) return this.returnedNodeIds.clear()
+    this.loop.wakeAfter('stacks-tick', tickMs)
+    this.loop.cancelTimer('stacks-due')
+    const services = groupSavedServices(view)
+    const stacks = [...services.keys()].filter((stack) => stack !== wholeSwarm)
+    const surveys = [...stacks, wholeSwarm].flatMap((one) => surveyStack(view, one, services.get(one) ?? []) ?? [])
+    await this.writeRecords(view, surveys)
+    this.startDueWork(store.view(), surveys)
+  }
+
+  private async writeRecords(view: ReadTx, surveys: readonly Survey[]): Promise<void> {
+    const { store, clock } = this.deps
+    const wanted = new Set(surveys.map(({ stack }) => stack))
+    const ended = view.list('stackBackup').filter(({ id }) => !wanted.has(id))
+    for (const { id } of ended) {
+      this.backups.cancel(id)
+      this.earlyRuns.forget(id)
+    }
+    await batch(store, ended, (tx, { id }) => tx.remove('stackBackup', id))
+    const changed = surveys.filter(
+      (one) => !deepEqual(view.get('stackBackup', one.stack), nextRecord(view, one, clock.nowMs())),
+    )
+    await batch(store, changed, (tx, survey) => putRecord(tx, nextRecord(tx, survey, clock.nowMs())))
+  }
+
+  private startDueWork(view: ReadTx, surveys: readonly Survey[]): void {
+    const place = findBackupPlace(view)
+    if (!place) return
+    const due = surveys.flatMap((survey) => {
+      const record = view.get('stackBackup', survey.stack)
+      return record && this.isDue(view, survey, record) ? { place, survey, record } : []
+    })
+    this.returnedNodeIds.clear()
+    const nowMs = this.deps.clock.monotonicMs()
+    this.waitsSinceMs = new Map(due.map(({ record: { id } }) => [id, this.waitsSinceMs.get(id) ?? nowMs]))
+    // Users come first, and then those who have waited longest, so that frequent schedules starve nobody.
+    const rankOf = ({ record }: BackupJob): number => (record.id === wholeSwarm ? 2 : isRequested(record) ? 0 : 1)
+    due.sort((a, b) => rankOf(a) - rankOf(b) || a.record.schedule.endedMs - b.record.schedule.endedMs)
+    for (const job of due) this.startUnlessBlocked(view, job)
+    if (this.backups.running().length === 0 && this.isCheckDue(view) && !this.findTurnHolder(place))
+      this.checks.start('check', place)
+  }
+
+  private isDue(view: ReadTx, survey: Survey, record: StackBackupRecord): boolean {
+    const { clock } = this.deps
+    const { id, schedule } = record
+    const isHeld = holdsSchedules(view)
+    if (!isHeld && !schedule.isOverdue) this.wakeWithin(overdueAtMs(schedule) - clock.nowMs())
+    if (this.backups.has(id)) return false
+    if (isRequested(record) || isHeld) return isRequested(record)
+    const nowMs = clock.monotonicMs()
+    if (schedule.error !== '' && survey.included.some(({ nodeId }) => this.returnedNodeIds.has(nodeId)))
+      this.earlyRuns.retrySoon(id, nowMs)
+    const earlyMs = this.earlyRuns.findDueMs(survey, record, nowMs) - nowMs
+    return this.hasPassed(Math.min(nextRunMs(schedule) - clock.nowMs(), earlyMs))
+  }
+
+  private startUnlessBlocked(view: ReadTx, job: BackupJob): void {
+    const { id } = job.record
+    const isLate = this.hasPassed((this.waitsSinceMs.get(id) ?? 0) + waitMaxMs - this.deps.clock.monotonicMs())
+    const obstacle = findObstacle(view, job.survey)
+    const awaited =
+      (isLate ? undefined : obstacle?.text) ?? this.findTurnHolder(job.place) ?? this.findEarlierWork(view, job, isLate)
+    if (awaited !== undefined) return this.runner.showProgress(id, stepOf(`waiting for ${awaited}`))
+    const isRefused = obstacle && obstacle.kind !== 'deployment'
+    const refusal = isRefused ? `${obstacle.text} has not ended within ${waitMaxMs / 60_000} minutes` : undefined
+    this.waitsSinceMs.delete(id)
+    this.backups.start(id, { ...job, refusal })
+  }
+
+  private findTurnHolder({ repository }: BackupPlace): string | undefined {
+    if (this.checks.running().length > 0) return 'the check of the repository'
+    if (!this.isTaken(repository)) return undefined
+    this.wakeWithin(tickMs)
+    return "a volume's backup to the same repository"
+  }
+
+  /** The swarm's state comes after the stacks, so that it has the records of their backups. */
+  private findEarlierWork(view: ReadTx, { record }: BackupJob, isLate: boolean): string | undefined {
+    const running = this.backups.running().length
+    if (record.id !== wholeSwarm) return running < stacksAtOnce ? undefined : 'the backups of other stacks'
+    const waits = isRequested(record)
+      ? view.list('stackBackup').some((other) => other.id !== wholeSwarm && isRequested(other))
+      : running > 0
+    return waits && !isLate ? 'the backups of the stacks' : undefined
+  }
+
+  /** The removal of old backups locks the repository, which would hold up a restore. */
+  private isCheckDue(view: ReadTx): boolean {
+    const { last, checkedMs = 0 } = view.get('stackBackup', wholeSwarm) ?? {}
+    if (!last || holdsSchedules(view) || view.list('stackRestore').some(({ id }) => findRunningRestore(view, id)))
+      return false
+    const nowMs = this.deps.clock.nowMs()
+    // A clock that was ahead must not put the checks off.
+    return checkedMs > nowMs || this.hasPassed(nextTimeMs({ schedule: defaultBackupSchedule }, checkedMs) - nowMs)
+  }
+
+  /** Whether no time is left. Otherwise the loop looks again when that is so. */
+  private hasPassed(leftMs: number): boolean {
+    if (leftMs > 0) this.wakeWithin(leftMs)
+    return leftMs <= 0
+  }
+
+  private wakeWithin(delayMs: number): void {
+    this.loop.wakeWithin('stacks-due', Math.max(1, delayMs), () => this.lookAgain())
+  }
+}

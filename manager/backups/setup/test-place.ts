@@ -1,0 +1,101 @@
+import { errorCodeOf, invalid, kindOf, messageOf } from '#base/errors.js'
+import { listSome } from '#base/list-some.js'
+import { Semaphore } from '#base/semaphore.js'
+import type { OpenCatalog } from '#model/backups/backup-catalog.js'
+import type { BackupPlace } from '#model/backups/backup-place.js'
+import type { PlaceTestJson } from '#model/backups/backup-runs.js'
+import { stackBackupsSince } from '#model/backups/stack-backup.js'
+import { nodeName, type Node } from '#model/node.js'
+import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
+import type { ReadTx } from '../../store/store.js'
+import { runBackupJob } from '../rules/node-jobs.js'
+import { checkOwnPlace, findBackupPlace } from '../rules/place.js'
+import { groupSavedServices } from '../rules/policy.js'
+import { listStackData } from '../rules/stack-data.js'
+
+export interface PlaceTestDeps extends AskDeps {
+  openCatalog: OpenCatalog
+  /** The manager on which this runs. */
+  ownNodeId: string
+}
+
+const askedAtOnce = 16
+const sharedRemedy =
+  'All nodes need the same repository: use s3: or sftp:, or a network share that each has at this path'
+
+/** Creates the repository if there is none, and opens it from every node. Throws if a manager or a node with data cannot. */
+export async function testPlace(
+  deps: PlaceTestDeps,
+  view: ReadTx,
+  place: BackupPlace,
+  signal: AbortSignal,
+): Promise<PlaceTestJson> {
+  checkOwnPlace(view, place)
+  const { repository, credentials } = place
+  await deps.openCatalog(place, signal).ensureRepository()
+  const probe = async (nodeId: string): Promise<string> =>
+    (await runBackupJob(deps, nodeId, 'probe', { repository, credentials }, { signal })).repositoryId
+  const repositoryId = await probe(deps.ownNodeId)
+  const findFault = async (node: Node): Promise<string | undefined> => {
+    try {
+      if (node.id === deps.ownNodeId || (await probe(node.id)) === repositoryId) return undefined
+      return `${nodeName(node)} finds another repository at ${repository}. ${sharedRemedy}`
+    } catch (thrown) {
+      signal.throwIfAborted()
+      if (kindOf(thrown) === 'notFound' || errorCodeOf(thrown) === 'repository-gone')
+        return `${nodeName(node)} finds no repository at ${repository}. ${sharedRemedy}`
+      return `${nodeName(node)} cannot use the repository: ${messageOf(thrown)}`
+    }
+  }
+  const limit = new Semaphore(askedAtOnce)
+  const nodes = view.list('node').filter((node) => canAnswer(node, questions.backupJob))
+  const results = await Promise.all(
+    nodes.map((node) =>
+      limit.run(async () => {
+        const fault = await findFault(node)
+        const where = await ask(deps, node.id, questions.repositoryPlace, repository, signal).catch(() => undefined)
+        return { node, fault, isOnDisk: fault === undefined && where === 'disk' }
+      }, signal),
+    ),
+  )
+  const data = [...groupSavedServices(view)].flatMap((entry) => listStackData(view, ...entry).included)
+  for (const { node, fault } of results)
+    if (fault !== undefined && (node.managerStatus || data.some(({ nodeId }) => nodeId === node.id)))
+      throw invalid(fault)
+  const holders = results.flatMap(({ node, isOnDisk }) => (isOnDisk ? nodeName(node) : [])).sort()
+  const untested = view.list('node').flatMap((node) => (nodes.includes(node) ? [] : nodeName(node)))
+  const warnings = [
+    holders.length > 0 &&
+      `the repository is on the own disk of ${listSome(holders)}, so the backups are lost with that host. Use s3:, sftp: or a network share`,
+    untested.length > 0 &&
+      `the repository was not tested from ${listSome(untested)}. Data there gets a backup once its node is up and runs skep ${stackBackupsSince}`,
+    ...results.map(({ fault }) => fault),
+    describeChange(view, place, repositoryId),
+  ]
+  const tested = results.filter(({ fault }) => fault === undefined).map(({ node }) => nodeName(node))
+  const former = findBackupPlace(view)?.repository ?? repository
+  return {
+    RepositoryID: repositoryId,
+    ...(former !== repository && { FormerRepository: former }),
+    Nodes: tested.sort(),
+    Warnings: warnings.filter((one) => typeof one === 'string'),
+  }
+}
+
+/** What the change means for earlier backups and recovery files. */
+function describeChange(view: ReadTx, place: BackupPlace, repositoryId: string): string | undefined {
+  const old = findBackupPlace(view)
+  if (!old) return undefined
+  const isSame = (view.list('cluster')[0]?.backups?.repositoryId ?? repositoryId) === repositoryId
+  const replace = 'Replace every copy with the new file'
+  if (old.repository !== place.repository)
+    return `earlier recovery files lead to ${old.repository}, which gets no more backups. ${isSame ? replace : 'Keep one for the backups there, and the new file for all later ones'}`
+  const sentences = [
+    ...(isSame ? [] : ['the repository is a new one, so the earlier backups are gone']),
+    ...(old.credentials === place.credentials
+      ? []
+      : [`earlier recovery files stop working when the former credentials do. ${replace}`]),
+  ]
+  return sentences.join(', and ') || undefined
+}

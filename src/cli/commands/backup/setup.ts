@@ -1,0 +1,90 @@
+import { invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
+import { flag } from '#base/flags.js'
+import { listSome } from '#base/list-some.js'
+import { asSentence } from '#base/sentence.js'
+import type { BackupPlace } from '#model/backups/backup-place.js'
+import { findPassword, parseRepository } from '#model/data/backup-repository.js'
+import { readTextFile } from '#sys/read-text.js'
+import { backUpNow } from './now.js'
+import { readRecoveryFile, writeRecoveryFile } from './recovery-file.js'
+import { verb } from '../../command.js'
+import { refuseIrregular } from '../../streams/archive-file.js'
+import { escapeInLines } from '../../terminal-text.js'
+
+export const setup = verb({
+  name: 'setup',
+  summary: 'Back up the swarm and all stacks each night',
+  details: [
+    'REPOSITORY is s3:https://HOST/BUCKET, sftp:USER@HOST:PATH, or a /DIRECTORY that all nodes share.',
+    'Writes the recovery file, tests the repository from every node, and makes the first backup.',
+    'Run it again to get the file once more, or to change the repository or its credentials.',
+  ].join('\n'),
+  usage: 'REPOSITORY',
+  minArgs: 1,
+  maxArgs: 1,
+  flags: {
+    'credentials-file': flag.string('A file on this machine with the keys for S3 or SFTP, as lines of NAME=value', {
+      valueName: 'file',
+    }),
+    'recovery-file': flag.string('Where to write the one file that brings everything back (required)', {
+      valueName: 'file',
+    }),
+  },
+  async run({ context, args: [address = ''], flags }) {
+    const { 'recovery-file': path } = flags
+    if (!path) throw invalid('name the file to keep with --recovery-file: no backup can be opened without it')
+    const { backupRuns } = context.api
+    const print = (line: string): void => void context.stdout.write(escapeInLines(`${line}\n`))
+    const repository = parseRepository(address).text
+    const former = findFormerPlace(path)
+    const credentials = readCredentials(flags['credentials-file'])
+    const place = await backupRuns.proposePlace({ repository, credentials, former })
+    // A new password has to be on disk before a repository gets it. A file that works stays until the test has passed.
+    const isReplaced = former?.key === place.key
+    if (!isReplaced) await writeRecoveryFile(path, place)
+    print(`Testing ${repository}`)
+    const test = await backupRuns.testPlace(place).catch((thrown: unknown) => {
+      const rest = isReplaced
+        ? 'Nothing has changed'
+        : `${path} opens no backup yet: keep it, and run the command again`
+      throw new StatusError(kindOf(thrown), `${asSentence(messageOf(thrown))}\n${rest}.`)
+    })
+    print(`The repository works from ${listSome(test.Nodes)}.`)
+    if (isReplaced && former.repository === test.FormerRepository) {
+      const keptPath = `${path}.until-${new Date(context.clock.nowMs()).toISOString().replace(/[-:]|\.\d+/g, '')}`
+      await writeRecoveryFile(keptPath, former)
+      print(`Kept the recovery file of ${former.repository} as ${keptPath}.`)
+    }
+    if (isReplaced) await writeRecoveryFile(path, place)
+    await backupRuns.setPlace(place, test).catch((thrown: unknown) => {
+      const rest = `The swarm may not use what ${path} says yet: run the command again.`
+      throw new StatusError(kindOf(thrown), `${asSentence(messageOf(thrown))}\n${rest}`)
+    })
+    print(`Wrote ${path}. It opens all backups and secrets: keep it private, and away from the swarm's hosts.`)
+    for (const warning of test.Warnings) context.stderr.write(escapeInLines(`WARNING: ${warning}\n`))
+    await backUpNow(context, [])
+    print('The swarm and its stacks are backed up each night at 03:00 UTC, unless "x-backup" says otherwise.')
+  },
+})
+
+/** Undefined unless it is a recovery file. `writeRecoveryFile` refuses to replace any other. */
+function findFormerPlace(path: string): BackupPlace | undefined {
+  refuseIrregular(path, 'cannot write the recovery file')
+  try {
+    return readRecoveryFile(path)
+  } catch {
+    return undefined
+  }
+}
+
+function readCredentials(path: string | undefined): string | undefined {
+  if (path === undefined) return undefined
+  try {
+    const credentials = readTextFile(path)
+    // A file that was named by mistake is refused before it is sent.
+    findPassword(credentials)
+    return credentials
+  } catch (thrown) {
+    throw invalid(`cannot use the file of --credentials-file: ${messageOf(thrown)}`, thrown)
+  }
+}
