@@ -3,6 +3,7 @@ import type { OpenCatalog } from '#model/backups/backup-catalog.js'
 import type { AccessBackend } from './access/backend.js'
 import type { AuditBackend } from './audit/backend.js'
 import type { BackupRunsBackend } from './backups/runs-backend.js'
+import type { BackupContentsBackend } from './backups/contents.js'
 import type { BuildBackend } from './build/backend.js'
 import type { ContainersBackend } from './containers/backend.js'
 import type { DockerBackend } from './migration/docker-route.js'
@@ -42,6 +43,7 @@ export interface Backends {
   volumes: VolumesBackend
   volumeArchives: VolumeArchivesBackend
   backups: BackupsBackend
+  backupContents: BackupContentsBackend
   openCatalog: OpenCatalog
   backupRuns: BackupRunsBackend
   standbys: StandbysBackend

@@ -1,5 +1,6 @@
 import { AlertsClient } from './alerts.js'
 import { BackupRunsClient } from './backup-runs.js'
+import { BackupContentsClient } from './backup-contents.js'
 import { BuildClient } from './build.js'
 import type { Client } from './client.js'
 import { ContainersClient } from './containers.js'
@@ -26,6 +27,7 @@ import { VolumesClient } from './volumes.js'
 export class EngineApi {
   readonly alerts: AlertsClient
   readonly backupRuns: BackupRunsClient
+  readonly backupContents: BackupContentsClient
   readonly build: BuildClient
   readonly containers: ContainersClient
   readonly exec: ExecClient
@@ -53,6 +55,7 @@ export class EngineApi {
   constructor(private readonly client: Client) {
     this.alerts = new AlertsClient(client)
     this.backupRuns = new BackupRunsClient(client)
+    this.backupContents = new BackupContentsClient(client)
     this.build = new BuildClient(client)
     this.containers = new ContainersClient(client)
     this.exec = new ExecClient(client)

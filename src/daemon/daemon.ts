@@ -36,6 +36,7 @@ import { remoteApiWarnings, openServedAddresses } from './api-sockets/served-add
 import { AuditLog } from './audit/audit-log.js'
 import { objectFinder } from './audit/find-object.js'
 import { AuthorizationPlugins } from './authorization.js'
+import { backupContentsBackend } from './backends/backup-contents.js'
 import { DaemonBackupSchedules } from './backends/backup-schedules.js'
 import { backupsBackend, openBackups } from './backends/backups.js'
 import { buildBackend, buildKitBackend } from './backends/build.js'
@@ -469,6 +470,7 @@ export async function startDaemon(
       migration,
       backups: backupsBackend(backups, schedules, { swarm, volumes: parts.volumes, clock }),
       openCatalog,
+      backupContents: backupContentsBackend(swarm, clock),
       volumeArchives: parts.volumeArchives,
       plugins: pluginsBackend(parts.managedPlugins),
       swarm: swarmApi,

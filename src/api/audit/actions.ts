@@ -37,11 +37,15 @@ export const recordedReads: ReadonlySet<string> = new Set([
   'GET /images/get',
   'GET /images/:name/get',
   'GET /swarm/unlockkey',
+  'GET /skep/v1/stacks/:name/backup/archive',
   'GET /skep/v1/volumes/:name/export',
 ])
 
 /** The routes whose paths do not give the words that users know from the commands. */
 export const actionNames: Readonly<Record<string, string>> = {
+  'GET /skep/v1/stacks/:name/backup/archive': 'backup cp',
+  'GET /skep/v1/stacks/:name/backup/contents': 'backup ls',
+  'GET /skep/v1/stacks/:name/backup/files': 'backup ls',
   'GET /_ping': 'system ping',
   'HEAD /_ping': 'system ping',
   'HEAD /containers/:id/archive': 'container cp',

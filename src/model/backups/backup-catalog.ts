@@ -1,3 +1,4 @@
+import type { SavedFile } from './backup-contents.js'
 import type { BackupPlace } from './backup-place.js'
 import type { SavedImage, StackBackup, StackDescription } from './stack-backup.js'
 
@@ -29,6 +30,10 @@ export interface BackupCatalog {
     snapshotIds?: readonly string[],
   ): Promise<SavedSwarm>
   readSwarm(id: string): AsyncIterable<Uint8Array>
+  /** A path of a snapshot with data, followed by its entries if it is a directory. Empty if there is no such path. */
+  listFiles(snapshotId: string, path: string, countMax: number): Promise<SavedFile[]>
+  /** A file's content, or a tar archive of all that is below a directory. */
+  readFiles(snapshotId: string, path: string): AsyncIterable<Uint8Array>
   /**
    * Removes the backups that the retention no longer keeps, and the data and images that only they needed. Backups with
    * one of `keptIds`, or with a snapshot of such an id, stay. Nothing is removed from a damaged repository. `isFull` also frees

@@ -284,11 +284,11 @@ describe('the roles of users', function () {
             await expect(own, /403/)
             continue
           }
-          // Volumes belong to one host, viewers see no images, and the stack follows no repository.
+          // Volumes belong to one host, viewers see no images, the stack follows no repository, and backups are not set up.
           const isMissing =
             (check === 'volume' && host !== leader) ||
             (check === 'image' && name !== 'deployer') ||
-            route.includes('/source')
+            /\/source|v1\/backups|\/backup\//.test(route)
           const isPlainRead = /^(GET|HEAD)/.test(route) && !/distribution|attach/.test(route)
           if (isPlainRead && check === 'stackVolume') {
             const told = await expect({ volumes: own['backedUp'] ?? '' }, /200/)

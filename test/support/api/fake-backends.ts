@@ -581,6 +581,7 @@ export function fakeDeps(): FakeDeps {
     build: new FakeBuild(),
     networks: new FakeNetworks(),
     volumes: new FakeVolumes(),
+    backupContents: { findPlace: noState, listStacks: noState, checkMayRead: noState },
     openCatalog: () => {
       throw new Error('this test has no repository')
     },

@@ -78,6 +78,8 @@ export class MemoryCatalog {
       async *readSwarm(id) {
         yield* read(id) as Uint8Array[]
       },
+      listFiles: refuseSnapshot,
+      readFiles: refuseSnapshot,
       checkAndExpire: async (keptIds) => {
         const expired = listExpired(listOwn(), keptIds, this.clock.nowMs())
         this.expiries.push(keptIds)
@@ -85,4 +87,8 @@ export class MemoryCatalog {
       },
     }
   }
+}
+
+function refuseSnapshot(id: string): never {
+  throw notFound(`the repository has no snapshot ${id}`)
 }

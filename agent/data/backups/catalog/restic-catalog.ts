@@ -5,6 +5,7 @@ import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import { shortId } from '#base/short-id.js'
 import { readAtMost } from '#base/streams.js'
 import type { BackupCatalog, CatalogListing, OpenCatalog, SavedSwarm } from '#model/backups/backup-catalog.js'
+import type { SavedFile } from '#model/backups/backup-contents.js'
 import type { BackupPlace } from '#model/backups/backup-place.js'
 import {
   summarizeStack,
@@ -37,6 +38,7 @@ import {
   encodeSummary,
   hashRecord,
 } from './record-format.js'
+import { checkSnapshotId, listSnapshotFiles } from './snapshot-files.js'
 
 export type CatalogDeps = RepositoryDeps & CheckDeps
 
@@ -100,6 +102,14 @@ class ResticCatalog implements BackupCatalog {
 
   readSwarm(id: string): AsyncIterable<Uint8Array> {
     return this.readRecord(id)
+  }
+
+  async listFiles(snapshotId: string, path: string, countMax: number): Promise<SavedFile[]> {
+    return listSnapshotFiles(await this.prepare(), snapshotId, path, countMax)
+  }
+
+  async *readFiles(snapshotId: string, path: string): AsyncGenerator<Uint8Array> {
+    yield* (await this.prepare()).dump('read the files', [checkSnapshotId(snapshotId), path])
   }
 
   async checkAndExpire(keptIds: readonly string[], { isFull = false } = {}): Promise<void> {

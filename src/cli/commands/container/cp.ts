@@ -1,13 +1,12 @@
-import { lstatSync, realpathSync, statSync, type Stats } from 'node:fs'
-import { basename, dirname, isAbsolute, posix, resolve } from 'node:path'
-import { pipeline, Transform, type Readable } from 'node:stream'
+import { lstatSync, realpathSync, type Stats } from 'node:fs'
+import { basename, isAbsolute, posix, resolve } from 'node:path'
 import { invalid, kindOf, notFound } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import type { ContainerPathStat } from '#model/engine-api/container.js'
+import { countedStream, localDestination, printSuccess } from '../../archive/local-copy.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { writeAll } from '../../streams/write-all.js'
-import { humanSize } from '#base/byte-size.js'
 import { withSlashes } from '#sys/portable-files.js'
 
 /** Bits of a mode as in the API, which are the bits of Go's `os.FileMode`. */
@@ -96,41 +95,6 @@ async function fromContainer(
     ...(local.rename && { rename: local.rename }),
   })
   printSuccess(context, choice, counted.bytes(), destination)
-}
-
-interface Source {
-  isFolder: boolean
-  /** The first part of the names in the archive. `.` for the content of a directory. */
-  name: string
-  /** Its name if the destination is a directory: the name of the link that was followed. */
-  newName?: string
-}
-
-/**
- * The destination of an archive on this host, and its new name, by the rules of docker's manual for `cp`. Throws
- * `invalid` and `notFound`.
- */
-function localDestination(
-  destination: string,
-  source: Source,
-): { folder: string; rename?: { from: string; to: string } } {
-  const path = resolve(destination)
-  const asserted = /(?:^|\/)\.?$/.test(destination)
-  const present = statSync(path, { throwIfNoEntry: false })
-  if (present?.isDirectory()) {
-    return {
-      folder: path,
-      ...(source.newName !== undefined &&
-        source.newName !== source.name && { rename: { from: source.name, to: source.newName } }),
-    }
-  }
-  if (present && source.isFolder) throw invalid('cannot copy directory')
-  if (present && asserted) throw invalid('not a directory')
-  if (!present && !source.isFolder && asserted) throw notFound('no such directory')
-  const folder = dirname(path)
-  if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory())
-    throw invalid(`invalid output path: directory ${JSON.stringify(folder)} does not exist`)
-  return { folder, rename: { from: source.name, to: basename(path) } }
 }
 
 async function toContainer(

@@ -1,0 +1,132 @@
+import { humanSize } from '#base/byte-size.js'
+import { invalid, notFound } from '#base/errors.js'
+import { flag } from '#base/flags.js'
+import { groupBy } from '#base/group.js'
+import { shortId } from '#base/short-id.js'
+import type { BackupChoice, BackupContentsClient } from '#client/backup-contents.js'
+import type { BackupContents, BackupList, ListedBackup, SavedFile } from '#model/backups/backup-contents.js'
+import { leftOutReasons } from '#model/backups/left-out.js'
+import { isShippedImage } from '#model/images/shipped-image.js'
+import { currentNameOf } from '#model/services/file-version.js'
+import { verb } from '../../command.js'
+import type { Context } from '../../context.js'
+import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
+import { naturalOrder, renderTable } from '../../table.js'
+import { ago } from '../../units.js'
+import { readGivenPlace } from './recovery-file.js'
+import { choiceFlags, parseServicePath, readChoice, servicePathHelp } from './saved-path.js'
+
+export const ls = verb({
+  name: 'ls',
+  aliases: ['list'],
+  summary: 'List the backups of all stacks or of one, or the files in a backup',
+  details: `With a stack, also shows what its newest backup holds, and what that leaves out.\n${servicePathHelp}`,
+  usage: '[STACK [SERVICE:/PATH]]',
+  maxArgs: 2,
+  flags: { ...choiceFlags, format: flag.string(listFormatHelp) },
+  async run({ context, args: [stack, source], flags }) {
+    const client = context.api.backupContents
+    if (stack === undefined) {
+      if (flags.at !== undefined) throw invalid('--at chooses a backup of one stack: name the stack')
+      return printStacks(context, await client.list(readGivenPlace(flags)), flags.format)
+    }
+    const choice = readChoice(context, stack, flags)
+    if (source === undefined) return printBackups(context, client, choice, flags.format)
+    printListing(context, await client.listFiles(choice, parseServicePath(source)), fileListing, flags)
+  },
+})
+
+const inSeconds = (time: string): string => time.replace(/\.\d+Z$/, 'Z')
+
+function printStacks(context: Context, { Backups, StacksWithout }: BackupList, format: string | undefined): void {
+  const byStack = groupBy(Backups, ({ Stack }) => Stack)
+  const newestOf = (stack: string): ListedBackup | undefined => byStack.get(stack)?.at(-1)
+  const ofNewest =
+    (show: (backup: ListedBackup) => string, without = '') =>
+    (stack: string): string => {
+      const newest = newestOf(stack)
+      return newest ? show(newest) : without
+    }
+  const listing: Listing<string> = {
+    columns: {
+      Stack: { header: 'STACK', value: (stack) => stack, cell: (stack) => stack || '(swarm)' },
+      Time: {
+        header: 'NEWEST BACKUP',
+        value: ofNewest(({ Time }) => Time),
+        cell: ofNewest(({ Time }) => ago(Time, context.clock.nowMs()), 'none'),
+      },
+      ID: { header: 'ID', value: ofNewest(({ ID }) => ID), cell: ofNewest(({ ID }) => shortId(ID)) },
+      Size: { header: 'SIZE', value: ofNewest(({ Stack, Bytes }) => (Stack === '' ? '' : humanSize(Bytes, 3))) },
+      Backups: { header: 'BACKUPS', value: (stack) => String(byStack.get(stack)?.length ?? 0) },
+    },
+    table: ['Stack', 'Time', 'ID', 'Size', 'Backups'],
+  }
+  printListing(context, [...byStack.keys(), ...StacksWithout].sort(naturalOrder), listing, { format })
+}
+
+const backupListing: Listing<ListedBackup> = {
+  columns: {
+    ID: { header: 'ID', value: ({ ID }) => ID, cell: ({ ID }) => shortId(ID) },
+    Time: { header: 'TIME', value: ({ Time }) => Time, cell: ({ Time }) => inSeconds(Time) },
+    Revision: { header: 'REVISION', value: ({ Revision }) => (Revision > 0 ? String(Revision) : '') },
+    Size: { header: 'SIZE', value: ({ Bytes }) => humanSize(Bytes, 3) },
+    Kind: { header: 'KIND', value: ({ Scheduled }) => (Scheduled ? 'scheduled' : 'manual') },
+  },
+  table: ['ID', 'Time', 'Revision', 'Size', 'Kind'],
+}
+
+/** A format prints only rows: all backups, or the one that `--at` has chosen. */
+async function printBackups(
+  context: Context,
+  client: BackupContentsClient,
+  choice: BackupChoice,
+  format: string | undefined,
+): Promise<void> {
+  if (format && choice.at) return printListing(context, [await client.inspect(choice)], backupListing, { format })
+  const backups = (await client.list(choice.place)).Backups.filter(({ Stack }) => Stack === choice.stack)
+  const newest = backups.at(-1)
+  if (!newest) throw notFound(`found no backup of stack ${choice.stack}. See "skep backup ls"`)
+  printListing(context, backups, backupListing, { format })
+  if (!format) context.stdout.write(formatContents(await client.inspect({ ...choice, at: choice.at ?? newest.ID })))
+}
+
+function formatContents({ ID, Stack, Services, Secrets, Configs, Images, Data, LeftOut }: BackupContents): string {
+  const shorten = (name: string): string => (name.startsWith(`${Stack}_`) ? name.slice(Stack.length + 1) : name)
+  const shippedCount = Images.filter(({ Name }) => isShippedImage(Name)).length
+  const objects = Object.entries({
+    Services: Services.map(shorten),
+    Secrets: Secrets.map((name) => shorten(currentNameOf(name))),
+    Configs: Configs.map((name) => shorten(currentNameOf(name))),
+    Images: Images.flatMap(({ Name }) => (isShippedImage(Name) ? [] : Name)),
+    'Shipped paths': shippedCount > 0 ? [String(shippedCount)] : [],
+  }).flatMap(([kind, names]) => (names.length > 0 ? [[`${kind}:`, [...new Set(names)].join(', ')]] : []))
+  const data = Data.map((one) => [
+    one.Paths.join(', '),
+    one.Source,
+    one.Node,
+    humanSize(one.Bytes, 3),
+    inSeconds(one.Time),
+  ])
+  const leftOut = LeftOut.map((one) => [
+    `${shorten(one.Service)}:${one.Target}`,
+    one.Source,
+    leftOutReasons[one.Reason] ?? one.Reason,
+  ])
+  const tables = [
+    [['DATA', 'SOURCE', 'NODE', 'SIZE', 'AS OF'], ...data],
+    [['LEFT OUT', 'SOURCE', 'BECAUSE'], ...leftOut],
+  ].filter((rows) => rows.length > 1)
+  return `\nBackup ${shortId(ID)} holds:\n${[objects, ...tables].map((rows) => renderTable(rows)).join('\n')}`
+}
+
+const fileListing: Listing<SavedFile> = {
+  columns: {
+    Name: { header: 'NAME', value: ({ Name }) => Name },
+    Type: { header: 'TYPE', value: ({ Type }) => Type },
+    Size: { header: 'SIZE', value: ({ Type, Bytes }) => (Type === 'file' ? humanSize(Bytes, 3) : '') },
+    Mode: { header: 'MODE', value: ({ Mode }) => Mode.toString(8).padStart(4, '0') },
+    Owner: { header: 'OWNER', value: ({ UID, GID }) => `${UID}:${GID}` },
+    Modified: { header: 'MODIFIED', value: ({ Time }) => Time, cell: ({ Time }) => inSeconds(Time) },
+  },
+  table: ['Name', 'Type', 'Size', 'Mode', 'Owner', 'Modified'],
+}

@@ -1,0 +1,61 @@
+import type { Readable } from 'node:stream'
+import { errorCodeOf, StatusError } from '#base/errors.js'
+import { fileTypeHeader, type BackupContents, type BackupList, type SavedFile } from '#model/backups/backup-contents.js'
+import type { BackupPlace } from '#model/backups/backup-place.js'
+import { recoveryHeaders } from '#model/backups/recovery-file.js'
+import { stackBackupsSince } from '#model/backups/stack-backup.js'
+import type { Client } from './client.js'
+
+export interface BackupChoice {
+  stack: string
+  /** A time, an age or a backup's id. By default, the newest backup. */
+  at?: string | undefined
+  /** The place of another swarm's backups. */
+  place?: BackupPlace | undefined
+}
+
+/** A path in the containers of a service. */
+export interface ServicePath {
+  service: string
+  path: string
+}
+
+/** Reads the backups of stacks. */
+export class BackupContentsClient {
+  constructor(private readonly client: Client) {}
+
+  list(place?: BackupPlace): Promise<BackupList> {
+    return this.client.json<BackupList>('GET', '/skep/v1/backups', { headers: recoveryHeaders(place) }).catch(explain)
+  }
+
+  inspect({ stack, at, place }: BackupChoice): Promise<BackupContents> {
+    const options = { query: { at }, headers: recoveryHeaders(place) }
+    return this.client.json<BackupContents>('GET', pathOf(stack, 'contents'), options).catch(explain)
+  }
+
+  listFiles({ stack, at, place }: BackupChoice, from: ServicePath): Promise<SavedFile[]> {
+    const options = { query: { at, ...from }, headers: recoveryHeaders(place) }
+    return this.client.json<SavedFile[]>('GET', pathOf(stack, 'files'), options).catch(explain)
+  }
+
+  async readArchive(
+    { stack, at, place }: BackupChoice,
+    from: ServicePath,
+  ): Promise<{ isFolder: boolean; archive: Readable }> {
+    const options = { query: { at, ...from }, headers: recoveryHeaders(place) }
+    const archive = await this.client.send('GET', pathOf(stack, 'archive'), options).catch(explain)
+    return { isFolder: archive.headers[fileTypeHeader] === 'dir', archive }
+  }
+}
+
+function pathOf(stack: string, part: string): string {
+  return `/skep/v1/stacks/${encodeURIComponent(stack)}/backup/${part}`
+}
+
+function explain(thrown: unknown): never {
+  if (errorCodeOf(thrown) !== 'no-route') throw thrown
+  throw new StatusError(
+    'unsupported',
+    `this daemon knows no backups of stacks: use one with skep ${stackBackupsSince} or later`,
+  )
+}

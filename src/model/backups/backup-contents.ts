@@ -1,0 +1,115 @@
+import type { CatalogListing } from './backup-catalog.js'
+import { listSavedMounts } from './saved-mounts.js'
+import type { LeftOutReason, StackBackup, StackDescription } from './stack-backup.js'
+
+export interface ListedBackup {
+  ID: string
+  /** Empty for the swarm's own state. */
+  Stack: string
+  Time: string
+  Revision: number
+  Bytes: number
+  Scheduled: boolean
+}
+
+export interface BackupList {
+  /** The oldest first. */
+  Backups: ListedBackup[]
+  /** The stacks of this swarm that have no backup. */
+  StacksWithout: string[]
+}
+
+/** What a backup holds, by name only, so that viewers may read it. */
+export interface BackupContents extends ListedBackup {
+  Services: string[]
+  Secrets: string[]
+  Configs: string[]
+  Images: { ID: string; Name: string }[]
+  Data: {
+    /** A volume's name or a host's path. */
+    Source: string
+    Node: string
+    Time: string
+    Bytes: number
+    /** As `SERVICE:/PATH`, or `SERVICE.SLOT:/PATH` if the service's tasks have different data there. */
+    Paths: string[]
+  }[]
+  LeftOut: { Service: string; Source: string; Target: string; Reason: LeftOutReason }[]
+}
+
+/** A file or directory in a backup. */
+export interface SavedFile {
+  Name: string
+  /** restic's names: `file`, `dir`, `symlink`, `fifo`, `socket`, `dev` and `chardev`. */
+  Type: string
+  /** The permissions, with the bits for setuid, setgid and sticky. */
+  Mode: number
+  UID: number
+  GID: number
+  Bytes: number
+  Time: string
+}
+
+/** Has the `Type` of the first entry of an archive from a backup. */
+export const fileTypeHeader = 'skep-file-type'
+
+/** The name of a path's own entry in its archive. */
+export function archiveNameOf(cleanedPath: string): string {
+  return cleanedPath.split('/').at(-1) || '.'
+}
+
+export function listBackupsAsJson({ stacks, swarms }: CatalogListing): ListedBackup[] {
+  const states = swarms.map((swarm) => ({ ...swarm, stack: '', revision: 0, bytes: 0, isScheduled: true }))
+  return [...stacks, ...states].sort((a, b) => a.timeMs - b.timeMs).map(toListedBackup)
+}
+
+export function describeContents(id: string, description: StackDescription): BackupContents {
+  const { stack, objects, images, data, leftOut } = description
+  const mounts = objects.services.flatMap((spec) => {
+    const name = spec.name.startsWith(`${stack}_`) ? spec.name.slice(stack.length + 1) : spec.name
+    return listSavedMounts(description, spec).map(({ source, target, member }, _, all) => {
+      const isShared = all.every((other) => other.target !== target || other.source === source)
+      return { source, path: `${name}${isShared ? '' : `.${member}`}:${target}` }
+    })
+  })
+  return {
+    ...toListedBackup({ ...description, id }),
+    Services: objects.services.map(({ name }) => name),
+    Secrets: objects.secrets.map(({ name }) => name),
+    Configs: objects.configs.map(({ name }) => name),
+    Images: images.map((image) => ({ ID: image.id, Name: image.name })),
+    Data: data.flatMap(({ sources, nodeName, timeMs }) =>
+      sources.map((source) => ({
+        Source: source.path ?? source.name,
+        Node: nodeName,
+        Time: new Date(timeMs).toISOString(),
+        Bytes: source.bytes,
+        Paths: [...new Set(mounts.flatMap((mount) => (mount.source === source ? mount.path : [])))],
+      })),
+    ),
+    LeftOut: leftOut.map((one) => ({
+      Service: one.service,
+      Source: one.source,
+      Target: one.target,
+      Reason: one.reason,
+    })),
+  }
+}
+
+function toListedBackup({
+  id,
+  stack,
+  timeMs,
+  revision,
+  bytes,
+  isScheduled,
+}: Omit<StackBackup, 'clusterId'>): ListedBackup {
+  return {
+    ID: id,
+    Stack: stack,
+    Time: new Date(timeMs).toISOString(),
+    Revision: revision,
+    Bytes: bytes,
+    Scheduled: isScheduled,
+  }
+}

@@ -1,0 +1,148 @@
+import { conflict, invalid, notFound } from '#base/errors.js'
+import { groupBy } from '#base/group.js'
+import type { MountSpec } from '../containers/container-spec.js'
+import { cleanPath } from '../data/task-data.js'
+import type { ServiceSpec } from '../service.js'
+import { fillIn } from '../services/task-template-values.js'
+import { singleFileName } from './directory-name.js'
+import { leftOutReasons } from './left-out.js'
+import type { SavedGroup, SavedSource, StackDescription } from './stack-backup.js'
+
+/** Where a backup has the files of one mount of one task. */
+export interface SavedMount {
+  service: string
+  /** The task's slot, or the node's name if it has none. */
+  member: string
+  mount: MountSpec
+  /** The mount's path in the container. */
+  target: string
+  group: SavedGroup
+  source: SavedSource
+  /** The mount's path in the group's snapshot. */
+  root: string
+}
+
+/** The mounts that make up a path of a container. */
+export interface SavedPath {
+  path: string
+  /** The mount that the path lies in. Without one, the path only leads to other mounts. */
+  outer: SavedMount | undefined
+  /** The mounts below the path. Each comes before those within it. */
+  inner: SavedMount[]
+}
+
+/** A description has no ids of services, so this stands for any id in a filled-in template. */
+const anyId = '\0'.repeat(25)
+
+export const isWithin = (path: string, folder: string): boolean => folder === '/' || `${path}/`.startsWith(`${folder}/`)
+
+export function listSavedMounts({ data }: StackDescription, spec: ServiceSpec): SavedMount[] {
+  const { name: service } = spec
+  const mounts = spec.task.container?.mounts.filter(({ type }) => type === 'volume' || type === 'bind') ?? []
+  return mounts.flatMap((mount) => {
+    const findIn = (group: SavedGroup, slot: number): SavedMount[] => {
+      const found = findSource(group, mount, fillInSource(mount, spec, group, slot))
+      const member = slot > 0 ? String(slot) : group.nodeName
+      return found ? [{ service, member, mount, target: cleanPath(mount.target), group, ...found }] : []
+    }
+    const own = data.flatMap((group) =>
+      group.users.flatMap((user) => (user.service === service ? findIn(group, user.slot) : [])),
+    )
+    // What a service only reads may have been saved for the one that writes it.
+    return own.length > 0 ? own : data.flatMap((group) => findIn(group, 0))
+  })
+}
+
+/** `ref` is a service, with or without the stack's prefix. `db.2` and `db.NODE` choose one of its tasks. */
+export function findSavedPath(description: StackDescription, ref: string, given: string): SavedPath {
+  if (!given.startsWith('/') || given.includes('\0'))
+    throw invalid(`give an absolute path in the container, as in ${ref}:/data`)
+  const path = cleanPath(given)
+  const { spec, member } = findService(description, ref)
+  const all = listSavedMounts(description, spec)
+  const leftOut = description.leftOut.filter(({ service }) => service === spec.name)
+  const targets = [...(spec.task.container?.mounts ?? []), ...leftOut].map(({ target }) => cleanPath(target))
+  const nearest = targets
+    .filter((target) => isWithin(path, target))
+    .sort()
+    .at(-1)
+  const related = all.filter(({ target }) => target === nearest || isWithin(target, path))
+  const chosen = [...groupBy(related, ({ target }) => target).values()].map((copies) => chooseMember(copies, member))
+  const inner = chosen.filter(({ target }) => target !== nearest).sort((a, b) => a.target.length - b.target.length)
+  if (chosen.length > 0) return { path, outer: chosen.find(({ target }) => target === nearest), inner }
+  const reason = leftOut.find(({ target }) => target === nearest)?.reason
+  if (reason) throw notFound(`the backup leaves out ${nearest} of ${spec.name}, because ${leftOutReasons[reason]}`)
+  const saved = [...new Set(all.map(({ target }) => target))].join(', ')
+  throw notFound(
+    `${path} is in no volume or bound directory of ${spec.name}. The backup has ${saved || 'no data of that service'}`,
+  )
+}
+
+/** The place in the mount's snapshot of a path within the mount. */
+export function snapshotPathOf({ root, target }: SavedMount, path: string): string {
+  return cleanPath(`${root}/${path.slice(target.length)}`)
+}
+
+function findService({ stack, objects }: StackDescription, ref: string): { spec: ServiceSpec; member: string } {
+  const longestFirst = objects.services.toSorted((a, b) => b.name.length - a.name.length)
+  for (const full of [`${stack}_${ref}`, ref]) {
+    const spec = longestFirst.find(({ name }) => `${full}.`.startsWith(`${name}.`))
+    if (spec) return { spec, member: full.slice(spec.name.length + 1) }
+  }
+  throw notFound(
+    `the backup of ${stack} has no service ${ref}. It has ${objects.services.map(({ name }) => name).join(', ')}`,
+  )
+}
+
+/** Without a `member`, takes a cluster's primary. It never guesses between replicas that have different data. */
+function chooseMember(copies: readonly SavedMount[], member: string): SavedMount {
+  const primaries = copies.filter(({ group }) => group.role === 'primary')
+  const byDefault = primaries.length > 0 ? primaries : copies
+  const [first, ...others] =
+    member === '' ? byDefault : copies.filter((one) => [one.member, one.group.nodeName].includes(member))
+  if (first && others.every(({ group, root }) => group === first.group && root === first.root)) return first
+  const names = copies.map((one) => `${one.service}.${one.member}`).join(', ')
+  if (!first) throw notFound(`the backup has ${copies[0]?.target} only of ${names}`)
+  throw conflict(`each task of ${first.service} has its own ${first.target}: name one of ${names}`)
+}
+
+/** Empty if the template is malformed. */
+function fillInSource(
+  { source }: MountSpec,
+  { name, labels }: ServiceSpec,
+  { nodeId, nodeName }: SavedGroup,
+  slot: number,
+): string {
+  try {
+    return fillIn(source, {
+      Service: { ID: anyId, Name: name, Labels: new Map(Object.entries(labels)) },
+      Task: { ID: '', Name: '', Slot: slot > 0 ? String(slot) : nodeId },
+      Node: { ID: nodeId, Hostname: nodeName, Platform: { OS: 'linux', Architecture: '' } },
+    })
+  } catch {
+    return ''
+  }
+}
+
+function findSource(
+  { sources }: SavedGroup,
+  mount: MountSpec,
+  filled: string,
+): Pick<SavedMount, 'source' | 'root'> | undefined {
+  if (filled === '') return undefined
+  if (mount.type === 'volume') {
+    const source = sources.find(({ name, path }) => !path && fitsTemplate(name, filled))
+    return source && { source, root: `/${source.name}${cleanPath(mount.volume?.subpath ?? '')}` }
+  }
+  const bound = cleanPath(filled)
+  const source =
+    sources.find(({ path }) => path && fitsTemplate(path, bound)) ??
+    sources.find(({ path }) => path && isWithin(bound, path))
+  return (
+    source && { source, root: `/${source.name}/${source.isFile ? singleFileName : bound.slice(source.path?.length)}` }
+  )
+}
+
+function fitsTemplate(text: string, filled: string): boolean {
+  return text === filled.replaceAll(anyId, (_, at: number) => text.slice(at, at + anyId.length).padEnd(anyId.length))
+}

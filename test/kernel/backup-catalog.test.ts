@@ -1,0 +1,187 @@
+import { strict as assert } from 'node:assert'
+import { randomBytes } from 'node:crypto'
+import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { Readable } from 'node:stream'
+import { loadImages, saveImages, type ImageJobDeps } from '#agent/data/backups/catalog/image-jobs.js'
+import { snapshotFlags } from '#agent/data/backups/catalog/inventory.js'
+import { must } from '#base/assert.js'
+import { nullLogger } from '#base/log.js'
+import { tarOf } from '#base/tar/writer.js'
+import { ContentStore } from '#engine/image/content-store.js'
+import { loadImages as loadArchive } from '#engine/image/image-load.js'
+import { ImageStore } from '#engine/image/image-store.js'
+import { removeUnusedImages } from '#engine/image/service-images.js'
+import { addShippedImage } from '#engine/image/shipped-images.js'
+import { OverlaySnapshotter } from '#engine/snapshot/overlay.js'
+import { dayMs } from '#model/backups/retention.js'
+import type { SavedImage, StackBackup } from '#model/backups/stack-backup.js'
+import { shippedConfigOf } from '#model/images/shipped-image.js'
+import { findNamedImage } from '#node/named-image.js'
+import { digestOf } from '#sys/digest.js'
+import { MemoryKeyValue } from '../support/cluster/memory-key-value.js'
+import { itIsACatalog, noonOf, sampleDescription } from '../support/data/catalog-contract.js'
+import { CatalogHost } from '../support/data/catalog-host.js'
+import { legacyArchive } from '../support/images/image-archive.js'
+
+describe('the catalog in a repository of restic', function () {
+  this.timeout(240_000)
+  const call = { signal: new AbortController().signal }
+  let template: CatalogHost
+  let host: CatalogHost
+
+  before(async () => {
+    template = new CatalogHost()
+    await template.open().ensureRepository()
+  })
+  after(() => template[Symbol.dispose]())
+  beforeEach(() => {
+    host = new CatalogHost()
+    cpSync(template.place.repository, host.place.repository, { recursive: true })
+  })
+  afterEach(() => host[Symbol.dispose]())
+
+  const listPacks = (): string[] =>
+    readdirSync(join(host.place.repository, 'data'), { recursive: true, encoding: 'utf8' })
+      .filter((path) => path.includes('/'))
+      .map((path) => join(host.place.repository, 'data', path))
+  const measureMb = (): number => Math.round(listPacks().reduce((sum, path) => sum + statSync(path).size, 0) / 1e6)
+  const saveStack = (day: number, ...snapshotIds: string[]): Promise<StackBackup> => {
+    const group = { timeMs: noonOf(day), nodeId: 'n', nodeName: 'host1', sources: [], users: [] }
+    return host
+      .open()
+      .saveStack(
+        sampleDescription({ timeMs: noonOf(day), data: snapshotIds.map((snapshotId) => ({ ...group, snapshotId })) }),
+      )
+  }
+
+  itIsACatalog((changed) => host.open(changed))
+
+  it('names a missing repository, a wrong password, and data that the repository lacks', async () => {
+    await assert.rejects(host.open({ repository: join(host.folder, 'none') }).list(), /there is no repository at/)
+    await assert.rejects(host.open({ credentials: 'RESTIC_PASSWORD=wrong' }).list(), {
+      errorCode: 'repository-password',
+    })
+    await assert.rejects(saveStack(0, 'a'.repeat(64)), /lacks its snapshot aaaa/)
+    assert.deepEqual(host.listSnapshots(), [])
+  })
+
+  it("does not take one stack's description under the tags of another", async () => {
+    await host.open().saveStack(sampleDescription({ stack: 'bank' }))
+    const shop = await saveStack(1)
+    const [ofBank, ofShop] = host.listSnapshots()
+    const content = host.restic(['dump', must(ofBank, 'it was saved').id, '/record/content'])
+    host.restic(
+      ['backup', ...snapshotFlags('one', ofShop?.tags ?? []), 'record'],
+      host.writeTree({ 'record/content': content }),
+    )
+    await assert.rejects(host.open().readStack(shop.id), /was changed after it was written/)
+  })
+
+  it('removes only the data of expired backups, and only once their records are gone', async () => {
+    const small = host.writeTree({ 'data/file': 'x' })
+    const expired = host.saveData(host.writeTree({ 'data/file': randomBytes(2e6) }))
+    const reused = host.saveData(small)
+    for (const other of [{ tag: 'volume=data' }, { clusterId: 'two' }, { day: 4 }]) host.saveData(small, other)
+    await saveStack(0, expired, reused)
+    for (const day of [0.1, 1, 2, 3]) await saveStack(day, reused)
+    const { length } = host.listSnapshots()
+
+    const once = join(host.folder, 'once')
+    host.beforeRestic(`[ $1 != forget ] || ! mkdir ${once} || exit 0`)
+    await host.open().checkAndExpire([])
+    assert.equal(host.listSnapshots().length, length)
+
+    host.beforeRestic('[ "$*" != prune ] || { echo no space left on device >&2; exit 1; }')
+    await host.open().checkAndExpire([])
+    const left = host.listSnapshots().map(({ id }) => id)
+    assert.deepEqual([left.length, left.includes(expired), measureMb()], [length - 3, false, 0])
+  })
+
+  it('removes nothing from a damaged repository', async () => {
+    for (const day of [0, 0.1, 1, 2, 3]) await saveStack(day)
+    rmSync(must(listPacks()[0], 'there are packs'))
+    await assert.rejects(host.open().checkAndExpire([]), { errorCode: 'repository-damaged' })
+    assert.equal(host.listSnapshots().length, 5)
+  })
+
+  describe('with images', () => {
+    const base = [{ name: 'base', content: randomBytes(2e6) }]
+
+    async function openNode(name: string): Promise<ImageJobDeps> {
+      const { ids, deps, folder } = host
+      const db = new MemoryKeyValue()
+      const snapshots = new OverlaySnapshotter(join(folder, name, 'overlay'), db, ids, nullLogger)
+      const content = new ContentStore(join(folder, name, 'content'), ids)
+      await snapshots.recover()
+      await content.recover()
+      return { ...deps, ids, images: new ImageStore(db, content, snapshots, deps.clock) }
+    }
+
+    async function addImage({ images }: ImageJobDeps, name: string, content: string): Promise<SavedImage> {
+      const archive = legacyArchive({ names: [name], layers: [base, [{ name: 'app', content }]] })
+      await loadArchive(images, Readable.from([archive]), { quiet: true }, () => undefined, call.signal)
+      return { id: images.find(name).id, name, platform: 'linux/amd64' }
+    }
+
+    it('stores each layer once, and loads images with their ids without taking a name', async () => {
+      const [from, to] = [await openNode('from'), await openNode('to')]
+      const files = tarOf({ name: 'content', content: 'shipped' })
+      await addShippedImage(
+        from.images,
+        { stack: 'shop', digest: digestOf(files) },
+        Readable.from([files]),
+        call.signal,
+      )
+      const shipped = {
+        id: digestOf(shippedConfigOf('shop', digestOf(files))),
+        name: 'shipped.invalid/shop:files',
+        platform: 'any',
+      }
+      const [web, api] = [await addImage(from, 'web:1', 'web'), await addImage(from, 'api:1', 'api')]
+      const order = { ...host.place, stack: 'shop', images: [web, api, shipped] }
+      for (let round = 0; round < 2; round++) await saveImages(from, 'one', order, call)
+      assert.deepEqual([host.listSnapshots().length, measureMb()], [4, 2])
+      assert.deepEqual((await host.open().list()).imageIds, [web.id, api.id, shipped.id])
+
+      const newer = await addImage(to, 'web:1', 'newer')
+      await loadImages(to, order, call)
+      assert.deepEqual([to.images.find('web:1').id, to.images.find('api:1').id], [newer.id, api.id])
+      for (const { id, name } of order.images)
+        assert.equal(findNamedImage(to.images, `${name.split(':')[0]}@${id}`)?.isInRegistry, false)
+      const cleanUp = async (untilMs: number): Promise<string[]> =>
+        (
+          await removeUnusedImages(to.images, {
+            needed: [],
+            hasContainer: () => false,
+            untilMs,
+            taggedBuildsUntilMs: untilMs,
+          })
+        ).ids
+      assert.deepEqual(await cleanUp(Date.now() + dayMs / 2), [])
+      assert.deepEqual(await cleanUp(Date.now() + 2 * dayMs), [web.id, api.id, shipped.id])
+    })
+
+    it('counts no image whose backup broke off or whose layer is damaged, and loads none under a wrong id', async () => {
+      const [from, to] = [await openNode('from'), await openNode('to')]
+      const web = await addImage(from, 'web:1', 'web')
+      const order = { ...host.place, stack: 'shop', images: [web] }
+      host.beforeRestic('case "$*" in *--stdin*) exit 1 ;; esac')
+      await assert.rejects(saveImages(from, 'one', order, call))
+      host.beforeRestic('')
+      const layer = from.images.content.path(from.images.find(web.id).layers[1]?.digest ?? '')
+      const sound = readFileSync(layer)
+      writeFileSync(layer, sound.subarray(1))
+      await assert.rejects(saveImages(from, 'one', order, call), /web:1 is damaged on this node/)
+      assert.deepEqual((await host.open().list()).imageIds, [])
+      await assert.rejects(loadImages(to, order, call), { kind: 'notFound' })
+
+      writeFileSync(layer, sound)
+      await saveImages(from, 'one', order, call)
+      const id = digestOf('another image')
+      host.restic(['tag', '--tag', `skep-image=${web.id}`, '--add', `skep-image=${id}`])
+      await assert.rejects(loadImages(to, { ...order, images: [{ ...web, id }] }, call), /holds another image/)
+      assert.deepEqual(to.images.list(), [])
+    })
+  })
+})
