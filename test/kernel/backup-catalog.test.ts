@@ -100,7 +100,8 @@ describe('the catalog in a repository of restic', function () {
 
   it('removes nothing from a damaged repository', async () => {
     for (const day of [0, 0.1, 1, 2, 3]) await saveStack(day)
-    rmSync(must(listPacks()[0], 'there are packs'))
+    const index = join(host.place.repository, 'index')
+    rmSync(join(index, must(readdirSync(index)[0], 'each backup writes an index')))
     await assert.rejects(host.open().checkAndExpire([]), { errorCode: 'repository-damaged' })
     assert.equal(host.listSnapshots().length, 5)
   })
@@ -120,7 +121,7 @@ describe('the catalog in a repository of restic', function () {
 
     async function addImage({ images }: ImageJobDeps, name: string, content: string): Promise<SavedImage> {
       const archive = legacyArchive({ names: [name], layers: [base, [{ name: 'app', content }]] })
-      await loadArchive(images, Readable.from([archive]), { quiet: true }, () => undefined, call.signal)
+      await loadArchive(images, Readable.from([tarOf(...archive)]), { quiet: true }, () => undefined, call.signal)
       return { id: images.find(name).id, name, platform: 'linux/amd64' }
     }
 

@@ -31,10 +31,15 @@ export function subjectOfUrl(
   const found = ref === '' || verb === 'create' ? undefined : findObject(kind, ref)
   const detail = detailParameters[action]
   const name = joinWithColon(found?.name ?? ref, detail && query.get(detail))
-  const subject = { Action: action, Object: name, Stack: kind === 'stack' ? ref : (found?.stack ?? '') }
+  const subject = {
+    Action: action,
+    Object: name,
+    Stack: kind === 'stack' || kind === 'backup' ? ref : (found?.stack ?? ''),
+  }
   if (action === 'service update' && query.get('rollback') === 'previous') subject.Action = 'service rollback'
   if (action === 'image pull' && query.get('fromSrc')) subject.Action = 'image import'
   if (action === 'image tag') subject.Object += ` as ${joinWithColon(query.get('repo') ?? '', query.get('tag'))}`
+  if (action === 'backup cp') subject.Object += ` ${joinWithColon(query.get('service') ?? '', query.get('path'))}`
   if (action === 'issuer revoke') subject.Object += ` ${params['id']}`
   if (action === 'container rename') subject.Object += ` to ${query.get('name')}`
   return subject

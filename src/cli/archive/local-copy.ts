@@ -39,3 +39,29 @@ export function localDestination(
     throw invalid(`invalid output path: directory ${JSON.stringify(folder)} does not exist`)
   return { folder, rename: { from: source.name, to: basename(path) } }
 }
+
+export function countedStream(
+  source: Readable,
+  onCount?: (bytes: number) => void,
+): { stream: Readable; bytes: () => number } {
+  let bytes = 0
+  const stream = new Transform({
+    transform(chunk: Buffer, _encoding, done) {
+      bytes += chunk.length
+      onCount?.(bytes)
+      done(null, chunk)
+    },
+  })
+  // The reader of the stream gets the failure.
+  pipeline(source, stream, () => undefined)
+  return { stream, bytes: () => bytes }
+}
+
+export function printSuccess(
+  { stderr }: Context,
+  { quiet }: { quiet: boolean },
+  bytes: number,
+  destination: string,
+): void {
+  if (!quiet) stderr.write(`Successfully copied ${humanSize(bytes)} to ${destination}\n`)
+}

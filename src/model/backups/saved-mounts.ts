@@ -131,7 +131,7 @@ function findSource(
 ): Pick<SavedMount, 'source' | 'root'> | undefined {
   if (filled === '') return undefined
   if (mount.type === 'volume') {
-    const source = sources.find(({ name, path }) => !path && fitsTemplate(name, filled))
+    const source = sources.find(({ name }) => fitsTemplate(name, filled))
     return source && { source, root: `/${source.name}${cleanPath(mount.volume?.subpath ?? '')}` }
   }
   const bound = cleanPath(filled)

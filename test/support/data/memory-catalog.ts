@@ -78,7 +78,7 @@ export class MemoryCatalog {
       async *readSwarm(id) {
         yield* read(id) as Uint8Array[]
       },
-      listFiles: refuseSnapshot,
+      listFiles: async (id) => refuseSnapshot(id),
       readFiles: refuseSnapshot,
       checkAndExpire: async (keptIds) => {
         const expired = listExpired(listOwn(), keptIds, this.clock.nowMs())

@@ -175,22 +175,5 @@ async function pathStat({ api }: Context, container: string, path: string): Prom
   }
 }
 
-function countedStream(source: Readable): { stream: Readable; bytes: () => number } {
-  let bytes = 0
-  const stream = new Transform({
-    transform(chunk: Buffer, _encoding, done) {
-      bytes += chunk.length
-      done(null, chunk)
-    },
-  })
-  // The reader of the stream gets the failure.
-  pipeline(source, stream, () => undefined)
-  return { stream, bytes: () => bytes }
-}
-
-function printSuccess({ stderr }: Context, { quiet }: Choice, bytes: number, destination: string): void {
-  if (!quiet) stderr.write(`Successfully copied ${humanSize(bytes)} to ${destination}\n`)
-}
-
 const isFolder = ({ mode }: ContainerPathStat): boolean => Math.floor(mode / goDirectory) % 2 === 1
 const isLink = ({ mode }: ContainerPathStat): boolean => Math.floor(mode / goSymlink) % 2 === 1

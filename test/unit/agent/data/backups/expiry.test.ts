@@ -1,0 +1,116 @@
+import { strict as assert } from 'node:assert'
+import fc from 'fast-check'
+import { listExpiredRecords, listUnneededParts } from '#agent/data/backups/catalog/expiry-plan.js'
+import {
+  imagesDoneTag,
+  imageTag,
+  listRuns,
+  type StoredRecord,
+  type TaggedSnapshot,
+} from '#agent/data/backups/catalog/inventory.js'
+import { manifestTag } from '#agent/data/backups/snapshots.js'
+import { dayMs, listExpired } from '#model/backups/retention.js'
+import { noonOf } from '#test/support/data/catalog-contract.js'
+
+const nowMs = noonOf(400)
+
+function recordOf(day: number, given: Partial<StoredRecord> = {}): StoredRecord {
+  const id = given.id ?? String(day)
+  const fixed = { kind: 'stack', stack: 'shop', clusterId: 'one', revision: 1, bytes: 0, isScheduled: true } as const
+  return { ...fixed, id, snapshotId: id, timeMs: noonOf(day), snapshotIds: [], imageIds: [], ...given }
+}
+
+function listKept(records: StoredRecord[], atMs = nowMs, keptIds: string[] = []): StoredRecord[] {
+  const expired = new Set(listExpired(records, keptIds, atMs))
+  return records.filter((record) => !expired.has(record))
+}
+
+describe('the retention of backups', () => {
+  const hours = fc.oneof(fc.nat(400 * 24), fc.integer({ min: 390 * 24, max: 400 * 24 }))
+  const histories = fc
+    .array(fc.tuple(hours, fc.constantFrom('shop', 'blog'), fc.nat(9)), { maxLength: 150, size: 'max' })
+    .map((rows) =>
+      rows.map(([hour, stack, kind], at) =>
+        recordOf(hour / 24, { id: `r${at}`, stack, isScheduled: kind > 0, snapshotIds: [`d${at}`] }),
+      ),
+    )
+  const forAll = (check: (records: StoredRecord[]) => void): void => fc.assert(fc.property(histories, check))
+
+  it('keeps 14 days, 8 weeks and 6 months of nightly backups', () => {
+    let records: StoredRecord[] = []
+    for (let day = 0; day <= 365; day++) records = listKept([...records, recordOf(day)], noonOf(day))
+    const days = records.map(({ timeMs }) => new Date(timeMs).toISOString().slice(5, 10))
+    assert.equal(days.slice(0, -13).join(' '), '07-31 08-31 09-30 10-31 11-15 11-22 11-29 11-30 12-06 12-13 12-18')
+  })
+
+  it("keeps manual and held backups, and the 48 hours before each stack's newest", () =>
+    forAll((records) => {
+      for (const { id, stack, timeMs, isScheduled } of listExpired(records, ['r1', 'd2'], nowMs)) {
+        assert.ok(isScheduled && id !== 'r1' && id !== 'r2')
+        assert.ok(records.some((other) => other.stack === stack && other.timeMs > timeMs + 2 * dayMs))
+      }
+    }))
+
+  it('removes nothing more after a pause, with a wrong clock, or for backups from the future', () =>
+    forAll((records) => {
+      const kept = listKept(records)
+      assert.deepEqual(listKept(kept, noonOf(9_000)), kept)
+      const future = Array.from({ length: 20 }, (_, at) => recordOf(500 + at * 40))
+      assert.deepEqual(listKept([...records, ...future]), [...kept, ...future])
+      const withSlowClock = listKept(records, noonOf(395))
+      assert.ok(kept.every((record) => withSlowClock.includes(record)))
+    }))
+
+  it('ends the same after an interruption', () =>
+    forAll((records) => {
+      const kept = listKept(records)
+      assert.deepEqual(listKept(records.filter((record, at) => at % 2 === 0 || kept.includes(record))), kept)
+    }))
+})
+
+describe('the expiry of data and images', () => {
+  const snapshot = (id: string, day: number, tags: Record<string, string>): TaggedSnapshot => ({
+    id,
+    timeMs: noonOf(day),
+    tags: new Map(Object.entries(tags)),
+  })
+  const data = (run: string, day: number, stack = 'shop'): TaggedSnapshot[] => [
+    snapshot(run, day, { run, stack }),
+    snapshot(`${run}-mark`, day, { run, stack, [manifestTag]: '' }),
+  ]
+  const images = (run: string, day: number, ...ids: string[]): TaggedSnapshot[] => [
+    ...ids.map((id) => snapshot(`of-${id}`, day, { run, [imageTag]: id })),
+    snapshot(`${run}-mark`, day, { run, [imagesDoneTag]: '' }),
+  ]
+
+  it('spares what is needed, held, in progress, or the only backup of its stack', () => {
+    const runs = listRuns([
+      ...['old', 'needed', 'held'].flatMap((run) => data(run, 0)),
+      ...[data('running', 19.5), data('only', 0, 'blog'), data('half', 0).slice(1)].flat(),
+      ...[images('both', 0, 'v1', 'v2'), images('gone', 0, 'v0'), images('running-images', 15, 'v3')].flat(),
+      snapshot('of-a-volume', 0, { run: 'volume' }),
+    ])
+    const records = [recordOf(20, { snapshotIds: ['needed'], imageIds: ['v2'] }), recordOf(9_000)]
+    assert.deepEqual(listUnneededParts({ records, runs, unreadable: [] }, ['held'], nowMs), [
+      'old',
+      'old-mark',
+      'half-mark',
+      'of-v1',
+      'of-v0',
+      'gone-mark',
+    ])
+  })
+
+  it('spares what a record of an earlier key may need', () => {
+    const runs = listRuns([...data('before', 0), ...data('after', 9)])
+    assert.deepEqual(
+      listUnneededParts({ records: [recordOf(20)], runs, unreadable: [snapshot('x', 5, {})] }, [], nowMs),
+      ['after', 'after-mark'],
+    )
+  })
+
+  it('keeps a whole backup while the later ones lack their data', () => {
+    const records = [recordOf(0), ...[0.1, 0.2, 1, 2, 3].map((day) => recordOf(day, { snapshotIds: ['lost'] }))]
+    assert.deepEqual(listExpiredRecords({ records, runs: [], unreadable: [] }, [], nowMs), ['0.1'])
+  })
+})
