@@ -224,6 +224,13 @@ describe('the steps of a move on its nodes', () => {
     await target.volumes.ensure({ name: 'data' })
   })
 
+  it('keep a finished move as it is if a restored swarm takes it for broken off', async () => {
+    await run('measure', 'setAside')
+    await steps.discard()
+    await steps.release()
+    await assertMoved()
+  })
+
   it('stop a running pass when the copy is discarded', async () => {
     write(source, 'data', randomBytes(8 << 20))
     await run('measure', 'offer')

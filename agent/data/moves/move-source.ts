@@ -152,7 +152,8 @@ export class MoveSource {
 
   async release(moveId: string, names: string[]): Promise<void> {
     const record = this.deps.records.get(moveId)
-    if (record?.state === 'released') return
+    // A swarm that was restored from a backup may not know that the move has succeeded, and nothing is held any more.
+    if (record?.state === 'released' || record?.state === 'setAside') return
     if (record && record.state !== 'held') throw outOfOrder(moveId, 'release', record)
     await this.revoke(moveId)
     await this.end(moveId, 'released', names)

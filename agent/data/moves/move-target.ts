@@ -115,6 +115,8 @@ export class MoveTarget {
 
   async discard(moveId: string, names: string[]): Promise<void> {
     const record = this.deps.records.get(moveId)
+    // A swarm that was restored from a backup may not know that the move has succeeded. The volumes stay, as its newest data.
+    if (record?.state === 'adopting' || record?.state === 'adopted') return this.adopt(moveId)
     if (record && !['prepared', 'copied', 'complete', 'discarded'].includes(record.state))
       throw outOfOrder(moveId, 'discard', record)
     // First, so that a copy that is half removed never counts as complete.

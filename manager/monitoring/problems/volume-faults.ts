@@ -1,6 +1,7 @@
 import { asSentence } from '#base/sentence.js'
 import { backupRemedy, describeBackupFault } from '#model/data/backup-status.js'
 import { describeStandbyFault, standbyStatusOf, type VolumeStandbyStatus } from '#model/data/standby-status.js'
+import { volumeLocationId } from '#model/data/volume-location.js'
 import { byCreation } from '#model/data/volume-move.js'
 import {
   describeMoveInParts,
@@ -28,14 +29,21 @@ import type { ReadTx } from '../../store/store.js'
 /** A task that waits for a move is a fault of its own, and so is a stop that waits for members of a cluster. */
 export function moveFaults(tx: ReadTx): Fault[] {
   const moves = latestMoves(tx.list('volumeMove').toSorted(byCreation).map(encodeVolumeMove))
-  return moves.filter(isUnfinishedMove).map((move) => ({
-    ...placeOf(tx, move.Volumes, move.SourceID, [move.TargetID]),
-    code: 'volume-move',
-    level: 'warning',
-    message: describeMoveInParts(move).map(asSentence).join(' '),
-    remedy: moveRemedy(tx, move),
-    isPassing: !moveHasEnded(move) && (move.Error === '' || (moveAwaitsMembers(move) && !hasTooManyMembers(tx, move))),
-  }))
+  // A restored swarm does not know how the move has ended, until it has found the data. Its tasks say what they wait for.
+  const isLost = ({ Volumes: [volume = ''] }: VolumeMoveJson): boolean =>
+    holdsSchedules(tx) &&
+    tx.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity).some(({ restore }) => restore)
+  return moves
+    .filter((move) => isUnfinishedMove(move) && !isLost(move))
+    .map((move) => ({
+      ...placeOf(tx, move.Volumes, move.SourceID, [move.TargetID]),
+      code: 'volume-move',
+      level: 'warning',
+      message: describeMoveInParts(move).map(asSentence).join(' '),
+      remedy: moveRemedy(tx, move),
+      isPassing:
+        !moveHasEnded(move) && (move.Error === '' || (moveAwaitsMembers(move) && !hasTooManyMembers(tx, move))),
+    }))
 }
 
 /** Such a move waits for nobody in particular, so its wait does not pass. */
