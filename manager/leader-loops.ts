@@ -12,6 +12,7 @@ import { sleepLoop } from './activities/sleep/sleep-loop.js'
 import { allocatorLoop } from './allocator/allocator.js'
 import type { NetworkPluginCalls } from './allocator/plugin-networks.js'
 import type { ReleasedAddresses } from './allocator/released-addresses.js'
+import { recoveryLoop } from './backups/recovery/recovery-loop.js'
 import { expiryLoop } from './changes/expiry-loop.js'
 import { pendingPortsLoop } from './changes/pending-ports-loop.js'
 import { imageFollowLoop } from './changes/images/follow-loop.js'
@@ -153,6 +154,7 @@ export function leaderLoops({
     moveLoop({ ...asking, allowImage }),
     failoverLoop(asking),
     standbyLoop({ ...asking, allowImage }),
+    ...(deps.openCatalog ? [recoveryLoop({ ...asking, openCatalog: deps.openCatalog })] : []),
     restoreLoop(asking),
     backupLoop({
       ...asking,

@@ -35,6 +35,7 @@ import { VolumeSet } from './volume-set.js'
 import { nodesToWakeOn, type ImageHolders } from './waking-tasks.js'
 import { dependenciesToWake, isAboutToWake, waitForWake } from '../activities/rules/sleeping-dependencies.js'
 import { movesConcerning, waitForMove } from '../data/rules/moving-volumes.js'
+import { waitForRecovery } from '../backups/rules/recovery.js'
 import { waitForRival } from '../data/rules/rival-writers.js'
 import { VolumeHomes } from '../data/rules/volume-homes.js'
 import { MemberHosts } from '../orchestrator/rules/member-hosts.js'
@@ -141,6 +142,8 @@ export class Scheduler implements LoopHandler {
         if (change.old && asksForOwnAddress(change.old) && !asksForOwnAddress(change.object))
           this.retry(({ id }) => id === change.object.id)
       }
+    } else if (change.table === 'cluster') {
+      if (change.object.recovery) this.retry()
     } else if (change.table === 'volume') {
       if (change.action === 'remove') this.volumes.removeVolume(change.object.id)
       else this.volumes.setVolume(change.object)
@@ -293,6 +296,8 @@ export class Scheduler implements LoopHandler {
       return { kind: 'obstacle', detail: 'its service was removed' }
     if (service && isAbandoned(service, task.specVersion))
       return { kind: 'obstacle', detail: 'its job was rolled back' }
+    const ofRecovery = waitForRecovery(view, task)
+    if (ofRecovery) return ofRecovery
     if (service && !mayStart(service, task.specVersion))
       return failureOfStartOrder(service.startOrder) ?? { kind: 'waiting', detail: 'waits for other services' }
     const waiting = (detail: string | undefined): Failure | undefined =>

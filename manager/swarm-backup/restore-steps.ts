@@ -3,6 +3,7 @@ import { NodeRole, NodeState, type Node } from '#model/node.js'
 import { conditionAllows } from '#model/services/restart-policy.js'
 import type { Task } from '#model/task.js'
 import { isTerminal, TaskState } from '#model/task-state.js'
+import { beginRecovery, type RecoverySource } from '../backups/recovery/begin-recovery.js'
 import { prepareRestoredSwarm } from '../data/restore/restore-step.js'
 import type { WriteTx } from '../store/store.js'
 
@@ -12,6 +13,7 @@ export interface RestoreContext {
   nodeId: string
   nowMs: number
   ids: IdSource
+  recovery?: RecoverySource | undefined
 }
 
 /** Changes the state of a backup before any loop sees it. Returns sentences for the user. */
@@ -20,6 +22,7 @@ type RestoreStep = (tx: WriteTx, context: RestoreContext) => string[]
 /** They share one transaction, which has no limit of size. Nothing is on disk yet, so a step may refuse by throwing. */
 export const restoreSteps: readonly RestoreStep[] = [
   retireNodes,
+  prepareRecovery,
   prepareRestoredSwarm,
   orphanTasks,
   noteRotation,
@@ -53,6 +56,16 @@ function retireNode({ managerStatus: _, ...node }: Node): Node {
   if (!node.description) return retired
   const { dataPathAddress: _address, dataPathProbePort: _port, encryption: _keys, ...description } = node.description
   return { ...retired, description }
+}
+
+/** The backups, restores and recovery that were under way need the old swarm's nodes, and must not go on. */
+function prepareRecovery(tx: WriteTx, context: RestoreContext): string[] {
+  for (const { id } of tx.list('stackRestore')) tx.remove('stackRestore', id)
+  for (const { progress: _, ...record } of tx.list('stackBackup'))
+    tx.update('stackBackup', { ...record, served: record.requested })
+  if (context.recovery) beginRecovery(tx, context.recovery, context)
+  else for (const { recovery, ...cluster } of tx.list('cluster')) if (recovery) tx.update('cluster', cluster)
+  return []
 }
 
 /** Nobody knows whether the tasks of the old nodes run. They leave the networks, and their slots get new tasks. */
@@ -106,6 +119,7 @@ function withdrawInvitations(tx: WriteTx): string[] {
   for (const user of users) tx.update('user', { ...user, invitations: [] })
   return [
     'Users, keys, rights and grants that were removed after the backup work again: check "skep user ls" and "skep stack grants". Newer keys and all invitations no longer work.',
+    'If this host has a new address, each user runs "skep context update NAME --docker host=tcp://ADDRESS:PORT".',
   ]
 }
 

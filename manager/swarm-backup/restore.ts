@@ -11,6 +11,7 @@ import { issueNodeCertificate } from '#pki/node-certificate.js'
 import type { TlsIdentity } from '#wire/grpc/tls-identity.js'
 import { readBackup } from './backup-file.js'
 import { restoreSteps } from './restore-steps.js'
+import type { RecoverySource } from '../backups/recovery/begin-recovery.js'
 import { recordEvents } from '../history/record.js'
 import { writeSnapshot } from '../store/snapshot.js'
 import { Draft, emptyState } from '../store/state.js'
@@ -25,6 +26,8 @@ import { managerUnlockKey } from '../trust/keys/unlock-key.js'
 export interface RestoreOptions {
   file: AsyncIterable<Uint8Array>
   passphrase: string
+  /** Set if the file is from the repository of a recovery file. */
+  recovery?: RecoverySource | undefined
   /** The new manager's. */
   availability: Availability
   address: string
@@ -51,7 +54,7 @@ export interface RestoredCluster {
  * and `unavailable` if an external CA does not sign the node's certificate.
  */
 export async function restoreCluster(options: RestoreOptions): Promise<RestoredCluster> {
-  const { clock, ids } = options
+  const { clock, ids, recovery } = options
   const draft = new Draft(emptyState)
   const { header, summary } = await readBackup(options.file, options.passphrase, (action) => void draft.perform(action))
   const cluster = must(draft.state.cluster.rows.values()[0], 'a backup has a cluster')
@@ -68,7 +71,7 @@ export async function restoreCluster(options: RestoreOptions): Promise<RestoredC
   tx.create('node', { ...createFirstNode(nodeId, { csrPem, certPem }, options), description })
   const dataPathPort = options.avoidDockerPort?.(cluster.dataPathPort) ?? cluster.dataPathPort
   if (options.avoidDockerPort) tx.update('cluster', { ...cluster, dataPathPort, isBesideDocker: true })
-  const notes = restoreSteps.flatMap((step) => step(tx, { backupTimeMs: header.timeMs, nodeId, nowMs, ids }))
+  const notes = restoreSteps.flatMap((step) => step(tx, { backupTimeMs: header.timeMs, nodeId, nowMs, ids, recovery }))
   // The kernel cannot change the port of a VXLAN device.
   if (dataPathPort !== cluster.dataPathPort)
     notes.push(`Overlay networks now use port ${dataPathPort}/udp. Reboot each old worker after it has joined.`)

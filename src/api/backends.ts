@@ -18,7 +18,7 @@ import type { PluginsBackend } from './plugins/backend.js'
 import type { RemoteBackend } from './remote/backend.js'
 import type { ServiceImagesBackend } from './services/image-backend.js'
 import type { SwarmBackend } from './swarm/backend.js'
-import type { SwarmBackupsBackend } from './swarm/backups.js'
+import type { RecoveryBackend, SwarmBackupsBackend } from './swarm/backups.js'
 import type { SystemBackend } from './system/backend.js'
 import type { TakeoversBackend } from './takeovers/handlers.js'
 import type { UsersBackend } from './users/backend.js'
@@ -52,7 +52,7 @@ export interface Backends {
   takeovers: TakeoversBackend
   plugins: PluginsBackend
   swarm: SwarmBackend
-  swarmBackups: SwarmBackupsBackend
+  swarmBackups: SwarmBackupsBackend & RecoveryBackend
   serviceImages: ServiceImagesBackend
   system: SystemBackend
   events: EventsBackend

@@ -1,5 +1,9 @@
 import type { Readable } from 'node:stream'
 import { errorCodeOf, StatusError } from '#base/errors.js'
+import type { BackupPlace } from '#model/backups/backup-place.js'
+import { recoveryHeaders } from '#model/backups/recovery-file.js'
+import { stackBackupsSince } from '#model/backups/stack-backup.js'
+import type { RecoveryReport, RecoveryRequest, RecoveryStart } from '#model/backups/swarm-recovery.js'
 import {
   passphraseHeader,
   type SwarmBackupSummary,
@@ -7,6 +11,7 @@ import {
   type SwarmRestoreResult,
 } from '#model/data/swarm-backup.js'
 import type { Client } from './client.js'
+import { explainMissingRoute } from './system.js'
 
 /** Backups of the swarm's state. Each method throws `unsupported` if the daemon is older than 0.2.0. */
 export class SwarmBackupsClient {
@@ -26,6 +31,17 @@ export class SwarmBackupsClient {
   restore(file: Readable, passphrase: string, request: SwarmRestoreRequest): Promise<SwarmRestoreResult> {
     const options = { stream: file, headers: headersWith(passphrase), query: { ...request } }
     return this.client.json<SwarmRestoreResult>('POST', '/skep/v1/swarm/restore', options).catch(explain)
+  }
+
+  /** Restores the newest state in a recovery file's repository. The stacks then come back by themselves. */
+  recover(place: BackupPlace, request: RecoveryRequest): Promise<RecoveryStart> {
+    const options = { headers: recoveryHeaders(place), query: { ...request } }
+    const answer = this.client.json<RecoveryStart>('POST', '/skep/v1/swarm/recover', options)
+    return explainMissingRoute(answer, 'use a recovery file', stackBackupsSince)
+  }
+
+  inspectRecovery(): Promise<RecoveryReport> {
+    return this.client.json<RecoveryReport>('GET', '/skep/v1/swarm/recovery')
   }
 }
 

@@ -122,7 +122,12 @@ export class SystemClient {
 }
 
 /** Throws `unsupported` if the daemon is older than the route. */
-async function explainMissingRoute<T>(answer: Promise<T>, ability: string, since: string, hint = ''): Promise<T> {
+export async function explainMissingRoute<T>(
+  answer: Promise<T>,
+  ability: string,
+  since: string,
+  hint = '',
+): Promise<T> {
   try {
     return await answer
   } catch (thrown) {

@@ -78,6 +78,7 @@ import { ServiceManager } from './service-manager.js'
 import { daemonGitHost } from './sources/daemon-git-host.js'
 import { StateDumper } from './state-dump.js'
 import { LastSwarmBackup } from './swarm-backups/last-backup.js'
+import { recoveryBackend } from './swarm-backups/recover.js'
 import { SwarmBackupSchedule } from './swarm-backups/schedule.js'
 import { swarmBackupLabels } from './swarm-backups/settings.js'
 import { DaemonUsers } from './users/daemon-users.js'
@@ -474,8 +475,8 @@ export async function startDaemon(
       volumeArchives: parts.volumeArchives,
       plugins: pluginsBackend(parts.managedPlugins),
       swarm: swarmApi,
-      swarmBackups,
       backupRuns: backupRunsBackend(swarm, clock, openCatalog),
+      swarmBackups: { ...swarmBackups, ...recoveryBackend({ node: swarm, openCatalog, clock }) },
       users,
       serviceImages: new ImagePinner(imageSearch),
       system: systemBackend({

@@ -1,3 +1,4 @@
+import type { SwarmRecovery } from './backups/swarm-recovery.js'
 import { invalid } from '#base/errors.js'
 import type { BackupSetup } from './backups/backup-place.js'
 import { httpConfig } from './http/http-settings.js'
@@ -152,6 +153,8 @@ export interface Cluster {
    * It is outside the spec, because clients replace that as a whole.
    */
   scheduleHold?: { isHeld: boolean; changedAtMs: number }
+  /** Set once the swarm was restored with its recovery file. */
+  recovery?: SwarmRecovery
   rebalanceRequest?: RebalanceRequest
   /** Signs the certificates of the API port. Absent until that is first opened. */
   apiCa?: { certPem: string; keyPem: string }

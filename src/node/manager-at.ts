@@ -10,7 +10,11 @@ import { splitAddress } from './addresses.js'
 const answerTimeoutMs = 3_000
 
 /** The node id in the certificate of the manager at host:port. Undefined if no manager of this swarm answers there. */
-export async function managerAt(address: string, own: TlsIdentity, clock: Clock): Promise<string | undefined> {
+export async function managerAt(
+  address: string,
+  own: Pick<TlsIdentity, 'rootsPem' | 'clusterId'>,
+  clock: Clock,
+): Promise<string | undefined> {
   const socket = connect({
     ...splitAddress(address, defaults.remoteApiPort),
     servername: 'swarm-manager',

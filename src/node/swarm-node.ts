@@ -4,6 +4,7 @@ import type { SwarmRestoreOptions } from '#api/swarm/backups.js'
 import { must } from '#base/assert.js'
 import { watchWallClock } from '#base/clock-watch.js'
 import { unavailable } from '#base/errors.js'
+import type { RecoverySource } from '#manager/backups/recovery/begin-recovery.js'
 import type { Control } from '#model/control.js'
 import { defaults } from '#model/defaults.js'
 import type { NodePorts } from '#model/engine-api/swarm.js'
@@ -146,8 +147,12 @@ export class SwarmNode implements AsyncDisposable {
   }
 
   /** Makes the swarm of a backup again, with this host as a new node and its only manager. */
-  restore(options: SwarmRestoreOptions): Promise<SwarmRestoreResult> {
-    return this.entry.restore(options)
+  restore(options: SwarmRestoreOptions, recovery?: RecoverySource): Promise<SwarmRestoreResult> {
+    return this.entry.restore(options, recovery)
+  }
+
+  checkRestorable(): Promise<void> {
+    return this.entry.checkRestorable()
   }
 
   /**

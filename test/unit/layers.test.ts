@@ -156,7 +156,15 @@ const layers: Record<string, readonly string[]> = {
     'manager/users',
   ],
   'manager/changes': [...onOrchestrator, 'manager/specs', 'manager/stacks', 'manager/control', 'manager/allocator'],
-  'manager/swarm-backup': [...withWire, 'manager/store', 'manager/trust', 'manager/history', 'manager/data/restore'],
+  'manager/swarm-backup': [
+    ...withWire,
+    'manager/store',
+    'manager/trust',
+    'manager/history',
+    'manager/data/restore',
+    'manager/backups/recovery',
+  ],
+  'manager/backups/recovery': [...onStore, 'manager/specs', 'manager/data', 'manager/data/restore'],
 
   // The agent makes a host a member of a swarm: task manager > executor > engine.
   agent: ['src/wire', 'src/pki', 'src/sys', 'src/model', 'src/base', 'agent/*'],

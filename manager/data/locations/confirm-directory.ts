@@ -1,8 +1,9 @@
 import { conflict, notFound } from '#base/errors.js'
 import { directoryLocationPrefix, type DirectoryLocation, type DirectoryPlace } from '#model/data/directory-location.js'
 import { slotCountOf } from '#model/data/local-volumes.js'
-import { Availability, nodeName } from '#model/node.js'
+import { Availability, nodeName, type Node } from '#model/node.js'
 import { isAsleep } from '#model/services/sleep.js'
+import { findRecovery } from '../../backups/rules/recovery.js'
 import { matchesPlacement } from '../../orchestrator/rules/placement.js'
 import { resolveLiveNode } from '../../store/resolve.js'
 import type { WriteTx } from '../../store/store.js'
@@ -29,6 +30,7 @@ export function confirmDirectory(tx: WriteTx, { node: reference, source }: Direc
     if (!service || home.nodeId === node.id || !matchesPlacement(service.spec.task.placement, node)) return false
     return (
       waitsForLostHome(tx, service, home) ||
+      findRecovery(tx)?.lostData.some((lost) => lost.source === source && lost.serviceName === home.serviceName) ||
       tx.get('node', home.nodeId)?.spec.availability === Availability.drain ||
       (slotCountOf(service.spec) === 0 && !isAsleep(service.spec))
     )
@@ -42,9 +44,11 @@ export function confirmDirectory(tx: WriteTx, { node: reference, source }: Direc
     throw conflict(
       `no task with the directory ${source} has started on ${nodeName(node)}, and that is not its former host: take the node from "skep doctor"`,
     )
-  for (const { meta: _meta, ...home } of moved) {
-    putDirectoryRecord(tx, { ...home, role: 'former' })
-    const id = directoryLocationPrefix(source, home.serviceName) + node.id
-    putDirectoryRecord(tx, { ...home, id, nodeId: node.id, nodeName: nodeName(node) })
-  }
+  for (const home of moved) moveDirectoryHome(tx, home, node)
+}
+
+export function moveDirectoryHome(tx: WriteTx, { meta: _meta, ...home }: DirectoryLocation, node: Node): void {
+  putDirectoryRecord(tx, { ...home, role: 'former' })
+  const id = directoryLocationPrefix(home.source, home.serviceName) + node.id
+  putDirectoryRecord(tx, { ...home, id, nodeId: node.id, nodeName: nodeName(node) })
 }

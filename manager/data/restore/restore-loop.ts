@@ -21,6 +21,7 @@ import {
   waitsFor,
   type LostGroup,
 } from './lost-volumes.js'
+import { findAwaitedStack } from '../../backups/rules/recovery.js'
 import { recordRestoredVolumes } from '../../control/restored-volumes.js'
 import { nodeCount, type Refusal } from '../../scheduler/filters/filter.js'
 import { batch } from '../../store/batch.js'
@@ -113,7 +114,7 @@ class RestoreLoop implements LoopHandler {
     const view = store.view()
     this.hasLostVolumes = view.list('volumeLocation').some(({ restore }) => restore)
     if (this.hasLostVolumes) this.loop.wakeAfter('tick', tickMs)
-    const groups = listLostGroups(view)
+    const groups = listLostGroups(view).filter((group) => !comesWithStack(view, group))
     const keys = new Set(groups.map(({ key }) => key))
     for (const key of this.failures.keys()) if (!keys.has(key)) this.failures.delete(key)
     this.jobs.cancelWhere((job, key) => !keys.has(key) || !mayGoOn(view, job))
@@ -267,6 +268,12 @@ class RestoreLoop implements LoopHandler {
     const triedIds = isLacking ? [] : [...(earlier.includes(target.id) ? [] : earlier), target.id]
     this.failures.set(group.key, { wait: waitOf(status, ways.join('. ')), triedIds })
   }
+}
+
+/** The recovery of a swarm restores volumes together with their stack's code, unless it has found a newer copy. */
+function comesWithStack(tx: ReadTx, { slots, volumes }: LostGroup): boolean {
+  const stacks = slots.flatMap(({ service }) => findAwaitedStack(tx, service) ?? [])
+  return stacks.length > 0 && !stacks.some(({ keptSources }) => volumes.some((name) => keptSources.includes(name)))
 }
 
 /** False if the target is lost, or the old node has returned with data that may be newer. */

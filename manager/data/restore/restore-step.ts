@@ -8,6 +8,8 @@ import type { Service } from '#model/service.js'
 import { listShippedMounts, shownSourceOf } from '#model/images/shipped-image.js'
 import { listSome } from '#base/list-some.js'
 import { findBackupRecords, listLostGroups, waitsFor, type LostGroup } from './lost-volumes.js'
+import { listUnmarkedData } from './unmarked-data.js'
+import { findRecovery } from '../../backups/rules/recovery.js'
 import { scheduleHoldRemedy, scheduleHoldText, setScheduleHold } from '../../activities/rules/schedule-hold.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { boundVolumes, ownLocation, VolumeHomes } from '../rules/volume-homes.js'
@@ -26,6 +28,8 @@ export function prepareRestoredSwarm(
     const restore = { backupTimeMs, targetId: '', status: `${waitsFor({ volumes: [record.volume] })} to be restored` }
     if (record.kind !== 'mounted') tx.update('volumeLocation', { ...record, restore })
   }
+  // A recovery brings much more back, and reports by itself.
+  if (findRecovery(tx)) return []
   const services = tx.list('service').sort((a, b) => (a.spec.name < b.spec.name ? -1 : 1))
   return [
     ...listLostGroups(tx)
@@ -33,6 +37,7 @@ export function prepareRestoredSwarm(
       .sort(),
     ...describeStandbyCopies(tx),
     ...services.flatMap((service) => describeUnboundVolumes(tx, service)),
+    ...describeDirectories(tx),
     ...describeOwnImages(services),
     ...describeShippedPaths(services),
     `Schedules are held: ${scheduleHoldText}; ${scheduleHoldRemedy}.`,
@@ -87,6 +92,16 @@ function describeUnboundVolumes(tx: ReadTx, service: Service): string[] {
       return `Empty on new hosts unless you create the share there before they join: ${subject}.`
     return bound.some((volume) => volume.name === name) ? [] : `Empty on new hosts: ${subject}.`
   })
+}
+
+function describeDirectories(tx: ReadTx): string[] {
+  return listUnmarkedData(tx)
+    .filter(({ source }) => source.startsWith('/'))
+    .map(
+      ({ source, serviceName, nodeName }) =>
+        `Not in the backup: the directory ${source} of ${serviceName}, on ${nodeName}. Bring that node back, or copy the directory to a new one.`,
+    )
+    .sort()
 }
 
 function describeShippedPaths(services: readonly Service[]): string[] {

@@ -124,6 +124,7 @@ export const commandNames: Readonly<Record<string, string>> = {
   'GET /skep/v1/services/:id/refusals': 'service update',
   'GET /skep/v1/tasks/:id/refusals': 'service exec',
   'POST /skep/v1/swarm/readmit': 'swarm ca',
+  'POST /skep/v1/swarm/recover': 'swarm init',
   'POST /skep/v1/swarm/restore': 'swarm init',
   'POST /skep/v1/distribution': 'stack deploy',
   'GET /images/search': 'search',

@@ -1,4 +1,6 @@
 import { invalid } from '#base/errors.js'
+import type { BackupPlace } from '#model/backups/backup-place.js'
+import type { RecoveryReport, RecoveryStart } from '#model/backups/swarm-recovery.js'
 import {
   parsePassphrase,
   passphraseHeader,
@@ -6,17 +8,31 @@ import {
   type SwarmRestoreResult,
 } from '#model/data/swarm-backup.js'
 import type { ApiDeps } from '../backends.js'
+import { readSentPlace } from '../backups/sent-place.js'
 import type { Exchange } from '../exchange.js'
 import type { Handler, Route } from '../route.js'
 import type { SwarmInitOptions } from './backend.js'
 import { listenAddress } from './handlers.js'
 import { availability } from './shape.js'
 
-export interface SwarmRestoreOptions
-  extends Pick<SwarmInitOptions, 'listenAddr' | 'advertiseAddr' | 'dataPathAddr' | 'availability'> {
+interface HostOptions extends Pick<SwarmInitOptions, 'listenAddr' | 'advertiseAddr' | 'dataPathAddr' | 'availability'> {
+  signal: AbortSignal
+}
+
+export interface SwarmRestoreOptions extends HostOptions {
   file: AsyncIterable<Uint8Array>
   passphrase: string
-  signal: AbortSignal
+}
+
+export interface SwarmRecoverOptions extends HostOptions {
+  place: BackupPlace
+  isForced: boolean
+}
+
+export interface RecoveryBackend {
+  /** Throws `conflict` while a manager of the original swarm answers, unless it is forced. */
+  recover(options: SwarmRecoverOptions): Promise<RecoveryStart>
+  reportRecovery(): RecoveryReport
 }
 
 /**
@@ -53,17 +69,15 @@ export function swarmBackupRoutes({ swarmBackups }: Pick<ApiDeps, 'swarmBackups'
   }
 
   const restore: Handler = async (exchange) => {
-    const { query } = exchange
-    const result = await swarmBackups.restore({
-      listenAddr: listenAddress(query.text('listenAddr')),
-      advertiseAddr: query.text('advertiseAddr') ?? '',
-      dataPathAddr: query.text('dataPathAddr') ?? '',
-      availability: availability(query.text('availability') ?? 'active', 'availability'),
-      passphrase: readPassphrase(exchange),
-      file: exchange.body,
-      signal: exchange.signal,
-    })
-    exchange.json(200, result)
+    const options = { ...readHostOptions(exchange), passphrase: readPassphrase(exchange), file: exchange.body }
+    exchange.json(200, await swarmBackups.restore(options))
+  }
+
+  const recover: Handler = async (exchange) => {
+    const place = readSentPlace(exchange)
+    if (!place) throw invalid('the header X-Skep-Recovery has to hold the recovery file, in base64')
+    const options = { ...readHostOptions(exchange), place, isForced: exchange.query.flag('force') }
+    exchange.json(200, await swarmBackups.recover(options))
   }
 
   // The backup is no GET, because proxies that allow only reading must not give the secrets away.
@@ -71,7 +85,23 @@ export function swarmBackupRoutes({ swarmBackups }: Pick<ApiDeps, 'swarmBackups'
     { method: 'POST', path: '/skep/v1/swarm/backup', handle: backUp },
     { method: 'POST', path: '/skep/v1/swarm/backup/verify', handle: verify },
     { method: 'POST', path: '/skep/v1/swarm/restore', handle: restore },
+    { method: 'POST', path: '/skep/v1/swarm/recover', handle: recover },
+    {
+      method: 'GET',
+      path: '/skep/v1/swarm/recovery',
+      handle: (exchange) => exchange.json(200, swarmBackups.reportRecovery()),
+    },
   ]
+}
+
+function readHostOptions({ query, signal }: Exchange): HostOptions {
+  return {
+    listenAddr: listenAddress(query.text('listenAddr')),
+    advertiseAddr: query.text('advertiseAddr') ?? '',
+    dataPathAddr: query.text('dataPathAddr') ?? '',
+    availability: availability(query.text('availability') ?? 'active', 'availability'),
+    signal,
+  }
 }
 
 function readPassphrase({ headers }: Exchange): string {

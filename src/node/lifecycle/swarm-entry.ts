@@ -6,6 +6,7 @@ import type { SwarmRestoreOptions } from '#api/swarm/backups.js'
 import { managerNeeded } from '#api/swarm/manager-needed.js'
 import { must } from '#base/assert.js'
 import { StatusError, unavailable } from '#base/errors.js'
+import type { RecoverySource } from '#manager/backups/recovery/begin-recovery.js'
 import { newRaftId } from '#manager/raft/membership.js'
 import { seedLog } from '#manager/raft/seed-log.js'
 import { restoreCluster } from '#manager/swarm-backup/restore.js'
@@ -88,20 +89,15 @@ export class SwarmEntry {
   }
 
   /** Nothing is written until the whole file is decoded, and a crash before the state file exists leaves no swarm. */
-  async restore(options: SwarmRestoreOptions): Promise<SwarmRestoreResult> {
+  async restore(options: SwarmRestoreOptions, recovery?: RecoverySource): Promise<SwarmRestoreResult> {
     const { agent, clock, rng, ids, log } = this.deps
-    const assertInNone = async (): Promise<void> => {
-      if (!(await this.node.isInSwarm())) return
-      throw unavailable(
-        'This node is already part of a swarm, which a backup never replaces. Restore it on another host, or run "docker swarm leave --force" first.',
-      )
-    }
-    await assertInNone()
+    await this.checkRestorable()
     const usual = this.addressChoice.forFounder(options)
     const ports = await PortChoice.read(this.deps.hostPorts)
     // A slow client must not hold up other commands, or the end of the daemon.
     const { identity, unlockKey, snapshot, isBesideDocker, summary, notes } = await restoreCluster({
       ...options,
+      recovery,
       clock,
       ids,
       address: splitAddress(usual.advertiseAddress, defaults.remoteApiPort).host,
@@ -112,7 +108,7 @@ export class SwarmEntry {
     const { nodeId } = identity
     await this.node.work.run(async () => {
       options.signal.throwIfAborted()
-      await assertInNone()
+      await this.checkRestorable()
       await this.begin(async () => {
         await this.node.disk.lock.begin(unlockKey, 0)
         const dataKeys = must(this.node.disk.lock.dataKeys, 'a manager has a data key')
@@ -127,6 +123,14 @@ export class SwarmEntry {
       await this.node.waitForSession(clock.monotonicMs() + restoreWaitMs)
     })
     return { NodeID: nodeId, Backup: summary, Notes: notes }
+  }
+
+  /** Throws `unavailable` if this node is in a swarm. */
+  async checkRestorable(): Promise<void> {
+    if (!(await this.node.isInSwarm())) return
+    throw unavailable(
+      'This node is already part of a swarm, which a backup never replaces. Restore it on another host, or run "docker swarm leave --force" first.',
+    )
   }
 
   join(options: SwarmJoinOptions): Promise<void> {

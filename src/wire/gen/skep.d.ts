@@ -5303,6 +5303,9 @@ export namespace skep {
             /** Cluster backups. */
             backups?: (skep.v1.BackupSetup.$Properties|null);
 
+            /** Cluster recovery. */
+            recovery?: (skep.v1.SwarmRecovery.$Properties|null);
+
             /**
              * Creates a new Cluster instance using the specified properties.
              * @param [properties] Properties to set
@@ -5386,12 +5389,294 @@ export namespace skep {
                 /** Cluster backups */
                 backups?: (skep.v1.BackupSetup.$Properties|null);
 
+                /** Cluster recovery */
+                recovery?: (skep.v1.SwarmRecovery.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Cluster. */
             type $Shape = skep.v1.Cluster.$Properties;
+        }
+
+        /**
+         * Properties of a SwarmRecovery.
+         * @deprecated Use skep.v1.SwarmRecovery.$Properties instead.
+         */
+        interface ISwarmRecovery extends skep.v1.SwarmRecovery.$Properties {
+        }
+
+        /** Represents a SwarmRecovery. */
+        class SwarmRecovery {
+
+            /**
+             * Constructs a new SwarmRecovery.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SwarmRecovery.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SwarmRecovery nodeId. */
+            nodeId: string;
+
+            /** SwarmRecovery startedAtMs. */
+            startedAtMs: number;
+
+            /** SwarmRecovery stateTimeMs. */
+            stateTimeMs: number;
+
+            /** SwarmRecovery stacks. */
+            stacks: skep.v1.RecoveredStack.$Properties[];
+
+            /** SwarmRecovery lostData. */
+            lostData: skep.v1.LostData.$Properties[];
+
+            /**
+             * Creates a new SwarmRecovery instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SwarmRecovery instance
+             */
+            static create(properties: skep.v1.SwarmRecovery.$Shape): skep.v1.SwarmRecovery & skep.v1.SwarmRecovery.$Shape;
+            static create(properties?: skep.v1.SwarmRecovery.$Properties): skep.v1.SwarmRecovery;
+
+            /**
+             * Encodes the specified SwarmRecovery message. Does not implicitly {@link skep.v1.SwarmRecovery.verify|verify} messages.
+             * @param message SwarmRecovery message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SwarmRecovery.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SwarmRecovery message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SwarmRecovery & skep.v1.SwarmRecovery.$Shape} SwarmRecovery
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SwarmRecovery & skep.v1.SwarmRecovery.$Shape;
+        }
+
+        namespace SwarmRecovery {
+
+            /** Properties of a SwarmRecovery. */
+            interface $Properties {
+
+                /** SwarmRecovery nodeId */
+                nodeId?: (string|null);
+
+                /** SwarmRecovery startedAtMs */
+                startedAtMs?: (number|null);
+
+                /** SwarmRecovery stateTimeMs */
+                stateTimeMs?: (number|null);
+
+                /** SwarmRecovery stacks */
+                stacks?: (skep.v1.RecoveredStack.$Properties[]|null);
+
+                /** SwarmRecovery lostData */
+                lostData?: (skep.v1.LostData.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SwarmRecovery. */
+            type $Shape = skep.v1.SwarmRecovery.$Properties;
+        }
+
+        /**
+         * Properties of a RecoveredStack.
+         * @deprecated Use skep.v1.RecoveredStack.$Properties instead.
+         */
+        interface IRecoveredStack extends skep.v1.RecoveredStack.$Properties {
+        }
+
+        /** Represents a RecoveredStack. */
+        class RecoveredStack {
+
+            /**
+             * Constructs a new RecoveredStack.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RecoveredStack.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RecoveredStack name. */
+            name: string;
+
+            /** RecoveredStack backupId. */
+            backupId: string;
+
+            /** RecoveredStack backupTimeMs. */
+            backupTimeMs: number;
+
+            /** RecoveredStack phase. */
+            phase: string;
+
+            /** RecoveredStack keptSources. */
+            keptSources: string[];
+
+            /** RecoveredStack returnedIds. */
+            returnedIds: string[];
+
+            /** RecoveredStack error. */
+            error: string;
+
+            /** RecoveredStack notes. */
+            notes: string[];
+
+            /**
+             * Creates a new RecoveredStack instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RecoveredStack instance
+             */
+            static create(properties: skep.v1.RecoveredStack.$Shape): skep.v1.RecoveredStack & skep.v1.RecoveredStack.$Shape;
+            static create(properties?: skep.v1.RecoveredStack.$Properties): skep.v1.RecoveredStack;
+
+            /**
+             * Encodes the specified RecoveredStack message. Does not implicitly {@link skep.v1.RecoveredStack.verify|verify} messages.
+             * @param message RecoveredStack message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RecoveredStack.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RecoveredStack message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RecoveredStack & skep.v1.RecoveredStack.$Shape} RecoveredStack
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RecoveredStack & skep.v1.RecoveredStack.$Shape;
+        }
+
+        namespace RecoveredStack {
+
+            /** Properties of a RecoveredStack. */
+            interface $Properties {
+
+                /** RecoveredStack name */
+                name?: (string|null);
+
+                /** RecoveredStack backupId */
+                backupId?: (string|null);
+
+                /** RecoveredStack backupTimeMs */
+                backupTimeMs?: (number|null);
+
+                /** RecoveredStack phase */
+                phase?: (string|null);
+
+                /** RecoveredStack keptSources */
+                keptSources?: (string[]|null);
+
+                /** RecoveredStack returnedIds */
+                returnedIds?: (string[]|null);
+
+                /** RecoveredStack error */
+                error?: (string|null);
+
+                /** RecoveredStack notes */
+                notes?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RecoveredStack. */
+            type $Shape = skep.v1.RecoveredStack.$Properties;
+        }
+
+        /**
+         * Properties of a LostData.
+         * @deprecated Use skep.v1.LostData.$Properties instead.
+         */
+        interface ILostData extends skep.v1.LostData.$Properties {
+        }
+
+        /** Represents a LostData. */
+        class LostData {
+
+            /**
+             * Constructs a new LostData.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.LostData.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LostData serviceName. */
+            serviceName: string;
+
+            /** LostData source. */
+            source: string;
+
+            /** LostData nodeId. */
+            nodeId: string;
+
+            /** LostData nodeName. */
+            nodeName: string;
+
+            /**
+             * Creates a new LostData instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LostData instance
+             */
+            static create(properties: skep.v1.LostData.$Shape): skep.v1.LostData & skep.v1.LostData.$Shape;
+            static create(properties?: skep.v1.LostData.$Properties): skep.v1.LostData;
+
+            /**
+             * Encodes the specified LostData message. Does not implicitly {@link skep.v1.LostData.verify|verify} messages.
+             * @param message LostData message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.LostData.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LostData message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.LostData & skep.v1.LostData.$Shape} LostData
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.LostData & skep.v1.LostData.$Shape;
+        }
+
+        namespace LostData {
+
+            /** Properties of a LostData. */
+            interface $Properties {
+
+                /** LostData serviceName */
+                serviceName?: (string|null);
+
+                /** LostData source */
+                source?: (string|null);
+
+                /** LostData nodeId */
+                nodeId?: (string|null);
+
+                /** LostData nodeName */
+                nodeName?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LostData. */
+            type $Shape = skep.v1.LostData.$Properties;
         }
 
         /**

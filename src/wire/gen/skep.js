@@ -7955,6 +7955,7 @@ export const skep = $root.skep = (() => {
             Cluster.prototype.isBesideDocker = null;
             Cluster.prototype.managerReleaseFeature = null;
             Cluster.prototype.backups = null;
+            Cluster.prototype.recovery = null;
 
             let $oneOfFields;
 
@@ -8024,6 +8025,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(120).bool(message.isBesideDocker);
                 if (message.managerReleaseFeature != null)
                     writer.uint32(130).string(message.managerReleaseFeature);
+                if (message.recovery != null)
+                    $root.skep.v1.SwarmRecovery.encode(message.recovery, writer.uint32(146).fork(), _depth + 1).ldelim();
                 if (message.backups != null)
                     $root.skep.v1.BackupSetup.encode(message.backups, writer.uint32(162).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
@@ -8210,6 +8213,12 @@ export const skep = $root.skep = (() => {
                             message.backups = $root.skep.v1.BackupSetup.decode(reader, reader.size(), $undefined, _depth + 1, message.backups);
                             continue;
                         }
+                    case 18: {
+                            if (wireType !== 2)
+                                break;
+                            message.recovery = $root.skep.v1.SwarmRecovery.decode(reader, reader.size(), $undefined, _depth + 1, message.recovery);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -8228,6 +8237,437 @@ export const skep = $root.skep = (() => {
             };
 
             return Cluster;
+        })();
+
+        v1.SwarmRecovery = (function() {
+
+            const SwarmRecovery = function (properties) {
+                this.stacks = [];
+                this.lostData = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SwarmRecovery.prototype.nodeId = "";
+            SwarmRecovery.prototype.startedAtMs = 0;
+            SwarmRecovery.prototype.stateTimeMs = 0;
+            SwarmRecovery.prototype.stacks = $util.emptyArray;
+            SwarmRecovery.prototype.lostData = $util.emptyArray;
+
+            SwarmRecovery.create = function(properties) {
+                return new SwarmRecovery(properties);
+            };
+
+            SwarmRecovery.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.nodeId != null && message.nodeId !== "")
+                    writer.uint32(10).string(message.nodeId);
+                if (message.startedAtMs != null && !$Object.is(message.startedAtMs, 0))
+                    writer.uint32(17).double(message.startedAtMs);
+                if (message.stateTimeMs != null && !$Object.is(message.stateTimeMs, 0))
+                    writer.uint32(25).double(message.stateTimeMs);
+                if (message.stacks != null && message.stacks.length)
+                    for (let i = 0; i < message.stacks.length; ++i)
+                        $root.skep.v1.RecoveredStack.encode(message.stacks[i], writer.uint32(34).fork(), _depth + 1).ldelim();
+                if (message.lostData != null && message.lostData.length)
+                    for (let i = 0; i < message.lostData.length; ++i)
+                        $root.skep.v1.LostData.encode(message.lostData[i], writer.uint32(42).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            SwarmRecovery.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.SwarmRecovery();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.nodeId = value;
+                            else
+                                delete message.nodeId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.startedAtMs = value;
+                            else
+                                delete message.startedAtMs;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.stateTimeMs = value;
+                            else
+                                delete message.stateTimeMs;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.stacks && message.stacks.length))
+                                message.stacks = [];
+                            message.stacks.push($root.skep.v1.RecoveredStack.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.lostData && message.lostData.length))
+                                message.lostData = [];
+                            message.lostData.push($root.skep.v1.LostData.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SwarmRecovery;
+        })();
+
+        v1.RecoveredStack = (function() {
+
+            const RecoveredStack = function (properties) {
+                this.keptSources = [];
+                this.returnedIds = [];
+                this.notes = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            RecoveredStack.prototype.name = "";
+            RecoveredStack.prototype.backupId = "";
+            RecoveredStack.prototype.backupTimeMs = 0;
+            RecoveredStack.prototype.phase = "";
+            RecoveredStack.prototype.keptSources = $util.emptyArray;
+            RecoveredStack.prototype.returnedIds = $util.emptyArray;
+            RecoveredStack.prototype.error = "";
+            RecoveredStack.prototype.notes = $util.emptyArray;
+
+            RecoveredStack.create = function(properties) {
+                return new RecoveredStack(properties);
+            };
+
+            RecoveredStack.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && message.name !== "")
+                    writer.uint32(10).string(message.name);
+                if (message.backupId != null && message.backupId !== "")
+                    writer.uint32(18).string(message.backupId);
+                if (message.backupTimeMs != null && !$Object.is(message.backupTimeMs, 0))
+                    writer.uint32(25).double(message.backupTimeMs);
+                if (message.phase != null && message.phase !== "")
+                    writer.uint32(34).string(message.phase);
+                if (message.keptSources != null && message.keptSources.length)
+                    for (let i = 0; i < message.keptSources.length; ++i)
+                        writer.uint32(42).string(message.keptSources[i]);
+                if (message.returnedIds != null && message.returnedIds.length)
+                    for (let i = 0; i < message.returnedIds.length; ++i)
+                        writer.uint32(50).string(message.returnedIds[i]);
+                if (message.error != null && message.error !== "")
+                    writer.uint32(58).string(message.error);
+                if (message.notes != null && message.notes.length)
+                    for (let i = 0; i < message.notes.length; ++i)
+                        writer.uint32(66).string(message.notes[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            RecoveredStack.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.RecoveredStack();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.backupId = value;
+                            else
+                                delete message.backupId;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.backupTimeMs = value;
+                            else
+                                delete message.backupTimeMs;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.phase = value;
+                            else
+                                delete message.phase;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.keptSources && message.keptSources.length))
+                                message.keptSources = [];
+                            message.keptSources.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.returnedIds && message.returnedIds.length))
+                                message.returnedIds = [];
+                            message.returnedIds.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.error = value;
+                            else
+                                delete message.error;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.notes && message.notes.length))
+                                message.notes = [];
+                            message.notes.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RecoveredStack;
+        })();
+
+        v1.LostData = (function() {
+
+            const LostData = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            LostData.prototype.serviceName = "";
+            LostData.prototype.source = "";
+            LostData.prototype.nodeId = "";
+            LostData.prototype.nodeName = "";
+
+            LostData.create = function(properties) {
+                return new LostData(properties);
+            };
+
+            LostData.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.serviceName != null && message.serviceName !== "")
+                    writer.uint32(10).string(message.serviceName);
+                if (message.source != null && message.source !== "")
+                    writer.uint32(18).string(message.source);
+                if (message.nodeId != null && message.nodeId !== "")
+                    writer.uint32(26).string(message.nodeId);
+                if (message.nodeName != null && message.nodeName !== "")
+                    writer.uint32(34).string(message.nodeName);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            LostData.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.LostData();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.serviceName = value;
+                            else
+                                delete message.serviceName;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.source = value;
+                            else
+                                delete message.source;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.nodeId = value;
+                            else
+                                delete message.nodeId;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.nodeName = value;
+                            else
+                                delete message.nodeName;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return LostData;
         })();
 
         v1.ApiCa = (function() {

@@ -635,7 +635,7 @@ export function fakeDeps(): FakeDeps {
       verifyToken: noState,
     },
     backupRuns: { proposePlace: noState, testPlace: noState, listRuns: async () => [] },
-    swarmBackups: { backUp: noState, verify: noState, restore: noState },
+    swarmBackups: { backUp: noState, verify: noState, restore: noState, recover: noState, reportRecovery: noState },
     serviceImages: {
       hasOwn: async () => false,
       pin: async (spec) => ({

@@ -1,4 +1,5 @@
 import fc from 'fast-check'
+import type { LostData, RecoveredStack, SwarmRecovery } from '#model/backups/swarm-recovery.js'
 import type { RolloutRecord } from '#model/services/rollout-record.js'
 import type { Cluster } from '#model/cluster.js'
 import type { CsiDriver } from '#model/data/csi.js'
@@ -710,6 +711,25 @@ export const anyCluster = record<Cluster>({
   managerReleaseFeature: text,
   apiCa: record<NonNullable<Cluster['apiCa']>>({ certPem: text, keyPem: text }),
   scheduleHold: record<NonNullable<Cluster['scheduleHold']>>({ isHeld: flag, changedAtMs: timeMs }),
+  backups: record<NonNullable<Cluster['backups']>>({ repository: text, key: text, createdMs: timeMs }),
+  recovery: record<SwarmRecovery>({
+    nodeId: text,
+    startedAtMs: timeMs,
+    stateTimeMs: timeMs,
+    stacks: list(
+      record<RecoveredStack>({
+        name: text,
+        backupId: text,
+        backupTimeMs: timeMs,
+        phase: fc.constantFrom('waiting', 'back'),
+        keptSources: list(text),
+        returnedIds: list(text),
+        error: text,
+        notes: list(text),
+      }),
+    ),
+    lostData: list(record<LostData>({ serviceName: text, source: text, nodeId: text, nodeName: text })),
+  }),
   rebalanceRequest: record<NonNullable<Cluster['rebalanceRequest']>>({
     number: count,
     startedAtMs: timeMs,

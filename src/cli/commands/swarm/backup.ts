@@ -1,7 +1,13 @@
 import { lstatSync, realpathSync, statSync } from 'node:fs'
+import type { Readable } from 'node:stream'
 import { conflict, errnoOf, invalid, kindOf, messageOf } from '#base/errors.js'
 import { flag } from '#base/flags.js'
-import { parsePassphrase, type SwarmBackupSummary, type SwarmRestoreRequest } from '#model/data/swarm-backup.js'
+import {
+  parsePassphrase,
+  type SwarmBackupSummary,
+  type SwarmRestoreRequest,
+  type SwarmRestoreResult,
+} from '#model/data/swarm-backup.js'
 import { readPassphraseFile } from '#sys/passphrase-file.js'
 import { readFileWith, writeVerifiedFile } from '#sys/verified-file.js'
 import { verb } from '../../command.js'
@@ -83,24 +89,22 @@ async function checkReplaceable(
 /** `swarm init --from`: restores the swarm, and says what came back. */
 export async function restoreSwarm(
   context: Context,
-  path: string,
+  file: Readable,
   passphraseFile: string | undefined,
   request: SwarmRestoreRequest,
 ): Promise<void> {
-  const found = statSync(path, { throwIfNoEntry: false })
-  if (!found || found.isDirectory())
-    throw invalid(`"${path}" ${found ? 'is a directory' : 'does not exist'}: name a file of "skep swarm backup"`)
   const passphrase = await readPassphrase(context, passphraseFile, 'once')
-  const { NodeID, Backup, Notes } = await readFileWith(path, (file) =>
-    context.api.swarmBackups.restore(file, passphrase, request),
-  )
+  context.stdout.write(describeRestoredState(await context.api.swarmBackups.restore(file, passphrase, request)))
+}
+
+export function describeRestoredState({ NodeID, Backup, Notes }: SwarmRestoreResult): string {
   const paragraphs = [
     `Swarm restored: current node (${NodeID}) is now a manager.`,
     `The backup of swarm ${Backup.ClusterID} was made at ${Backup.Time}, and has ${listContents(Backup)}.`,
     ...(Backup.Confirmed ? [] : [`WARNING: ${unconfirmed}`]),
     ...Notes,
   ]
-  context.stdout.write(`${paragraphs.join('\n\n')}\n\n`)
+  return `${paragraphs.join('\n\n')}\n\n`
 }
 
 function listContents({ Services, Networks, Secrets, Configs, Nodes }: SwarmBackupSummary): string {

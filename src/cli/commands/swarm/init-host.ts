@@ -1,4 +1,6 @@
 import { hostname } from 'node:os'
+import { must } from '#base/assert.js'
+import type { EngineApi } from '#client/engine.js'
 import { contextNameOf } from '#client/config/contexts/endpoint.js'
 import { defaultContextName, type ContextStore } from '#client/config/contexts/store.js'
 import { defaultHost, hostText } from '#client/host.js'
@@ -26,13 +28,17 @@ import { storeOf } from '../context/stored.js'
 import { portsNotice, portsWarning } from './ports.js'
 import { unlockKeyText } from './tokens.js'
 
-/** `swarm init ssh://HOST`: installs skep, creates the swarm, and makes it the current context. */
+/** Brings a lost swarm back in place of a new one. It may be repeated. */
+type Recover = (api: EngineApi) => Promise<void>
+
+/** `swarm init ssh://HOST`: installs skep, creates the swarm, and makes it the current context. Returns the host's API. */
 export async function initOnHost(
   context: Context,
   url: string,
   request: SwarmInitRequest,
   packagePaths: readonly string[],
-): Promise<void> {
+  recover?: Recover,
+): Promise<EngineApi> {
   const faults = new Faults()
   const store = storeOf(context)
   await faults.attempt('cannot save a context', () => store.checkWritable())
@@ -49,10 +55,11 @@ export async function initOnHost(
   for (const target of hosts) {
     await faults.attempt(target.name, async () => {
       await ensureInstalled(context, target, packages)
-      await createSwarm(context, target, request, store)
+      await createSwarm(context, target, request, store, recover)
     })
   }
   faults.throwIfAny('The swarm is not ready. Correct this, and run the command again:')
+  return must(hosts[0], 'a host without faults was examined').host.api
 }
 
 async function checkFounder(
@@ -91,12 +98,14 @@ async function createSwarm(
   target: NewHost,
   request: SwarmInitRequest,
   store: ContextStore,
+  recover: Recover | undefined,
 ): Promise<void> {
   const { name, host, facts } = target
   const { stdout, globals, environment } = context
   // The context is saved first: it tells a repeated command that this swarm is the user's own.
   const contextName = findContext(store, host) ?? saveContext(store, host, (await host.api.system.info()).Name)
-  if (isInSwarm(facts)) report(context, name, 'already has a swarm, whose settings are not changed')
+  if (recover) await recover(host.api)
+  else if (isInSwarm(facts)) report(context, name, 'already has a swarm, whose settings are not changed')
   else {
     report(context, name, 'creating the swarm')
     await host.api.swarm.init(request)

@@ -8,6 +8,8 @@ import { ca } from './ca.js'
 import { confirmDroppedManagers } from './force-new-cluster.js'
 import { portsNotice, portsWarning } from './ports.js'
 import { rebalance } from './rebalance.js'
+import { recoverSwarm } from './recover.js'
+import { openRestoreSource } from './restore-source.js'
 import { resume } from './resume.js'
 import { joinToken, leave, unlock, unlockKey, unlockKeyText, update } from './tokens.js'
 import { initOnHost } from './init-host.js'
@@ -28,14 +30,14 @@ export function availabilityOf(text: string): 'active' | 'pause' | 'drain' {
 
 const flagsOfNewSwarms = [
   ...Object.keys(swarmSpecFlags),
-  ...['data-path-port', 'default-addr-pool', 'default-addr-pool-mask-length', 'force-new-cluster'],
+  ...['data-path-port', 'default-addr-pool', 'default-addr-pool-mask-length'],
 ]
 
 const init = verb({
   name: 'init',
   summary: 'Initialize a swarm',
   details:
-    'With an ssh address, checks that host, installs skep on it, and makes the new swarm the current context. The ssh user must be root or have sudo, whose password is asked for on a terminal. After a failure, run the same command again.',
+    'With an ssh address, checks that host, installs skep on it, and makes the new swarm the current context. The ssh user must be root or have sudo, whose password is asked for on a terminal. After a failure, run the same command again. With a recovery file, --from brings back all stacks with their images and data, and exits with 1 unless all of them run. It refuses while the original swarm answers, except with --force-new-cluster.',
   usage: '[ssh://[USER@]HOST[:PORT]]',
   maxArgs: 1,
   flags: {
@@ -53,7 +55,9 @@ const init = verb({
       valueName: 'uint32',
     }),
     'force-new-cluster': flag.bool('Force create a new cluster from current state'),
-    from: flag.string('Restore the swarm from a file written by "skep swarm backup"', { valueName: 'file' }),
+    from: flag.string('Restore the swarm from its recovery file, or from a file of "skep swarm backup"', {
+      valueName: 'file',
+    }),
     ...packageFlags,
     ...passphraseFlags,
     'listen-addr': flag.string('Listen address (format: "<ip|interface>[:port]")', {
@@ -63,21 +67,33 @@ const init = verb({
   },
   async run({ context, args: [url], flags, given }) {
     if (url === undefined && given.has('package')) throw invalid('--package needs a host: add ssh://HOST')
-    const recovery = ['from', 'force-new-cluster'].find((name) => given.has(name))
-    if (url !== undefined && recovery !== undefined)
-      throw invalid(`--${recovery} is for a host that has skep: run "skep -H ${url} swarm init" with the same flags`)
+    const refuseBareHost = (what: string): void => {
+      if (url !== undefined)
+        throw invalid(`${what} is for a host that has skep: run "skep -H ${url} swarm init" with the same flags`)
+    }
     const { stdout } = context
     if (flags.from !== undefined) {
       const other = flagsOfNewSwarms.find((name) => given.has(name))
       if (other !== undefined)
         throw invalid(`--${other} cannot be used with --from: the backup has the swarm's settings`)
-      await restoreSwarm(context, flags.from, flags['passphrase-file'], {
+      const request = {
         listenAddr: flags['listen-addr'],
         advertiseAddr: flags['advertise-addr'] ?? '',
         dataPathAddr: flags['data-path-addr'] ?? '',
         availability: availabilityOf(flags.availability),
-      })
+      }
+      const force = flags['force-new-cluster']
+      using source = openRestoreSource(flags.from)
+      if ('place' in source) {
+        if (given.has('passphrase-file'))
+          throw invalid('a recovery file has no passphrase: leave out --passphrase-file')
+        return await recoverSwarm(context, source.place, { ...request, force }, { url, packagePaths: flags.package })
+      }
+      refuseBareHost('a file of "skep swarm backup"')
+      if (force) throw invalid('--force-new-cluster cannot be used with --from, unless that names a recovery file')
+      await restoreSwarm(context, source.backup, flags['passphrase-file'], request)
     } else {
+      if (given.has('force-new-cluster')) refuseBareHost('--force-new-cluster')
       if (given.has('passphrase-file')) throw invalid('--passphrase-file needs --from FILE')
       const spec: SwarmSpec = {}
       applySwarmFlags(spec, flags, given, context.stderr)
@@ -94,7 +110,10 @@ const init = verb({
         AutoLockManagers: flags.autolock,
         Spec: spec,
       }
-      if (url !== undefined) return initOnHost(context, url, request, flags.package)
+      if (url !== undefined) {
+        await initOnHost(context, url, request, flags.package)
+        return 0
+      }
       if (request.ForceNewCluster) await confirmDroppedManagers(context)
       const nodeId = await context.api.swarm.init(request)
       stdout.write(`Swarm initialized: current node (${nodeId}) is now a manager.\n\n`)
@@ -112,6 +131,7 @@ const init = verb({
       const key = await api.swarm.unlockKey()
       stdout.write(unlockKeyText(key))
     }
+    return 0
   },
 })
 

@@ -1,0 +1,66 @@
+import { placeSecretName } from '#model/backups/backup-place.js'
+import type { SavedGroup, StackDescription } from '#model/backups/stack-backup.js'
+import type { RecoveredStack, SwarmRecovery } from '#model/backups/swarm-recovery.js'
+import { describeCopy, findNewerCopies } from '#model/data/volume-copy.js'
+import { NodeState } from '#model/node.js'
+import { addBackups, listNodeCopies, type CopiesDeps } from '../../data/copies/list-copies.js'
+import type { ReadTx } from '../../store/store.js'
+
+/** The nodes of the old swarm that have joined the recovered one. */
+export function listReturnedIds(tx: ReadTx, { startedAtMs }: SwarmRecovery): string[] {
+  return tx
+    .list('node')
+    .flatMap(({ id, meta, status }) => (meta.createdAtMs < startedAtMs && status.state !== NodeState.down ? id : []))
+}
+
+/**
+ * Finds the data for which a stack's backup is not the newest copy. The restore leaves that out: it stays on its returned
+ * node, or the loop for lost volumes provides it.
+ */
+export async function findKeptSources(
+  deps: CopiesDeps,
+  { data }: StackDescription,
+  returnedIds: readonly string[],
+  signal: AbortSignal,
+): Promise<Pick<RecoveredStack, 'keptSources' | 'notes'>> {
+  const keptSources: string[] = []
+  const notes: string[] = []
+  for (const group of data) {
+    const hasReturned = returnedIds.includes(group.nodeId)
+    const copy = hasReturned
+      ? `${group.nodeName}, which has returned`
+      : await findNewerCopy(deps, group, returnedIds, signal)
+    if (copy === undefined) continue
+    const sources = group.sources.filter(({ path }) => hasReturned || path === undefined)
+    keptSources.push(...sources.map(({ name }) => name))
+    notes.push(
+      `The data of ${sources.map(({ name, path }) => path ?? name).join(', ')} is newer than the stack's backup. It is from ${copy}.`,
+    )
+  }
+  return { keptSources, notes }
+}
+
+async function findNewerCopy(
+  deps: CopiesDeps,
+  group: SavedGroup,
+  returnedIds: readonly string[],
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  for (const { name } of group.sources.filter(({ path }) => path === undefined)) {
+    const onNodes = await listNodeCopies(deps, name, signal)
+    const { locations, backupRecords } = onNodes.lineage
+    const home = locations.find(({ serviceName }) => group.users.some(({ service }) => service === serviceName))
+    if (!home) continue
+    if (returnedIds.includes(home.nodeId)) return `${home.nodeName}, which has returned`
+    // Each look at a repository starts restic, so it is spared for a volume that only its stack's backups have.
+    const hasOwnBackups = backupRecords.some(
+      ({ schedule, last }) => schedule ?? (last && last.timeMs > group.timeMs && last.secret !== placeSecretName),
+    )
+    const { Copies } = hasOwnBackups ? await addBackups(deps, onNodes, signal) : onNodes
+    const newer = findNewerCopies(Copies, home.nodeId, group.timeMs).find(
+      ({ HomeID, ID }) => HomeID !== '' && ID !== group.snapshotId,
+    )
+    if (newer) return describeCopy(newer)
+  }
+  return undefined
+}

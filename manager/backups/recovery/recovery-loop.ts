@@ -1,0 +1,126 @@
+import { must } from '#base/assert.js'
+import { backoffMs } from '#base/backoff.js'
+import { messageOf } from '#base/errors.js'
+import { asSentence } from '#base/sentence.js'
+import type { OpenCatalog } from '#model/backups/backup-catalog.js'
+import type { RecoveredStack } from '#model/backups/swarm-recovery.js'
+import { NodeState } from '#model/node.js'
+import type { AskDeps } from '#model/questions/question.js'
+import { findKeptSources, listReturnedIds } from './newer-copies.js'
+import { restoreDataOutsideStacks } from './outside-stacks.js'
+import { advanceRecovery, endWaiting } from './transitions.js'
+import type { Jobs } from '../../store/loop-jobs.js'
+import type { Loop } from '../../store/loop-scope.js'
+import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
+import { runBackupJob } from '../rules/node-jobs.js'
+import { findBackupPlace } from '../rules/place.js'
+import { findRecovery, isRecoveryPaused, listServicesOf } from '../rules/recovery.js'
+import { listSavedImages } from '../rules/stack-objects.js'
+
+export interface RecoveryLoopDeps extends LoopDeps, AskDeps {
+  openCatalog: OpenCatalog
+}
+
+const attemptsMax = 4
+/** The texts come from nodes and repositories. */
+const errorLengthMax = 1_000
+
+interface Job {
+  stack: RecoveredStack
+  managerId: string
+}
+
+/**
+ * Brings back the stacks of a swarm that was restored with its recovery file. Each is restored from its newest backup,
+ * whatever the swarm's state says about it, so that its code matches its data.
+ */
+class RecoveryLoop implements LoopHandler {
+  readonly name = 'swarm recovery'
+  /** By the name of the stack. */
+  private readonly jobs: Jobs<Job>
+  private isDue = false
+
+  constructor(
+    private readonly deps: RecoveryLoopDeps,
+    loop: Loop,
+  ) {
+    this.jobs = loop.jobs({
+      atOnce: 2,
+      run: async (job, signal) => this.record(job, await this.examineStack(job, signal)),
+      onFailure: (job, thrown) => this.record(job, this.judgeFailure(job, thrown)),
+      pauseMs: (failures) => 1_000 + backoffMs(deps.rng, 2_000, 30_000, failures),
+      onEnd: () => (this.isDue = true),
+    })
+  }
+
+  reset(): void {
+    this.isDue = true
+  }
+
+  observe({ table }: StoreChange): void {
+    this.isDue ||= table !== 'task'
+  }
+
+  async run(): Promise<void> {
+    const { store } = this.deps
+    if (!this.isDue) return
+    this.isDue = false
+    const before = findRecovery(store.view())
+    if (!before || (before.lostData.length === 0 && before.stacks.every(({ phase }) => phase === 'back'))) return
+    await store.update((tx) => advanceRecovery(tx, this.deps))
+    const view = store.view()
+    const recovery = findRecovery(view)
+    const ready = view.managers().filter(({ status }) => status.state === NodeState.ready)
+    const manager = ready.find(({ id }) => id === recovery?.nodeId) ?? ready[0]
+    if (!recovery || !manager || isRecoveryPaused(view, recovery)) return
+    for (const stack of recovery.stacks)
+      if (stack.phase === 'waiting') this.jobs.start(stack.name, { stack, managerId: manager.id })
+  }
+
+  /** Decides whether the stack is restored. If it stays as the swarm's state has it, this provides its images. */
+  private async examineStack({ stack, managerId }: Job, signal: AbortSignal): Promise<Partial<RecoveredStack>> {
+    const { deps } = this
+    const view = deps.store.view()
+    const recovery = must(findRecovery(view), 'a recovery is never forgotten')
+    const place = must(findBackupPlace(view), 'a recovered swarm has a place for backups')
+    const catalog = deps.openCatalog(place, signal)
+    const notes: string[] = []
+    if (stack.backupId !== '') {
+      const description = await catalog.readStack(stack.backupId)
+      const returnedIds = listReturnedIds(view, recovery)
+      const kept = await findKeptSources(deps, description, returnedIds, signal)
+      const { data, timeMs } = description
+      // Data that has survived on its nodes matches the newest code that is known.
+      const hasSurvived = data.length > 0 && data.every(({ nodeId }) => returnedIds.includes(nodeId))
+      if (!hasSurvived || timeMs > recovery.stateTimeMs) return { phase: 'compared', error: '', returnedIds, ...kept }
+      notes.push(...kept.notes)
+    } else if (stack.name !== '') notes.push("It has no backup, so its services are as the swarm's state had them.")
+    const access = { repository: place.repository, credentials: place.credentials }
+    const needed = listSavedImages(listServicesOf(view, stack.name).map(({ spec }) => spec))
+    const savedIds = needed.length > 0 ? (await catalog.list()).imageIds : []
+    const images = needed.filter(({ id }) => savedIds.includes(id))
+    for (const { name } of needed.filter((image) => !images.includes(image)))
+      notes.push(`No backup has the image ${name}. Unless a node has it, deploy its project again.`)
+    if (images.length > 0)
+      await runBackupJob(deps, managerId, 'loadImages', { ...access, stack: stack.name, images }, { signal })
+    if (stack.name === '') notes.push(...(await restoreDataOutsideStacks(deps, managerId, access, signal)))
+    return { phase: 'back', error: '', backupId: '', notes }
+  }
+
+  /** Services without a backup of their stack go on in the end. Those that lack an image or data wait by themselves. */
+  private judgeFailure({ stack }: Job, thrown: unknown): Partial<RecoveredStack> {
+    const error = messageOf(thrown).slice(0, errorLengthMax)
+    if (this.jobs.failuresOf(stack.name) < attemptsMax) return { error }
+    if (stack.backupId !== '') return { phase: 'failed', error }
+    return { phase: 'back', error: '', notes: [`Images or data could not be restored. ${asSentence(error)}`] }
+  }
+
+  private record({ stack }: Job, change: Partial<RecoveredStack>): Promise<void> {
+    return this.deps.store.update((tx) => endWaiting(tx, stack.name, change, this.deps.clock.nowMs()))
+  }
+}
+
+/** Start it while leading. */
+export function recoveryLoop(deps: RecoveryLoopDeps): StoreLoop {
+  return new StoreLoop(deps, RecoveryLoop)
+}

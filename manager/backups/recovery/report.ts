@@ -1,0 +1,85 @@
+import { notFound } from '#base/errors.js'
+import { asSentence } from '#base/sentence.js'
+import type { RecoveredStack, RecoveryReport, StackRecoveryReport } from '#model/backups/swarm-recovery.js'
+import { failureOfStatus } from '#model/monitoring/failure-of.js'
+import { describeFailure, describeRemedy } from '#model/monitoring/failure-text.js'
+import { isUnschedulable, withoutOutput } from '#model/monitoring/failure.js'
+import type { Service } from '#model/service.js'
+import { isFailure, TaskState } from '#model/task-state.js'
+import { holdsSchedules } from '../../activities/rules/schedule-hold.js'
+import { listLostGroups } from '../../data/restore/lost-volumes.js'
+import type { ReadTx } from '../../store/store.js'
+import { adviseRestore, findRecovery, isRecoveryPaused, listServicesOf } from '../rules/recovery.js'
+
+interface Wait {
+  text: string
+  needsPerson: boolean
+  /** Whether a node is working on the task. */
+  isStarting: boolean
+}
+
+export function reportRecovery(tx: ReadTx): RecoveryReport {
+  const recovery = findRecovery(tx)
+  if (!recovery) throw notFound('this swarm was not restored with a recovery file')
+  return {
+    IsPaused: isRecoveryPaused(tx, recovery),
+    AreSchedulesHeld: holdsSchedules(tx),
+    Stacks: recovery.stacks
+      .filter(({ name, backupId }) => backupId !== '' || listServicesOf(tx, name).length > 0)
+      .map((stack) => {
+        const parts = tx.get('stackRestore', stack.name)?.parts ?? []
+        return {
+          Name: stack.name,
+          ...(stack.backupId !== '' && { BackupTime: new Date(stack.backupTimeMs).toISOString() }),
+          RestoredBytes: parts.reduce(
+            (sum, part) => sum + (part.state === 'planned' ? part.stagedBytes : part.bytes),
+            0,
+          ),
+          TotalBytes: parts.reduce((sum, { bytes }) => sum + bytes, 0),
+          Notes: stack.notes,
+          ...judgeStack(tx, stack),
+        }
+      }),
+  }
+}
+
+function judgeStack(tx: ReadTx, stack: RecoveredStack): Pick<StackRecoveryReport, 'State' | 'Waits'> {
+  const { name, phase, error, keptSources } = stack
+  const restore = tx.get('stackRestore', name)
+  if (phase === 'failed')
+    return { State: 'blocked', Waits: [`${asSentence(error)} ${asSentence(adviseRestore(stack))}`] }
+  if (phase !== 'back') {
+    const awaited = listLostGroups(tx).filter(({ volumes }) => volumes.some((volume) => keptSources.includes(volume)))
+    const texts = [error, restore?.error ?? '', ...awaited.map(({ pending }) => `it ${pending.status}`)]
+    return { State: 'restoring', Waits: texts.filter(Boolean).map(asSentence) }
+  }
+  const waits = listServicesOf(tx, name).flatMap((service) => findWait(tx, service) ?? [])
+  if (waits.length === 0) return { State: restore?.phase === 'starting' ? 'starting' : 'running', Waits: [] }
+  const isStuck = waits.some(({ needsPerson }) => needsPerson) && !waits.some(({ isStarting }) => isStarting)
+  return {
+    State: isStuck || restore?.phase === 'failed' ? 'blocked' : 'starting',
+    Waits: waits.map(({ text }) => text),
+  }
+}
+
+/** Undefined if the service has all its tasks. Jobs do not count, because nobody waits for their next run. */
+function findWait(tx: ReadTx, { id, spec: { name, mode }, runs }: Service): Wait | undefined {
+  if (runs || (mode.kind !== 'replicated' && mode.kind !== 'global')) return undefined
+  const tasks = tx.tasksByService(id).toSorted((a, b) => b.meta.createdAtMs - a.meta.createdAtMs)
+  const wanted = tasks.filter(({ desiredState }) => desiredState <= TaskState.running)
+  const early = wanted.find(({ status }) => status.state < TaskState.running)
+  const running = wanted.filter(({ status }) => status.state === TaskState.running)
+  const hasEndedWell = tasks[0]?.status.state === TaskState.complete
+  if (!early && (hasEndedWell || running.length >= (mode.kind === 'global' ? 1 : mode.replicas))) return undefined
+  const own = early && failureOfStatus(early.status)
+  const crashed = tasks.slice(0, wanted.length + 1).find(({ status }) => isFailure(status.state))
+  const failure = own ?? (crashed && failureOfStatus(crashed.status))
+  const plain = early ? `${name} is starting.` : `${name} has no task. See "skep service ps ${name}".`
+  return {
+    text: failure
+      ? [describeFailure(withoutOutput(failure), name), describeRemedy(failure) ?? []].flat().join(' ')
+      : plain,
+    needsPerson: !early || isUnschedulable(own) || own?.remedy !== undefined,
+    isStarting: !failure && early !== undefined,
+  }
+}

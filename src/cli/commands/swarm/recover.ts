@@ -1,0 +1,120 @@
+import { delay } from '#base/clock.js'
+import { unavailable } from '#base/errors.js'
+import type { EngineApi } from '#client/engine.js'
+import type { BackupPlace } from '#model/backups/backup-place.js'
+import type { RecoveryReport, RecoveryRequest } from '#model/backups/swarm-recovery.js'
+import type { Site } from '#model/monitoring/site.js'
+import type { Context } from '../../context.js'
+import { errorText } from '../../errors.js'
+import { readUnlockKey } from '../../hosts/one-at-a-time.js'
+import { escapeInLines } from '../../terminal-text.js'
+import { waitUntil } from '../../wait-until.js'
+import { describeRestoredState } from './backup.js'
+import { initOnHost } from './init-host.js'
+import { describeOutcome, describeProgress, isRecovered } from './recovery-text.js'
+import { portsNotice, portsWarning } from './ports.js'
+import { unlockKeyText } from './tokens.js'
+
+const pollMs = 1_000
+/** A task may lack a node for a moment, so one report does not show that a stack is blocked. */
+const blockedPollsMin = 5
+/** The command gives up on stacks that start, or report an obstacle, for so long without any news. */
+const stalledMs = 300_000
+/** The daemon may restart meanwhile. */
+const silenceMaxMs = 120_000
+/** A site may answer a little later than its tasks run. */
+const sitesWaitMs = 30_000
+
+/** `swarm init --from` with a recovery file, on the daemon or on a bare host. Returns the exit code. */
+export async function recoverSwarm(
+  context: Context,
+  place: BackupPlace,
+  request: RecoveryRequest,
+  { url, packagePaths }: { url: string | undefined; packagePaths: readonly string[] },
+): Promise<number> {
+  const start = (api: EngineApi): Promise<void> => startRecovery(context, api, place, request)
+  if (url !== undefined) {
+    const addresses = {
+      ListenAddr: request.listenAddr,
+      AdvertiseAddr: request.advertiseAddr,
+      DataPathAddr: request.dataPathAddr,
+    }
+    return followRecovery(context, await initOnHost(context, url, addresses, packagePaths, start))
+  }
+  const { api, stdout, stderr } = context
+  await start(api)
+  const [info, unlockKey] = await Promise.all([api.system.info(), readUnlockKey(api)])
+  stdout.write(portsNotice(info) + (unlockKey === undefined ? '' : unlockKeyText(unlockKey)))
+  stderr.write(portsWarning(info))
+  return followRecovery(context, api)
+}
+
+/** Has the daemon restore the swarm's state. The rest goes on without the command. */
+async function startRecovery(
+  { stdout }: Context,
+  api: EngineApi,
+  place: BackupPlace,
+  request: RecoveryRequest,
+): Promise<void> {
+  stdout.write("Reading the swarm's backups\n")
+  const { Backup, ...rest } = await api.swarmBackups.recover(place, request)
+  stdout.write(Backup ? describeRestoredState({ ...rest, Backup }) : 'This swarm is restored already.\n\n')
+}
+
+/** Shows the progress, and then the outcome. Returns the exit code. */
+async function followRecovery(context: Context, api: EngineApi): Promise<number> {
+  const report = await waitForStacks(context, api)
+  if (report.IsPaused) {
+    context.stdout.write(
+      'No stack is restored while this node is paused. Let the surviving workers join, and run "skep node update --availability active self". Then repeat this command to follow the recovery.\n',
+    )
+    return 0
+  }
+  const sites = await waitForSites(context, api, report)
+  context.stdout.write(escapeInLines(describeOutcome(report, sites, context.clock.nowMs())))
+  return isRecovered(report, sites) ? 0 : 1
+}
+
+async function waitForStacks(context: Context, api: EngineApi): Promise<RecoveryReport> {
+  const { clock, signal, stdout } = context
+  const shown = new Set<string>()
+  let newsAtMs = clock.monotonicMs()
+  for (let endedPolls = 0; ; await delay(clock, pollMs, signal)) {
+    const report = await fetchReport(context, api)
+    const { Stacks: stacks } = report
+    if (report.IsPaused || stacks.every(({ State }) => State === 'running')) return report
+    const news = stacks.flatMap(describeProgress).filter((line) => !shown.has(line))
+    for (const line of news) {
+      shown.add(line)
+      stdout.write(escapeInLines(`${line}\n`))
+    }
+    if (news.length > 0 || stacks.some(({ State, Waits }) => State === 'restoring' && Waits.length === 0))
+      newsAtMs = clock.monotonicMs()
+    endedPolls = stacks.every(({ State }) => State === 'running' || State === 'blocked') ? endedPolls + 1 : 0
+    if (endedPolls >= blockedPollsMin || clock.monotonicMs() - newsAtMs >= stalledMs) return report
+  }
+}
+
+async function fetchReport(context: Context, api: EngineApi): Promise<RecoveryReport> {
+  let report: RecoveryReport | undefined
+  const fetchOnce = async (): Promise<string[]> => {
+    report = await api.swarmBackups.inspectRecovery()
+    return []
+  }
+  const onWait = (text: string): void => void context.stderr.write(`Waiting for the daemon: ${text}\n`)
+  const error = await waitUntil(context, silenceMaxMs, fetchOnce, { pollMs, onWait }).catch(errorText)
+  context.signal.throwIfAborted()
+  if (report) return report
+  throw unavailable(`${error}\nThe recovery goes on while skepd runs. Repeat this command to follow it.`)
+}
+
+async function waitForSites({ clock, signal }: Context, api: EngineApi, { Stacks }: RecoveryReport): Promise<Site[]> {
+  const untilMs = clock.monotonicMs() + sitesWaitMs
+  const shouldAnswer = ({ Stack = '' }: Site): boolean =>
+    Stacks.some(({ Name, State }) => Name === Stack && State === 'running')
+  for (; ; await delay(clock, pollMs, signal)) {
+    const sites = (await api.system.sites({}, signal)).filter(({ ServiceID }) => ServiceID !== undefined)
+    if (clock.monotonicMs() >= untilMs || !sites.some((site) => site.State === 'fails' && shouldAnswer(site)))
+      return sites
+  }
+}

@@ -1,0 +1,46 @@
+import { humanSize } from '#base/byte-size.js'
+import { durationAtMost } from '#base/human-duration.js'
+import type { RecoveryReport, StackRecoveryReport } from '#model/backups/swarm-recovery.js'
+import { describeSiteState, siteName, type Site } from '#model/monitoring/site.js'
+import { localMinute } from '../../units.js'
+
+const nameOf = ({ Name }: StackRecoveryReport): string => Name || 'services outside stacks'
+
+/** Each line is shown once, so the progress has steps of 5%. */
+export function describeProgress(stack: StackRecoveryReport): string[] {
+  const { State, Waits, RestoredBytes, TotalBytes } = stack
+  if (State === 'blocked') return []
+  if (State !== 'restoring') return [`${nameOf(stack)}: ${State}`]
+  const part =
+    TotalBytes > 0 ? `, ${5 * Math.floor((20 * RestoredBytes) / TotalBytes)}% of ${humanSize(TotalBytes)}` : ''
+  return [`restoring${part}`, ...Waits].map((text) => `${nameOf(stack)}: ${text}`)
+}
+
+export function isRecovered({ Stacks }: RecoveryReport, sites: readonly Site[]): boolean {
+  return Stacks.every(({ State }) => State === 'running') && !sites.some(({ State }) => State === 'fails')
+}
+
+export function describeOutcome(report: RecoveryReport, sites: readonly Site[], nowMs: number): string {
+  const blocks = report.Stacks.flatMap((stack) => [
+    stack.State === 'running' ? nameOf(stack) : `${nameOf(stack)} (NOT RUNNING)`,
+    ...sites
+      .filter(({ Stack = '' }) => Stack === stack.Name)
+      .map((site) => `  site   ${siteName(site)} ${describeSiteState(site)}`),
+    ...(stack.BackupTime === undefined ? [] : [`  data   ${describeAge(Date.parse(stack.BackupTime), nowMs)}`]),
+    ...stack.Notes.map((note) => `  note   ${note}`),
+    ...stack.Waits.map((wait) => `  waits  ${wait}`),
+  ])
+  const ending = [
+    isRecovered(report, sites)
+      ? 'The swarm is back.'
+      : 'Not everything is back. "skep status" shows the present state.',
+    sites.some(({ Kind }) => Kind === 'route') && 'The sites were checked on this host. Point their DNS records at it.',
+    report.AreSchedulesHeld &&
+      'WARNING: This swarm makes no scheduled backups, and runs no scheduled jobs. Once the old swarm is off for good, run "skep swarm resume".',
+  ]
+  return ['', ...blocks, '', ...ending.filter(Boolean), ''].join('\n')
+}
+
+function describeAge(timeMs: number, nowMs: number): string {
+  return `backup of ${localMinute(timeMs)}, ${durationAtMost(Math.max(0, nowMs - timeMs) / 1000)} old`
+}

@@ -1,0 +1,127 @@
+import type { RecoveryBackend, SwarmRecoverOptions } from '#api/swarm/backups.js'
+import { must } from '#base/assert.js'
+import { rfc3339, type Clock } from '#base/clock.js'
+import { conflict, invalid, kindOf, messageOf, notFound } from '#base/errors.js'
+import { asSentence } from '#base/sentence.js'
+import { reportRecovery } from '#manager/backups/recovery/report.js'
+import { readBackup } from '#manager/swarm-backup/backup-file.js'
+import { trustedRoots } from '#manager/trust/ca/trust.js'
+import type { BackupCatalog, OpenCatalog, SavedSwarm } from '#model/backups/backup-catalog.js'
+import type { BackupPlace } from '#model/backups/backup-place.js'
+import type { RecoveryStart } from '#model/backups/swarm-recovery.js'
+import { managerAt } from '#node/manager-at.js'
+import type { SwarmNode } from '#node/swarm-node.js'
+
+/** If so many states cannot be read, the cause is not in the states. */
+const triedStatesMax = 10
+
+interface IntactState {
+  id: string
+  rootsPem: string
+  managerAddresses: string[]
+  /** Sentences about the newer states that are damaged. */
+  warnings: string[]
+}
+
+interface RecoveryDeps {
+  node: SwarmNode
+  openCatalog: OpenCatalog
+  clock: Clock
+}
+
+export function recoveryBackend(deps: RecoveryDeps): RecoveryBackend {
+  return {
+    recover: (options) => recoverSwarm(deps, options),
+    reportRecovery: () => {
+      // This throws the reason if the node is no manager.
+      deps.node.control()
+      return reportRecovery(
+        must(deps.node.membership?.manager, 'a node with the control API has a manager').store.view(),
+      )
+    },
+  }
+}
+
+/** Restores the newest state in the recovery file's repository. The new leader then brings the stacks back. */
+async function recoverSwarm(
+  { node, openCatalog, clock }: RecoveryDeps,
+  { place, isForced, ...options }: SwarmRecoverOptions,
+): Promise<RecoveryStart> {
+  const [own] = node.membership?.manager?.store.view().list('cluster') ?? []
+  if (own?.id === place.clusterId && own.recovery) return { NodeID: own.recovery.nodeId, Notes: [] }
+  await node.checkRestorable()
+  const catalog = openCatalog(place, options.signal)
+  const { swarms, stacks: backups } = await catalog.list()
+  const state = await findIntactState(catalog, swarms, place, options.signal)
+  if (!isForced) await refuseLivingOriginal(state, place, clock)
+  const result = await node.restore(
+    { ...options, file: catalog.readSwarm(state.id), passphrase: place.key },
+    { place, backups },
+  )
+  return { ...result, Notes: [...state.warnings, ...result.Notes] }
+}
+
+export async function findIntactState(
+  catalog: Pick<BackupCatalog, 'readSwarm'>,
+  swarms: readonly SavedSwarm[],
+  { repository, key }: BackupPlace,
+  signal: AbortSignal,
+): Promise<IntactState> {
+  if (swarms.length === 0)
+    throw notFound(
+      `${repository} has no backup of the recovery file's swarm: check its lines SKEP_REPOSITORY, SKEP_SWARM_ID and SKEP_BACKUP_KEY`,
+    )
+  const failures: { timeMs: number; thrown: unknown }[] = []
+  for (const { id, timeMs } of swarms.toReversed().slice(0, triedStatesMax)) {
+    try {
+      const warnings = failures.map(
+        (one) =>
+          `WARNING: The swarm's state of ${rfc3339(one.timeMs)} cannot be read, so an earlier one is used. ${asSentence(causeOf(one.thrown))}`,
+      )
+      return { id, warnings, ...(await readManagers(catalog.readSwarm(id), key)) }
+    } catch (thrown) {
+      signal.throwIfAborted()
+      if (kindOf(thrown) === 'unsupported') throw thrown
+      failures.push({ timeMs, thrown })
+    }
+  }
+  if (failures.every(({ thrown }) => kindOf(thrown) === 'forbidden'))
+    throw invalid(
+      'the recovery file\'s key does not open the swarm\'s backups: use the file of the last "skep backup setup"',
+    )
+  throw invalid(`no state of the swarm in ${repository} can be read: ${causeOf(failures[0]?.thrown)}`)
+}
+
+/** The outer error advises the owner of a backup file. */
+const causeOf = (thrown: unknown): string => messageOf((thrown instanceof Error && thrown.cause) || thrown)
+
+async function readManagers(
+  file: AsyncIterable<Uint8Array>,
+  key: string,
+): Promise<Pick<IntactState, 'rootsPem' | 'managerAddresses'>> {
+  const managerAddresses: string[] = []
+  let rootsPem = ''
+  await readBackup(file, key, (action) => {
+    if (action.action === 'remove') return
+    if (action.table === 'cluster') rootsPem = trustedRoots(action.object.rootCa)
+    if (action.table === 'node' && action.object.managerStatus)
+      managerAddresses.push(action.object.managerStatus.address)
+  })
+  return { rootsPem, managerAddresses }
+}
+
+/** A stranger may have got a lost host's address, so only the certificate of one of the swarm's managers counts. */
+async function refuseLivingOriginal(
+  { rootsPem, managerAddresses }: IntactState,
+  { clusterId }: BackupPlace,
+  clock: Clock,
+): Promise<void> {
+  const answers = await Promise.all(
+    managerAddresses.map((address) => managerAt(address, { rootsPem, clusterId }, clock)),
+  )
+  const living = managerAddresses.find((_, at) => answers[at] !== undefined)
+  if (living === undefined) return
+  throw conflict(
+    `the original swarm still runs: its manager answers at ${living}. A second one would run every service again, with its real secrets. Turn the original off, or add --force-new-cluster. To try a backup, use "skep backup test STACK"`,
+  )
+}

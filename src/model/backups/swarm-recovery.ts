@@ -1,0 +1,78 @@
+import type { SwarmBackupSummary, SwarmRestoreRequest } from '../data/swarm-backup.js'
+
+/** How far a swarm has come that was restored with its recovery file. */
+export interface SwarmRecovery {
+  /** The manager on which it was restored. No data is restored while that node is paused. */
+  nodeId: string
+  startedAtMs: number
+  /** The moment of the swarm's state. */
+  stateTimeMs: number
+  stacks: RecoveredStack[]
+  lostData: LostData[]
+}
+
+export interface RecoveredStack {
+  /** Empty for the services outside of stacks. */
+  name: string
+  /** Empty if there is no backup. */
+  backupId: string
+  backupTimeMs: number
+  /**
+   * Tasks start only once the stack is `back`. It is `compared` when `keptSources` is known, and then waits until nodes have
+   * those. After a failure, a user's own restore brings it back.
+   */
+  phase: 'waiting' | 'compared' | 'restoring' | 'back' | 'failed'
+  /** The backup's sources of which a newer copy exists, as on a worker that has returned. */
+  keptSources: string[]
+  /** The old nodes that had returned when the copies were compared. */
+  returnedIds: string[]
+  error: string
+  /** Sentences about what is not as it was. */
+  notes: string[]
+}
+
+/**
+ * Data for which nothing else would make a task wait: a bound directory, or a volume that has no single place in the swarm.
+ * The entry goes when the data is back, or is given up.
+ */
+export interface LostData {
+  serviceName: string
+  /** The volume's name or the host's path. */
+  source: string
+  nodeId: string
+  nodeName: string
+}
+
+export interface RecoveryRequest extends SwarmRestoreRequest {
+  /** Goes on although a manager of the original swarm answers. */
+  force: boolean
+}
+
+/** The answer of `POST /skep/v1/swarm/recover`. */
+export interface RecoveryStart {
+  NodeID: string
+  /** Absent if an earlier request has begun the recovery on this node. */
+  Backup?: SwarmBackupSummary
+  Notes: string[]
+}
+
+/** The answer of `GET /skep/v1/swarm/recovery`. */
+export interface RecoveryReport {
+  IsPaused: boolean
+  AreSchedulesHeld: boolean
+  Stacks: StackRecoveryReport[]
+}
+
+export interface StackRecoveryReport {
+  /** Empty for the services outside of stacks. */
+  Name: string
+  /** A stack that is `blocked` needs a person. */
+  State: 'restoring' | 'starting' | 'running' | 'blocked'
+  /** In RFC 3339. Absent unless the stack comes from a backup. */
+  BackupTime?: string
+  RestoredBytes: number
+  TotalBytes: number
+  /** Sentences about what does not run, with the remedies. */
+  Waits: string[]
+  Notes: string[]
+}

@@ -1,0 +1,78 @@
+import { strict as assert } from 'node:assert'
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { buffer } from 'node:stream/consumers'
+import { readRecoveryFile, writeRecoveryFile } from '#cli/commands/backup/recovery-file.js'
+import { openRestoreSource } from '#cli/commands/swarm/restore-source.js'
+import { formatRecoveryFile, parseRecoveryFile } from '#model/backups/recovery-file.js'
+import { parseCredentials } from '#model/data/backup-repository.js'
+
+describe('a recovery file', () => {
+  const place = {
+    repository: 'sftp:ada@vault.example:backups',
+    credentials: 'RESTIC_PASSWORD="hunter2 #"\nSSH_PRIVATE_KEY="one\ntwo"\nSSH_KNOWN_HOSTS="key\n# comment"\n',
+    clusterId: 'swarm1',
+    key: Buffer.alloc(32, 7).toString('base64'),
+  }
+  const text = formatRecoveryFile(place)
+  let path: string
+
+  beforeEach(() => (path = join(mkdtempSync(join(tmpdir(), 'skep-recovery-')), 'file')))
+  afterEach(() => rmSync(join(path, '..'), { recursive: true }))
+
+  it('means the same after editors and password managers have saved it', () => {
+    const ofWindows = `\uFEFF${text.replaceAll('\n', '\r\n')}`
+    const padded = text.replace(/^(SKEP|RESTIC).*/gm, '  $&  \n')
+    for (const content of [text.trim(), ofWindows, Buffer.from(ofWindows, 'utf16le'), padded]) {
+      writeFileSync(path, content)
+      using source = openRestoreSource(path)
+      assert.deepEqual([readRecoveryFile(path), 'place' in source && source.place], [place, place])
+    }
+  })
+
+  it('keeps passwords with quotes and blanks', () => {
+    for (const password of ['a"b', "a'b", `a"'b`, 'a ']) {
+      const written = formatRecoveryFile({ ...place, repository: '/b', credentials: `RESTIC_PASSWORD=${password}` })
+      assert.equal(parseCredentials(parseRecoveryFile(written).credentials, 'directory').RESTIC_PASSWORD, password)
+    }
+  })
+
+  it('is refused if it was cut anywhere', () => {
+    for (let length = 0; length < text.trimEnd().length; length++)
+      assert.throws(() => parseRecoveryFile(text.slice(0, length)), { kind: 'invalid' }, `after ${length}`)
+  })
+
+  it('names what is wrong with it, and nothing of its contents', () => {
+    for (const [content, expected] of [
+      ['hunter2', /is not a recovery file/],
+      [text.replaceAll('\n', ' '), /with its line breaks/],
+      [text + text, /two lines/],
+      [text.replace('FILE=1', 'FILE=2'), /newer release/],
+      [text.replace('RESTIC_PASSWORD=', ''), /line 8 of the credentials/],
+      [text.replace('sftp:ada', 'ftp://ada:hunter2'), /invalid repository/],
+    ] as const)
+      assert.throws(
+        () => parseRecoveryFile(content),
+        ({ message }: Error) => expected.test(message) && !message.includes('hunter2'),
+      )
+  })
+
+  it('is private, and never replaces the key of other backups', async () => {
+    writeFileSync(path, '', { mode: 0o644 })
+    await writeRecoveryFile(path, { ...place, repository: '/former' })
+    await writeRecoveryFile(path, place)
+    await assert.rejects(writeRecoveryFile(path, { ...place, key: Buffer.alloc(32).toString('base64') }), /exists/)
+    assert.deepEqual([readFileSync(path, 'utf8'), statSync(path).mode & 0o777], [text, 0o600])
+  })
+
+  it('is told from a backup of the swarm, which is passed on whole, and from other files', async () => {
+    for (const length of [10, 200_000]) {
+      writeFileSync(path, `age-encryption.org/v1\n${'x'.repeat(length)}`)
+      using source = openRestoreSource(path)
+      assert.deepEqual('backup' in source && (await buffer(source.backup)), readFileSync(path))
+    }
+    writeFileSync(path, 'services: {}')
+    assert.throws(() => openRestoreSource(path), /is no backup of a swarm: name the recovery file/)
+  })
+})
