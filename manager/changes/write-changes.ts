@@ -36,6 +36,7 @@ import { recordOrigin } from '../stacks/origin.js'
 import { recordChanges } from '../stacks/record.js'
 import { hasDefaults, turnOnDefaults } from '../stacks/rules/defaults.js'
 import { membersOf } from '../stacks/rules/members.js'
+import { noteMissingBackups } from '../backups/rules/missing-backups.js'
 import { findObstacle, listSteeringNotes } from '../stacks/steering.js'
 import { withFileIds } from '../store/resolve.js'
 import type { Steps } from '../store/steps.js'
@@ -110,6 +111,10 @@ export function* writeChanges(
     ...listSteeringNotes(tx, request),
     ...ofVolumes.notes,
     ...describeLeftBehind(tx.base, tx, request),
+    // A plain `stack deploy` prints what Docker's does, unless it takes over a project.
+    ...(isFile && (hasDefaults(tx, stack) || request.firstTasks?.length)
+      ? noteMissingBackups(tx.base, tx, stack, !hasDefaults(tx.base, stack))
+      : []),
   ]
   return { ...outcome, ...remarks, ...(notes.length > 0 && { notes }), ...(revision !== undefined && { revision }) }
 }

@@ -11,6 +11,7 @@ import { questions } from '#model/questions/questions.js'
 import { adviseVolume } from '#model/data/path-gap.js'
 import { reasonLengthMax } from './list-backups.js'
 import type { CopiesDeps } from './list-copies.js'
+import { listSavedWithStacks, type SavedWithStack } from './saved-with-stack.js'
 import { listServiceData, type ServiceData } from './service-data.js'
 import type { ReadTx } from '../../store/store.js'
 import { listBackupStatuses } from '../rules/backup-statuses.js'
@@ -36,7 +37,12 @@ export async function listProtection(deps: CopiesDeps, service?: string): Promis
     ...tx.list('volumeLocation').map(({ nodeId, nodeName: name }) => [nodeId, name] as const),
     ...tx.list('node').map((node) => [node.id, nodeName(node)] as const),
   ])
-  const all = listServiceData(tx, [...names.keys()])
+  const placeOf = ({ nodeId, source }: ServiceData): string => `${nodeId} ${source}`
+  const saved = new Map(listSavedWithStacks(tx).map((data) => [placeOf(data), data]))
+  const onNodes = listServiceData(tx, [...names.keys()])
+  const listed = new Set(onNodes.map(placeOf))
+  // Backups also have single files, which the store does not know as data.
+  const all = [...onNodes, ...[...saved.values()].filter((data) => !listed.has(placeOf(data)))]
   const byCluster = groupBy(all, ({ clusterKey }) => clusterKey)
   const describe = async (data: ServiceData): Promise<DataProtection> => {
     const { nodeId, kind, source, target, service: owner, clusterKey } = data
@@ -50,10 +56,16 @@ export async function listProtection(deps: CopiesDeps, service?: string): Promis
       NodeName: names.get(nodeId) ?? nodeId,
       ...(otherIds.size > 0 && { OtherMemberHosts: otherIds.size }),
     }
-    const advice =
-      kind === 'directory' && source.startsWith('/') ? [`${adviseVolume(row.NodeName, source)} makes it one`] : []
-    if (kind !== 'volume') return { ...row, Details: ['not a named volume, so skep makes no copies', ...advice] }
-    const fallbacks = [...judgeStandby(tx, nodeId, source), ...(await backups.judge(nodeId, source))]
+    if (kind === 'imageVolume') return { ...row, Details: ['not a named volume, so skep makes no copies'] }
+    const ofBackups = await backups.judge(nodeId, source, saved.get(placeOf(data))?.record)
+    if (kind !== 'volume' && ofBackups.length === 0) {
+      const advice = `${adviseVolume(row.NodeName, source)} makes it a volume, which can have a standby copy`
+      return {
+        ...row,
+        Details: ['no recorded backup', ...(kind === 'directory' && source.startsWith('/') ? [advice] : [])],
+      }
+    }
+    const fallbacks = [...judgeStandby(tx, nodeId, source), ...ofBackups]
     fallbacks.sort((a, b) => (b.momentMs ?? 0) - (a.momentMs ?? 0))
     const momentMs = fallbacks[0]?.momentMs
     const details = [
@@ -99,24 +111,30 @@ class BackupJudge {
     private readonly deps: CopiesDeps,
     private readonly tx: ReadTx,
   ) {
-    this.failures = tx.list('volumeBackup').flatMap(({ schedule }) => (schedule?.error ? schedule : []))
+    this.failures = [...tx.list('volumeBackup'), ...tx.list('stackBackup')].flatMap(({ schedule }) =>
+      schedule?.error ? schedule : [],
+    )
     this.isLost = findLostBackups(tx)
     const statuses = listBackupStatuses(tx, deps.clock.nowMs())
     this.damaged = new Set(statuses.filter(({ status }) => status.Damaged).map(({ status }) => status.Repository))
+    for (const { schedule } of tx.list('stackBackup'))
+      if (hasRepositoryFault(schedule, 'repository-damaged', schedule.settings.repository))
+        this.damaged.add(schedule.settings.repository)
   }
 
-  judge(nodeId: string, volume: string): Promise<Fallback[]> {
-    return Promise.all(
-      backupRecordsOf(this.tx, nodeId, volume).flatMap((record) => {
-        const judged = listRecordedBackups(record).map((backup) => this.judgeBackup(nodeId, record, backup))
-        return judged.length > 0 ? judged : Promise.resolve({ text: 'no backup yet' })
-      }),
-    )
+  /** A volume's record repeats the backup of its stack, but does not know whether later runs have failed. */
+  judge(nodeId: string, source: string, ofStack: SavedWithStack['record'] | undefined): Promise<Fallback[]> {
+    const own = backupRecordsOf(this.tx, nodeId, source).flatMap((record) => {
+      const recorded = listRecordedBackups(record)
+      if (recorded.length === 0) return Promise.resolve({ text: 'no backup yet' })
+      return recorded.filter(({ id }) => id !== ofStack?.last.id).map((one) => this.judgeBackup(nodeId, record, one))
+    })
+    return Promise.all([...own, ...(ofStack ? [this.judgeBackup(nodeId, ofStack, ofStack.last)] : [])])
   }
 
   private async judgeBackup(
     homeId: string,
-    { last, nodeId, schedule }: BackupRecord,
+    { last, nodeId, schedule }: Pick<BackupRecord, 'last' | 'nodeId' | 'schedule'>,
     backup: LastBackup,
   ): Promise<Fallback> {
     const { repository, timeMs, secret } = backup

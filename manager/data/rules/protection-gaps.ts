@@ -52,6 +52,7 @@ function findEnded(tx: ReadTx, location: VolumeLocation): ProtectionGap[] {
   return protections
     .filter(({ label }) => protectedBy?.labels.includes(label) && !mounts.some((labels) => label in labels))
     .filter((protection) => !isProvided(tx, protection, nodeId, volume))
+    .filter(({ label }) => label === CopyLabel.copies || !isSavedWithStack(tx, nodeId, volume))
     .map(({ label, name, off }) => ({
       volume,
       nodeId,
@@ -95,4 +96,10 @@ function isProvided(tx: ReadTx, { label }: Protection, nodeId: string, volume: s
   return label === CopyLabel.copies
     ? tx.standbysOfVolume(volume).some(({ primaryId, everyMs }) => primaryId === nodeId && everyMs > 0)
     : backupRecordsOf(tx, nodeId, volume).some(({ schedule }) => schedule)
+}
+
+/** The backups of its stack take the place of a volume's own. */
+function isSavedWithStack(tx: ReadTx, nodeId: string, volume: string): boolean {
+  const groups = tx.list('stackBackup').flatMap(({ last }) => last?.data ?? [])
+  return groups.some((group) => group.nodeId === nodeId && group.sources.some(({ name }) => name === volume))
 }

@@ -33,6 +33,9 @@ import { sourceFaults } from './source-faults.js'
 import type { ServiceFacts } from './task-faults.js'
 import { freezeFaults, mismatchFaults } from './round-faults.js'
 import { backupFaults, moveFaults, protectionFaults, standbyFaults } from './volume-faults.js'
+import { missingBackupFaults } from './missing-backup-faults.js'
+import { backupTestFaults, stuckRestoreFaults } from './restore-faults.js'
+import { repositoryHostFaults, stackBackupFaults } from './stack-backup-faults.js'
 
 const restartMaxMs = 45_000
 
@@ -50,6 +53,10 @@ const storeChecks: readonly ((tx: ReadTx, nowMs: number) => Fault[])[] = [
   heldTaskFaults,
   moveFaults,
   backupFaults,
+  stackBackupFaults,
+  repositoryHostFaults,
+  backupTestFaults,
+  stuckRestoreFaults,
   standbyFaults,
   freezeFaults,
   mismatchFaults,
@@ -83,7 +90,7 @@ export function* judgeSwarm({ tx, nowMs, answers, requests, services }: Evidence
     yield
     found.push(check(tx, nowMs))
   }
-  found.push(requestFaults(tx, requests))
+  found.push(requestFaults(tx, requests), yield* missingBackupFaults(tx, nowMs))
   const faults = withIds(found.flat())
   for (const fault of faults) if (isAwayForLong(tx, fault, nowMs)) fault.level = 'problem'
   for (const fault of faults) if (fault.code === 'node-silent') Object.assign(fault, explainSilence(tx, fault))

@@ -15,6 +15,7 @@ import type { Site } from '#model/monitoring/site.js'
 import type { NodeProxy } from '#agent/http/node-proxy.js'
 import { wantsInit } from '#engine/containers/life/container-spec.js'
 import { refreshPrograms } from '#engine/containers/life/installed-programs.js'
+import { findSwarmBackupStatus } from '#manager/backups/rules/backup-summary.js'
 import { holdMsOf } from '#manager/monitoring/alerts/lifecycle.js'
 import { judgeSwarm } from '#manager/monitoring/problems/judge.js'
 import { listProblems } from '#manager/monitoring/problems/list.js'
@@ -199,11 +200,16 @@ export class Doctor {
 
   /** With several managers, the swarm itself outlives this host. */
   private listSchedules(): { what: string; status: BackupStatus }[] {
-    const { schedules, swarmSchedule, swarm } = this.deps
+    const { schedules, swarmSchedule, swarm, clock } = this.deps
     const ofVolumes = schedules.listHere().map(({ volume, status }) => ({ what: `volume ${volume}`, status }))
     const status = swarmSchedule.status()
-    const isOnlyManager = status && swarm.membership?.manager?.store.view().managers().length === 1
-    return isOnlyManager ? [...ofVolumes, { what: 'the swarm', status }] : ofVolumes
+    const view = swarm.membership?.manager?.store.view()
+    const ofSetup = view && findSwarmBackupStatus(view, clock.nowMs())
+    return [
+      ...ofVolumes,
+      ...(status && view?.managers().length === 1 ? [{ what: 'the swarm', status }] : []),
+      ...(ofSetup ? [{ what: 'the swarm and its stacks', status: ofSetup }] : []),
+    ]
   }
 
   /** This host's answer comes first. */

@@ -95,7 +95,9 @@ function passedOfServices(tx: ReadTx, found: readonly Finding[], faults: readonl
     !faults.some(
       ({ level, subject }) => level === 'problem' && ['service', 'volume', 'route'].includes(subject.kind),
     ) &&
-    found.every(({ Check, Subject }) => routeChecks.has(Check) || Subject?.Kind === 'swarm')
+    found.every(
+      ({ Check, Code, Subject }) => routeChecks.has(Check) || Code === 'backup-missing' || Subject?.Kind === 'swarm',
+    )
   ) {
     const asleep = tx.list('service').flatMap(({ spec }) => (isAsleep(spec) ? spec.name : []))
     const note = asleep.length > 0 ? `, or is asleep: ${listSome(asleep.sort())}` : ''

@@ -1,3 +1,6 @@
+import { stackBackupStatusOf } from '#manager/backups/rules/backup-summary.js'
+import type { ReadTx } from '#manager/store/store.js'
+import { wholeSwarm } from '#model/backups/stack-backup-record.js'
 import type { VolumeBackupStatus } from '#model/data/backup-status.js'
 import { MetricsWriter } from './metrics-writer.js'
 
@@ -5,6 +8,11 @@ export const helps = {
   skep_volume_backup_failed: 'Whether the last scheduled backup of the volume has failed',
   skep_volume_backup_overdue: 'Whether a scheduled backup of the volume is overdue',
   skep_volume_backup_last_success_timestamp_seconds: 'The moment of the last good backup, in Unix seconds, or 0',
+  skep_stack_backup_failed: 'Whether the last backup of the stack has failed',
+  skep_stack_backup_overdue: 'Whether a backup of the stack is overdue',
+  skep_stack_backup_last_success_timestamp_seconds: "The moment of the stack's last good backup, in Unix seconds, or 0",
+  skep_stack_backup_test_failed: "Whether the last test of the stack's backup has failed. Absent before the first",
+  skep_stack_backup_test_timestamp_seconds: 'When that test ran, in Unix seconds',
 }
 
 /** The state of each volume's scheduled backups. */
@@ -16,6 +24,23 @@ export function backupMetrics(all: readonly VolumeBackupStatus[]): string {
     writer.add('skep_volume_backup_failed', labels, Number(status.State === 'failed'))
     writer.add('skep_volume_backup_overdue', labels, Number(status.OverdueSince !== undefined))
     writer.add('skep_volume_backup_last_success_timestamp_seconds', labels, lastMs / 1000)
+  }
+  return writer.text()
+}
+
+/** The state of each stack's backups and their tests. */
+export function stackBackupMetrics(tx: ReadTx, nowMs: number): string {
+  const writer = new MetricsWriter(helps)
+  for (const record of tx.list('stackBackup').filter(({ id }) => id !== wholeSwarm)) {
+    const labels = { stack: record.id }
+    const { State, OverdueSince } = stackBackupStatusOf(tx, record, nowMs)
+    writer.add('skep_stack_backup_failed', labels, Number(State === 'failed'))
+    writer.add('skep_stack_backup_overdue', labels, Number(OverdueSince !== undefined))
+    writer.add('skep_stack_backup_last_success_timestamp_seconds', labels, (record.last?.timeMs ?? 0) / 1000)
+    const test = tx.get('backupDrill', record.id)?.last
+    if (!test) continue
+    writer.add('skep_stack_backup_test_failed', labels, Number(test.outcome === 'failed'))
+    writer.add('skep_stack_backup_test_timestamp_seconds', labels, test.timeMs / 1000)
   }
   return writer.text()
 }

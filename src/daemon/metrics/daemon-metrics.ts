@@ -5,7 +5,8 @@ import { taskStateName, type TaskState } from '#model/task-state.js'
 import { Role } from '#manager/raft/core/ready.js'
 import type { BackupSchedules } from '#api/volumes/backups-backend.js'
 import type { StandbysBackend } from '#api/volumes/standbys-backend.js'
-import { backupMetrics } from './backup-metrics.js'
+import { findSwarmBackupStatus } from '#manager/backups/rules/backup-summary.js'
+import { backupMetrics, stackBackupMetrics } from './backup-metrics.js'
 import { certificateStatuses } from '#manager/http/status.js'
 import { certificateMetrics } from './certificate-metrics.js'
 import { containerMetrics } from './container-metrics.js'
@@ -67,6 +68,7 @@ export class DaemonMetrics {
     ]
     const manager = this.deps.swarm.membership?.manager
     const usage = manager ? (await usageMetrics(manager.usage)) + (await requestMetrics(manager.usage.requests)) : ''
+    const [view, { clock }] = [manager?.store.view(), parts.engine.context]
     return {
       contentType: this.registry.contentType,
       text:
@@ -75,11 +77,10 @@ export class DaemonMetrics {
         usage +
         (manager ? await healthMetrics(manager.store.view(), manager.hasLeader) : '') +
         loopMetrics(manager?.loopReports() ?? []) +
-        certificateMetrics(
-          manager ? certificateStatuses(manager.store.view(), parts.engine.context.clock.nowMs()) : [],
-        ) +
+        certificateMetrics(view ? certificateStatuses(view, clock.nowMs()) : []) +
         backupMetrics(this.deps.schedules.list()) +
-        swarmBackupMetrics(this.deps.swarmSchedule.status()) +
+        (view ? stackBackupMetrics(view, clock.nowMs()) : '') +
+        swarmBackupMetrics(this.deps.swarmSchedule.status() ?? (view && findSwarmBackupStatus(view, clock.nowMs()))) +
         standbyMetrics(this.deps.standbys.list()),
     }
   }

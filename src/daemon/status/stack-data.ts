@@ -30,7 +30,11 @@ export function listOtherData(tx: ReadTx, { id, spec }: Service): DataProtection
         NodeID: task.nodeId,
         NodeName: node ? nodeName(node) : task.nodeId,
         Details: [
-          kind === 'remote' || kind === 'cluster' ? 'its driver stores it, and skep makes no copies' : notCopied,
+          kind === 'remote' || kind === 'cluster'
+            ? 'its driver stores it, and skep makes no copies'
+            : kind === 'path'
+              ? 'no recorded backup'
+              : notCopied,
         ],
       }))
   })

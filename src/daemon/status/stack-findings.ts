@@ -5,6 +5,8 @@ import type { StatusFinding } from '#model/monitoring/status-report.js'
 /** The objects of a stack, and the nodes that it needs. */
 export interface StackParts {
   name: string
+  /** Backups that fail together are one problem of the swarm, which then affects this stack. */
+  hasLateBackup?: boolean
   serviceIds: ReadonlySet<string>
   volumes: ReadonlySet<string>
   /** The names of its routes, and those names with their paths. */
@@ -58,6 +60,7 @@ function affects(parts: StackParts, finding: StatusFinding, hostId: string | und
   if (kind === 'service') return parts.serviceIds.has(id)
   if (kind === 'volume') return parts.volumes.has(id)
   if (kind === 'route') return parts.routes.has(id)
+  if (Code === 'backup-late') return parts.hasLateBackup === true
   if (Code === 'port-taken') return parts.ports.has(Key)
   if (Code === 'container-restarting') return parts.containerNames.has(Key)
   if (Code === 'start-failing' && Key.startsWith('container'))

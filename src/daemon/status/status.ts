@@ -5,6 +5,8 @@ import { rfc3339, withTimeout, type Clock } from '#base/clock.js'
 import { notFound, unavailable } from '#base/errors.js'
 import { groupBy } from '#base/group.js'
 import type { Container } from '#engine/containers/container.js'
+import { summarizeBackups } from '#manager/backups/rules/backup-summary.js'
+import { backupOwnerOf } from '#manager/backups/rules/policy.js'
 import { listRunningImages, listRunningVersions } from '#manager/stacks/running-versions.js'
 import { stackOf } from '#manager/stacks/rules/members.js'
 import type { ReadTx } from '#manager/store/store.js'
@@ -138,7 +140,9 @@ async function describeSubjects(
         ? listRunningVersions(view, Name, services)
         : services.flatMap((one) => listRunningImages(view, one))
     const rows = services.flatMap((one) => [...(data.get(one.spec.name) ?? []), ...listOtherData(view, one)])
-    return { Name, Kind, Sites, Versions, Data: withoutRepeats(rows) }
+    const owner = services[0] && backupOwnerOf(services[0].spec)
+    const Backup = owner && summarizeBackups(view, owner, services, deps.clock.nowMs())
+    return { Name, Kind, Sites, Versions, Data: withoutRepeats(rows), ...(Backup && { Backup }) }
   }
   return Promise.all(subjects.map(describe))
 }
@@ -171,6 +175,7 @@ function listParts(
   const tasks = services.flatMap(({ id }) => view?.tasksByService(id) ?? []).filter(isWanted)
   return {
     name,
+    hasLateBackup: statuses.some(({ Backup }) => Backup?.State === 'failed' || Backup?.State === 'overdue'),
     serviceIds: new Set(services.map(({ id }) => id)),
     volumes: new Set(data.map(({ Data }) => Data)),
     routes: new Set(routes.flatMap((route) => [routeAddress(route), ...namesOf(route)])),

@@ -2,6 +2,7 @@ import type { SwarmBackupsBackend } from '#api/swarm/backups.js'
 import type { Clock } from '#base/clock.js'
 import type { Bucket } from '#base/key-value.js'
 import type { Logger } from '#base/log.js'
+import { findBackupPlace } from '#manager/backups/rules/place.js'
 import type { ReadTx } from '#manager/store/store.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import { problemCodes } from '#model/monitoring/problem-codes.js'
@@ -31,6 +32,7 @@ export class LastSwarmBackup {
   /** The warning for a swarm's only manager. Call it only without a schedule, which has findings of its own. */
   listFindings(tx: ReadTx, nodeId: string): Finding[] {
     const { records, clock } = this.deps
+    if (findBackupPlace(tx)) return []
     const nowMs = clock.nowMs()
     const [manager, other] = tx.managers()
     if (other || manager?.id !== nodeId || nowMs - manager.meta.createdAtMs < newManagerMs) return []

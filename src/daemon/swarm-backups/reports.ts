@@ -22,8 +22,9 @@ export function swarmBackupFindings(status: BackupStatus | undefined): Finding[]
 }
 
 export const helps = {
-  skep_swarm_backup_failed: "Whether this manager's last scheduled backup of the swarm has failed",
-  skep_swarm_backup_overdue: "Whether this manager's scheduled backup of the swarm is overdue",
+  skep_swarm_backup_failed:
+    'Whether the last scheduled backup of the swarm has failed. A manager with a schedule of its own reports that one',
+  skep_swarm_backup_overdue: 'Whether that backup of the swarm is overdue',
   skep_swarm_backup_last_success_timestamp_seconds: 'The moment of its last good backup, in Unix seconds, or 0',
 }
 

@@ -34,7 +34,11 @@ export interface VolumeBackupStatus {
 
 const timeText = (ms: number): string => new Date(ms).toISOString()
 
-export function backupStatusOf(state: ScheduleState, last: LastBackup | undefined, nowMs: number): BackupStatus {
+export function backupStatusOf(
+  state: ScheduleState,
+  last: Pick<LastBackup, 'id' | 'timeMs' | 'pauseMs'> | undefined,
+  nowMs: number,
+): BackupStatus {
   const { settings, error } = state
   const isOverdue = nowMs >= overdueAtMs(state)
   const withoutError = isOverdue ? 'overdue' : last ? 'ok' : 'waiting'
@@ -83,9 +87,11 @@ export function backupEventsOf(
   return events
 }
 
+export const damageRemedy = 'Back up to a new repository, or repair this one as "restic check --read-data" advises.'
+
 /** The remedy for the fault that `describeBackupFault` names, while the volume's node is up. */
 export function backupRemedy({ volume, status }: VolumeBackupStatus): string {
-  if (status.Damaged) return 'Back up to a new repository, or repair this one as "restic check --read-data" advises.'
+  if (status.Damaged) return damageRemedy
   if (status.State === 'overdue')
     return 'It may still be running, or be queued behind other backups. In a swarm, check that there is a leader.'
   return `Fix the cause, then run "skep volume backup ${volume}".`

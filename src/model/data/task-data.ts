@@ -7,7 +7,7 @@ import { isLocalVolumeMount, lastingSourceOf, type VolumeUser } from './local-vo
 import { volumePolicyOf } from './volume-policy.js'
 
 /**
- * - `volume`: a named volume in the node's data directory. Only these are moved, copied and backed up.
+ * - `volume`: a named volume in the node's data directory. Only these are moved, and have standby copies.
  * - `directory`: a writable bind of a directory on the node's own disk, also through a volume with `o=bind`.
  * - `imageVolume`: a `VOLUME` of the image that no mount covers. The next task gets a new one.
  * - `anonymous`: a volume without a name that the spec asks for, so its data is meant to go with the task.

@@ -268,8 +268,32 @@ export const problemCodes = {
   'backup-late': {
     section: 'services',
     check: 'backup',
-    meaning: "The scheduled backup of a service's volume has failed, or is overdue.",
-    remedy: 'Fix the cause, then run "skep volume backup VOLUME".',
+    meaning: "The scheduled backup of a stack, the swarm or a service's volume has failed, or is overdue.",
+    remedy: 'Fix the cause, then run "skep backup now", or "skep volume backup VOLUME".',
+  },
+  'backup-missing': {
+    section: 'services',
+    check: 'backup',
+    meaning: 'A volume or a written directory has no backup, or backups have to leave it out.',
+    remedy: 'Run "skep backup setup REPOSITORY --recovery-file FILE", or opt out with x-backup in the Compose file.',
+  },
+  'backup-test-failed': {
+    section: 'services',
+    check: 'backup test',
+    meaning: "A stack's backup could not be restored, or its copy was not healthy or failed its check.",
+    remedy: 'Fix the cause and make a new backup, then run "skep backup test STACK".',
+  },
+  'backup-untested': {
+    section: 'services',
+    check: 'backup test',
+    meaning: "There was no room to test a stack's backup.",
+    remedy: 'Make room on a node, or turn the tests off with x-backup in the Compose file.',
+  },
+  'restore-stuck': {
+    section: 'services',
+    check: 'restore',
+    meaning: 'The restore of a stack does not advance.',
+    remedy: 'Fix the cause. The restore then continues by itself.',
   },
   'standby-late': {
     section: 'services',
@@ -458,7 +482,7 @@ export const problemCodes = {
     check: 'swarm backup',
     meaning: "The swarm's only manager has no backup schedule, and no backup from the last 7 days.",
     remedy:
-      'Run "skep swarm backup FILE", and keep the file on another host. See docs/operate/failover.md for a schedule.',
+      'Run "skep backup setup REPOSITORY --recovery-file FILE". For a single backup, run "skep swarm backup FILE", and keep the file on another host.',
   },
   'firewall-drops': {
     section: 'host',

@@ -20,6 +20,7 @@ export interface ProblemSubject {
 
 export const swarmSubject: ProblemSubject = { kind: 'swarm', id: '', name: 'swarm' }
 export const nodeSubject = (node: Node): ProblemSubject => ({ kind: 'node', id: node.id, name: nodeName(node) })
+export const stackSubject = (name: string): ProblemSubject => ({ kind: 'stack', id: name, name })
 export const serviceSubject = ({ id, spec }: Service): ProblemSubject => ({ kind: 'service', id, name: spec.name })
 
 /** Something that is wrong in the swarm, or was until a short time ago. Only the leader's problem loop writes these. */

@@ -1,4 +1,5 @@
 import { durationAtMost } from '#base/human-duration.js'
+import type { BackupSummary } from '../backups/backup-summary.js'
 import type { DataProtection } from '../data/protection.js'
 import { shortCommit } from '../stacks/revision-text.js'
 import type { RevisionOutcome } from '../stacks/stack-history.js'
@@ -31,6 +32,8 @@ export interface StackStatus {
   /** The newest first. There are several while tasks of different versions run, and none without a history. */
   Versions: RunningVersion[]
   Data: DataProtection[]
+  /** Absent for a Compose project. */
+  Backup?: BackupSummary
 }
 
 /** A version from which running tasks were made. */

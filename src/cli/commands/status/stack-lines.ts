@@ -1,6 +1,7 @@
 /** The two forms of a stack in `skep status`: a block with a line for each site and piece of data, or one row of a table. */
 import { durationAtMost } from '#base/human-duration.js'
 import { listSome } from '#base/list-some.js'
+import { describeBackups } from '#model/backups/backup-summary.js'
 import { losesEverything } from '#model/data/protection.js'
 import { describeSiteState, siteName, type Site } from '#model/monitoring/site.js'
 import {
@@ -39,6 +40,7 @@ export function blockLines(stack: StackStatus, view: View): string[] {
       return { head: 'data', name, text: describeNewestCopy(data) + reasons }
     }),
   ].map((row) => ({ ...row, name: escapeControls(row.name) }))
+  const ofBackups = stack.Backup ? describeBackups(stack.Backup, view.nowMs) : []
   const width = Math.max(0, ...rows.map(({ name }) => textWidth(name)).filter((one) => one <= nameColumnsMax))
   return [
     escapeControls(Name) + kindNotes[Kind],
@@ -50,6 +52,7 @@ export function blockLines(stack: StackStatus, view: View): string[] {
         return wrapAfter(start, text, view.columns)
       return [start.trimEnd(), ...wrapAfter(' '.repeat(width + 10), text, view.columns)]
     }),
+    ...ofBackups.flatMap(({ kind, text }) => wrapAfter(`  ${kind}  `, text, view.columns)),
   ]
 }
 
@@ -76,15 +79,20 @@ export function tableLines(stacks: readonly StackStatus[], { columns, nowMs }: V
   const cellsOf = (stack: StackStatus): string[] => {
     const [newest] = stack.Versions
     const since = newest ? describeSince(newest, nowMs) : '-'
-    return [stack.Name, sumUpSites(stack), sumUpVersions(stack), since, sumUpData(stack)]
+    return [stack.Name, sumUpSites(stack), sumUpVersions(stack), since, sumUpData(stack), sumUpBackup(stack, nowMs)]
   }
-  const rows = [['NAME', 'SITES', 'VERSION', 'SINCE', 'COPY ELSEWHERE'], ...sorted.map(cellsOf)].map((cells) =>
-    cells.map((cell) => escapeControls(cell)),
+  const hasBackups = stacks.some((stack) => sumUpBackup(stack, nowMs) !== '-')
+  const header = ['NAME', 'SITES', 'VERSION', 'SINCE', 'COPY ELSEWHERE', ...(hasBackups ? ['BACKUP'] : [])]
+  const rows = [header, ...sorted.map(cellsOf)].map((cells) =>
+    cells.slice(0, header.length).map((cell) => escapeControls(cell)),
   )
-  const widths = [0, 1, 2, 3, 4].map((at) => Math.max(...rows.map((cells) => textWidth(cells[at] ?? ''))))
+  const widths = header.map((_, at) => Math.max(...rows.map((cells) => textWidth(cells[at] ?? ''))))
   const excess = (): number => widths.reduce((sum, width) => sum + width + 2, -2) - columns
   for (const at of [2, 0])
-    widths[at] = Math.max(Math.min(12, widths[at] ?? 0), (widths[at] ?? 0) - Math.max(0, excess()))
+    widths[at] = Math.max(
+      Math.min(hasBackups && at === 2 ? 7 : 12, widths[at] ?? 0),
+      (widths[at] ?? 0) - Math.max(0, excess()),
+    )
   return rows.flatMap((cells, index) => [
     cells
       .map((cell, at) => pad(cut(cell, widths[at] ?? 0), widths[at] ?? 0))
@@ -122,4 +130,15 @@ function sumUpData({ Data }: StackStatus): string {
   if (without > 0) return without === Data.length ? 'none' : `none for ${without} of ${Data.length}`
   const ages = Data.flatMap(({ LossSeconds }) => LossSeconds ?? [])
   return ages.length > 0 ? `${durationAtMost(Math.max(...ages))} old` : 'other members'
+}
+
+/** Shows the worst that there is to say, or else the age of the last backup. */
+function sumUpBackup({ Backup }: StackStatus, nowMs: number): string {
+  const { State = 'none', LastTime, Missing = [], Test, SealedCopyOf } = Backup ?? {}
+  if (SealedCopyOf !== undefined) return 'sealed'
+  if (State === 'failed' || Test?.Passed === false) return 'FAILED'
+  if (State === 'overdue') return 'OVERDUE'
+  if (Missing.length > 0) return LastTime === undefined ? 'none' : 'partial'
+  if (State !== 'ok' || LastTime === undefined) return State === 'none' ? '-' : State
+  return durationAtMost(Math.max(1, Math.ceil((nowMs - Date.parse(LastTime)) / 1000)))
 }

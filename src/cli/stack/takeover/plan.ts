@@ -116,9 +116,7 @@ function inheritData(
           `The tasks of ${key} start with an empty ${target}, because replicas cannot keep anonymous volumes. The data of ${container} stays in the volume ${volume} until a prune`,
         )
       else if (isAnonymous && inheritVolume(spec, stack, volume, target))
-        notes.push(
-          `${key} keeps its anonymous volume at ${target}, also in later deployments. To back it up, give a volume of the file the name ${volume}`,
-        )
+        notes.push(`${key} keeps its anonymous volume at ${target}, also in later deployments. Its name is ${volume}`)
       else
         errors.push(
           `${container} has its data at ${target} in ${type === 'volume' ? 'the volume ' : ''}${source}, which the file does not mount there. Deploy the project's own file from its directory, or run "skep compose up -d" with this one first`,

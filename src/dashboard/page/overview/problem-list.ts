@@ -82,8 +82,8 @@ export function hasLogsToShow({ Code = 'host-fault', Failure }: Finding): boolea
 function findPage(finding: ObjectFinding): string | undefined {
   const { Check, Subject, NodeID } = finding
   if (routeChecks.has(Check) || Subject?.Kind === 'route') return paths.routes
-  if (volumeChecks.has(Check) || Subject?.Kind === 'volume') return paths.volumes
   if (Subject?.Kind === 'stack') return paths.stack(Subject.Name)
+  if (volumeChecks.has(Check) || Subject?.Kind === 'volume') return paths.volumes
   if (NodeID) return paths.node(NodeID)
   return isBetweenHosts(finding) ? paths.nodes : undefined
 }

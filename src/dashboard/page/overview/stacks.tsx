@@ -100,7 +100,7 @@ function withStatus(row: Row, status: StackStatus | undefined): Row {
   return { ...row, status, health: isWorse ? { tone: 'bad', label: 'a site fails' } : row.health }
 }
 
-function NameCell({ Name, Kind, health, details }: Row): VNode {
+function NameCell({ Name, Kind, health, status, details }: Row): VNode {
   return (
     <>
       <div class="stack-name">
@@ -110,6 +110,7 @@ function NameCell({ Name, Kind, health, details }: Row): VNode {
           <a href={Kind === 'stack' ? paths.stack(Name) : paths.service(Name)}>{Name}</a>
         )}
         {health && <Badge tone={health.tone} label={health.label} />}
+        {status?.Backup?.SealedCopyOf && <Badge tone="idle" label="sealed" />}
       </div>
       {Kind !== 'stack' && (
         <div class="cell-note">{Kind === 'project' ? 'Compose project' : 'Service without a stack'}</div>

@@ -1,4 +1,5 @@
 import type { VNode } from 'preact'
+import { describeBackups } from '#model/backups/backup-summary.js'
 import { losesEverything } from '#model/data/protection.js'
 import type { Tone } from '#model/monitoring/health.js'
 import { describeSiteState, siteName, type Site, type SiteState } from '#model/monitoring/site.js'
@@ -10,7 +11,7 @@ import {
   type StackStatus,
 } from '#model/monitoring/status-report.js'
 import { withoutStack } from '#model/stacks/revision-text.js'
-import { Since } from '../components/time.js'
+import { readNowMs, Since } from '../components/time.js'
 
 const shownMax = 5
 
@@ -67,16 +68,25 @@ export function SitesCell({ Sites }: StackStatus): VNode {
   )
 }
 
-export function DataCell({ Name, Data }: StackStatus): VNode {
+export function DataCell({ Name, Data, Backup }: StackStatus): VNode {
+  const ofBackups = (Backup ? describeBackups(Backup, readNowMs()) : []).map(
+    ({ tone, kind, text }): Line => ({ tone, name: '', note: kind === 'last' ? `last ${text}` : text }),
+  )
+  const isExpendable = Backup?.State === 'off'
   const lines = Data.map(
     (data): Line => ({
-      tone: losesEverything(data) ? 'warning' : 'good',
+      tone: !losesEverything(data) ? 'good' : isExpendable ? 'idle' : 'warning',
       name: nameData({ ...data, Service: withoutStack(Name, data.Service) }),
       note: describeNewestCopy(data),
       title: `On ${data.NodeName}: ${data.Details.join('; ')}`,
     }),
   )
-  return <Lines lines={lines} />
+  return (
+    <>
+      {(lines.length > 0 || ofBackups.length === 0) && <Lines lines={lines} />}
+      {ofBackups.length > 0 && <Lines lines={ofBackups} />}
+    </>
+  )
 }
 
 export function VersionCell({ Name, Kind, Versions }: StackStatus): VNode {

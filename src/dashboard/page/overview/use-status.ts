@@ -10,16 +10,18 @@ const settledEveryMs = 30_000
 const unsettledEveryMs = 5_000
 
 /** Loads the report of `skep status` without doctor's findings, which the page has live. */
-export function useStatus(): CallState<StatusReport> {
+export function useStatus(stack?: string): CallState<StatusReport> {
   const [everyMs, setEveryMs] = useState(settledEveryMs)
   const skip = !isAtLeast(host.value?.version ?? '', sitesSince)
   const version = [host.value?.isManager, services.value.size, containers.value.length, findings.value.length].join()
-  const state = useCall('state.status', undefined, { everyMs, version, skip })
+  const state = useCall('state.status', stack, { everyMs, version, skip })
   setEveryMs(state.value?.Stacks.some(isUnsettled) ? unsettledEveryMs : settledEveryMs)
   return skip ? { error: `Sites, versions and copies need skep ${sitesSince} on this host.` } : state
 }
 
-const isUnsettled = ({ Sites, Versions }: StatusReport['Stacks'][number]): boolean =>
+const isUnsettled = ({ Sites, Versions, Backup }: StatusReport['Stacks'][number]): boolean =>
   Versions.length > 1 ||
+  Backup?.State === 'waiting' ||
+  Backup?.IsRestoring === true ||
   Versions[0]?.Outcome === 'running' ||
   Sites.some(({ State }) => State === 'fails' || State === 'pending')

@@ -13,6 +13,7 @@ import { ProblemRow } from '../overview/problems.js'
 import type { Page, PageProps } from '../page.js'
 import { paths } from '../paths.js'
 import { ServiceTable, summarizeServices } from '../services/service-table.js'
+import { Backups } from './backups.js'
 import { Builds } from './builds.js'
 import { DeploymentFacts } from './deployment.js'
 import { History, Revision } from './history.js'
@@ -61,6 +62,7 @@ function Stack({ reference: name, query }: PageProps): VNode {
       <Section title="Services">
         {own.length > 0 ? <ServiceTable services={own} /> : <Empty title="No service is in this stack" />}
       </Section>
+      {own.length > 0 && <Backups stack={name} />}
       <Section title="History">
         <ErrorNote error={error} />
         {chosen ? (

@@ -56,7 +56,9 @@ export const stateOperations = {
     else yield* watchContainers(context, role)
   }),
   'state.doctor': defineCall('read', ({ api, signal }) => api.system.doctor(signal)),
-  'state.status': defineCall('read', ({ api, signal }) => api.system.status({ doctor: false }, signal)),
+  'state.status': defineCall('read', ({ api, signal }, stack: string | undefined) =>
+    api.system.status({ stack: stack || undefined, doctor: false }, signal),
+  ),
   'state.usage': defineCall('read', ({ api, signal }, query: UsageQuery) => api.swarm.usage(query, signal)),
   'state.usageWeek': defineCall('read', ({ api, clock, signal }, { agoMs, ...query }: RecentUsageQuery) =>
     api.swarm.usageWeek({ ...query, sinceMs: clock.nowMs() - agoMs }, signal),

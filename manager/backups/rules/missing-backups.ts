@@ -1,0 +1,97 @@
+/** Finds the data that has no backup, although nobody has opted out. */
+import { listSome } from '#base/list-some.js'
+import { belongsToHost, leftOutReasons } from '#model/backups/left-out.js'
+import type { MountSpec } from '#model/containers/container-spec.js'
+import { hasOwnRepository } from '#model/data/backup-labels.js'
+import { boundPathOfMount } from '#model/data/bound-paths.js'
+import { mayHoldState } from '#model/data/data-writer.js'
+import { cleanPath, dataOf } from '#model/data/task-data.js'
+import type { Service } from '#model/service.js'
+import { findBackupPlace } from './place.js'
+import { listSavedServices } from './policy.js'
+import { findSavedGroup, findSkipReason, listStackData, type IncludedData } from './stack-data.js'
+import { backupRecordsOf } from '../../data/rules/promotion-hint.js'
+import { listRecordedBackups } from '../../data/rules/recorded-backups.js'
+import type { ReadTx } from '../../store/store.js'
+
+export interface MissingBackup {
+  /** The volume's name, or the directory's path. */
+  name: string
+  service: Service
+  /** Set if the last backup had to leave it out. */
+  reason?: 'too-large' | 'not-permitted' | undefined
+}
+
+/** `stack` may be `wholeSwarm`. It reads only the tasks of services with data, because it runs every few seconds. */
+export function listMissingBackups(tx: ReadTx, stack: string, services: readonly Service[]): MissingBackup[] {
+  const withData = services.filter((service) => mountsOf(service).some(mayHaveData))
+  const last = tx.get('stackBackup', stack)?.last
+  return listStackData(tx, stack, withData).included.flatMap((data): MissingBackup[] => {
+    const { source, service, nodeId } = data
+    const missing = { name: source.path ?? source.name, service }
+    const reason = findSkipReason(last, data)
+    const recorded = backupRecordsOf(tx, nodeId, source.name).flatMap(listRecordedBackups)
+    // An earlier backup does not make up for data that is now left out every night.
+    if (reason === 'too-large' || reason === 'not-permitted')
+      return hasOwnRepository(data.mount.volume?.labels) && recorded.length > 0 ? [] : [{ ...missing, reason }]
+    const isSaved = recorded.length > 0 || findSavedGroup(last, data) !== undefined
+    return reason || isSaved || !mayHaveData(data.mount) || isShareOrFile(tx, data) ? [] : [missing]
+  })
+}
+
+export const namesOfMissing = (all: readonly Pick<MissingBackup, 'name'>[]): string[] =>
+  [...new Set(all.map(({ name }) => name))].sort()
+
+/** `/srv/media, because it is too large …`. Undefined if the last backup has left out none of these. */
+export function describeLeftOut(all: readonly MissingBackup[]): string | undefined {
+  const reason = all.find((one) => one.reason)?.reason
+  const names = namesOfMissing(all.filter((one) => one.reason === reason))
+  return reason && `${listSome(names)}, because ${leftOutReasons[reason]}`
+}
+
+/** The note of a deployment. Without `isFirst`, it names only new data, so that it does not come with every deployment. */
+export function noteMissingBackups(before: ReadTx, after: ReadTx, stack: string, isFirst: boolean): string[] {
+  const services = listSavedServices(after, stack)
+  if (findBackupPlace(after)) {
+    const leftOut = describeLeftOut(listMissingBackups(after, stack, services))
+    return leftOut === undefined ? [] : [`backups leave out ${leftOut}`]
+  }
+  const known = new Set(
+    isFirst
+      ? []
+      : listSavedServices(before, stack)
+          .flatMap(mountsOf)
+          .map(({ source }) => source),
+  )
+  const { included, leftOut } = listStackData(after, stack, services)
+  const missing = new Set(namesOfMissing(listMissingBackups(after, stack, services)))
+  const unsaved = new Set([
+    ...included.filter(({ source }) => missing.has(source.path ?? source.name)).map(({ mount }) => mount.source),
+    ...leftOut.filter(({ reason }) => reason === 'unused').map(({ source }) => source),
+  ])
+  const added = services
+    .flatMap(mountsOf)
+    .filter((mount) => unsaved.has(mount.source) && !known.has(mount.source))
+    .filter((mount) => mayHaveData(mount) && !hasOwnRepository(mount.volume?.labels))
+  const names = namesOfMissing(added.map(({ source }) => ({ name: source })))
+  return names.length === 0 ? [] : [`no backup protects ${listSome(names)}: run "skep backup setup"`]
+}
+
+const mountsOf = ({ spec }: Service): readonly MountSpec[] => spec.task.container?.mounts ?? []
+
+/** Sockets and logs deserve no warning. */
+function mayHaveData({ type, source, target, readOnly }: MountSpec): boolean {
+  if (type !== 'volume' && (type !== 'bind' || readOnly || belongsToHost(cleanPath(source)))) return false
+  return source !== '' && mayHoldState({ place: type === 'bind' ? cleanPath(source) : '', target })
+}
+
+/** Whether the node has examined the bound path, and has found no directory on its own disk. */
+function isShareOrFile(tx: ReadTx, { service, mount, nodeId }: IncludedData): boolean {
+  if (boundPathOfMount(mount) === undefined) return false
+  const examined = tx
+    .tasksByNode(nodeId)
+    .filter((task) => task.serviceId === service.id && task.status.container?.data)
+    .flatMap(dataOf)
+    .filter(({ target }) => target === cleanPath(mount.target))
+  return examined.length > 0 && examined.every(({ kind }) => kind !== 'directory')
+}

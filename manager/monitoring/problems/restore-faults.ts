@@ -1,0 +1,54 @@
+import { asSentence } from '#base/sentence.js'
+import { hasRestoreEnded, isSwitching } from '#model/backups/stack-restore.js'
+import { isDeadHost } from '#model/hosts/outages.js'
+import { stackSubject, type Fault } from '#model/monitoring/problem.js'
+import { describeTime } from '#model/monitoring/problem-text.js'
+import type { ReadTx } from '../../store/store.js'
+
+/** A restore tries again by itself, so an early error is no problem yet. */
+const obstacleMaxMs = 60_000
+/** Stopping the tasks and renaming their data takes seconds. A download may rightly take hours. */
+const switchMaxMs = 10 * 60_000
+
+export function stuckRestoreFaults(tx: ReadTx, nowMs: number): Fault[] {
+  return tx.list('stackRestore').flatMap(({ stack, phase, error, isDrill, changedAtMs, parts }): Fault[] => {
+    const limitMs = error !== '' ? obstacleMaxMs : isSwitching(phase) ? switchMaxMs : Infinity
+    if (isDrill || hasRestoreEnded(phase) || nowMs - changedAtMs < limitMs) return []
+    const effect = isSwitching(phase) ? ', and its services are stopped' : ''
+    const wait = phase === 'stopping' ? 'Its old tasks have not ended.' : 'Its nodes have not put the data in place.'
+    return [
+      {
+        code: 'restore-stuck',
+        subject: stackSubject(stack),
+        level: 'problem',
+        message: `The restore of stack ${stack} is stuck${effect}. ${error === '' ? wait : asSentence(error)}`,
+        nodeId: parts.find(({ nodeId }) => isDeadHost(tx.get('node', nodeId)))?.nodeId ?? '',
+      },
+    ]
+  })
+}
+
+/** A check's output may have the application's data, so it is in no problem. */
+export function backupTestFaults(tx: ReadTx): Fault[] {
+  return tx.list('backupDrill').flatMap(({ id: stack, last, postponed }) => {
+    const faults: Fault[] = []
+    if (!tx.get('stackBackup', stack)) return faults
+    const subject = stackSubject(stack)
+    if (last?.outcome === 'failed')
+      faults.push({
+        code: 'backup-test-failed',
+        subject,
+        level: 'problem',
+        message: `The backup of stack ${stack} failed its test at ${describeTime(last.timeMs)}. ${asSentence(last.message)}`,
+        remedy: `Fix the cause and make a new backup, then run "skep backup test ${stack}".`,
+      })
+    if (postponed)
+      faults.push({
+        code: 'backup-untested',
+        subject,
+        level: 'warning',
+        message: `There was no room to test the backup of stack ${stack}. ${asSentence(postponed.message)}`,
+      })
+    return faults
+  })
+}

@@ -1,0 +1,84 @@
+import { listSome } from '#base/list-some.js'
+import { asSentence } from '#base/sentence.js'
+import { wholeSwarm, type StackBackupRecord } from '#model/backups/stack-backup-record.js'
+import { damageRemedy, describeLateBackup, type BackupStatus } from '#model/data/backup-status.js'
+import { serverOf } from '#model/data/repository-server.js'
+import { isDeadHost } from '#model/hosts/outages.js'
+import { nodeSubject, stackSubject, swarmSubject, type Fault } from '#model/monitoring/problem.js'
+import { nodeName } from '#model/node.js'
+import { stackBackupStatusOf } from '../../backups/rules/backup-summary.js'
+import type { ReadTx } from '../../store/store.js'
+
+/** More late backups than this most likely have one cause. */
+const separateMax = 3
+
+interface LateBackup {
+  record: StackBackupRecord
+  status: BackupStatus
+}
+
+/** The backups of stacks and of the swarm that have failed or are overdue. Those with a common cause are one problem. */
+export function stackBackupFaults(tx: ReadTx, nowMs: number): Fault[] {
+  const late = tx
+    .list('stackBackup')
+    .map((record) => ({ record, status: stackBackupStatusOf(tx, record, nowMs) }))
+    .filter(({ status }) => status.State === 'failed' || status.State === 'overdue')
+    .sort((a, b) => (a.record.id < b.record.id ? -1 : 1))
+  const ofSwarm = late.find(({ record }) => record.id === wholeSwarm)
+  const isShared = ({ record, status }: LateBackup): boolean =>
+    late.length > separateMax ||
+    record.schedule.unusable !== undefined ||
+    status.State === ofSwarm?.status.State ||
+    late.some((other) => other.record !== record && other.status.Error === status.Error)
+  return [
+    ...toFaults(tx, swarmSubject, late.filter(isShared)),
+    ...late.flatMap((one) => (isShared(one) ? [] : toFaults(tx, stackSubject(one.record.id), [one]))),
+  ]
+}
+
+function toFaults(tx: ReadTx, subject: Fault['subject'], all: readonly LateBackup[]): Fault[] {
+  const shown = all.find(({ status }) => status.Damaged) ?? all.find(({ status }) => status.Error) ?? all[0]
+  if (!shown) return []
+  const fault = { code: 'backup-late', subject, level: 'problem' } as const
+  const { status } = shown
+  if (status.Damaged)
+    return [
+      {
+        ...fault,
+        message: `The backups may not be restorable. ${asSentence(status.Error ?? '')}`,
+        remedy: damageRemedy,
+      },
+    ]
+  const nameOf = ({ record: { id } }: LateBackup): string => (id === wholeSwarm ? 'the swarm' : `stack ${id}`)
+  const others = all.filter((one) => one !== shown).map(nameOf)
+  const rest = others.length > 0 ? ` The backups of ${listSome(others)} are late too.` : ''
+  const deadIds = all.map(
+    ({ record }) => record.last?.data.find((one) => isDeadHost(tx.get('node', one.nodeId)))?.nodeId,
+  )
+  const lead = status.State === 'failed' ? 'Fix the cause, then run' : 'To see what it waits for, run'
+  return [
+    {
+      ...fault,
+      message: `The backup of ${nameOf(shown)} ${describeLateBackup(status)}${rest}`,
+      remedy: `${lead} "skep backup now${subject.id && ` ${subject.id}`}".`,
+      nodeId: (new Set(deadIds).size === 1 && deadIds[0]) || '',
+    },
+  ]
+}
+
+/** Each manager examines whether it stores the repository itself. Workers do not know it, so their addresses have to tell. */
+export function repositoryHostFaults(tx: ReadTx): Fault[] {
+  const repository = tx.list('cluster')[0]?.backups?.repository
+  const host = repository && serverOf(repository)?.host
+  if (!host) return []
+  return tx
+    .list('node')
+    .filter((node) => !node.managerStatus && [node.status.address, nodeName(node).toLowerCase()].includes(host))
+    .map((node) => ({
+      code: 'backup-on-same-host',
+      subject: nodeSubject(node),
+      key: 'swarm',
+      level: 'warning',
+      message: `${nodeName(node)}: The backups of the swarm and its stacks would be lost with this host. ${repository} is stored on it.`,
+    }))
+}
