@@ -3,6 +3,7 @@ import { hasRestoreEnded, isSwitching } from '#model/backups/stack-restore.js'
 import { isDeadHost } from '#model/hosts/outages.js'
 import { stackSubject, type Fault } from '#model/monitoring/problem.js'
 import { describeTime } from '#model/monitoring/problem-text.js'
+import { backupPolicyOf } from '../../backups/rules/policy.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** A restore tries again by itself, so an early error is no problem yet. */
@@ -42,7 +43,7 @@ export function backupTestFaults(tx: ReadTx): Fault[] {
         message: `The backup of stack ${stack} failed its test at ${describeTime(last.timeMs)}. ${asSentence(last.message)}`,
         remedy: `Fix the cause and make a new backup, then run "skep backup test ${stack}".`,
       })
-    if (postponed)
+    if (postponed && backupPolicyOf(tx, stack).test !== undefined)
       faults.push({
         code: 'backup-untested',
         subject,

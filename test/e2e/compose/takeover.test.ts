@@ -93,6 +93,7 @@ volumes: {data: {}}
     assert.equal(code, 2, stdout)
     assert.match(stdout, /replaces the project blog[^]*anonymous volume at \/image[^]*edge becomes an overlay.*proxy/)
     assert.match(stdout, /^db: new \(restarts 1 task; /m)
+    assert.match(stdout, /^note: no backup protects \S+\/blog\/files, .*"skep backup setup"$/m)
     assert.doesNotMatch(stdout, /warning:/)
     writeFile({ bind: './other' })
     assert.match((await deploy()).stderr, /blog-db-1 has its data at \/files in .*\/blog\/files[^]*Nothing was changed/)

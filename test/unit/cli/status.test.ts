@@ -63,6 +63,25 @@ describe('skep status', () => {
     ])
   })
 
+  it('shows the last backup and its test, data without a backup, and sealed copies', () => {
+    const Test = { Passed: true, Time: new Date(2020, 11, 27, 5).toISOString(), Seconds: 94 }
+    const LastTime = new Date(2021, 0, 1, 3).toISOString()
+    const stacks = [
+      stack('shop', { Backup: { State: 'ok', Missing: [], LastTime, Test } }),
+      stack('blog', { Backup: { State: 'none', Missing: ['/srv/db'] } }),
+      stack('staging', { Backup: { State: 'off', Missing: [], SealedCopyOf: 'shop' } }),
+    ]
+    const print = (rows: number): string =>
+      statusText(report(stacks), { ...view, rows, nowMs: new Date(2021, 0, 1, 12).getTime() })
+    assert.deepEqual(print(100).match(/^ {2}(last|note).*/gm), [
+      '  last  backup today at 03:00',
+      '  last  test: restored on Sunday, in 94 s',
+      '  note  no backup of /srv/db: run "skep backup setup"',
+      '  note  sealed copy of shop: no way out, and no backups',
+    ])
+    assert.match(print(10), /BACKUP\nshop .* 9 hours\nblog .* none\nstaging .* sealed\n/)
+  })
+
   it('gives each of 30 stacks one row of a terminal, the failing one first, and hides nothing from a pipe', () => {
     const stacks = Array.from({ length: 29 }, (_, at) => stack(`preview-of-a-branch-with-a-very-long-name-${at}`))
     stacks.push(stack('shop', { Sites: [site('https://shop.test', 'fails', 'status 502')], Data: [data] }))
