@@ -13,6 +13,7 @@ import { allocatorLoop } from './allocator/allocator.js'
 import type { NetworkPluginCalls } from './allocator/plugin-networks.js'
 import type { ReleasedAddresses } from './allocator/released-addresses.js'
 import { recoveryLoop } from './backups/recovery/recovery-loop.js'
+import { stackRestoreLoop } from './backups/restore/loop.js'
 import { expiryLoop } from './changes/expiry-loop.js'
 import { pendingPortsLoop } from './changes/pending-ports-loop.js'
 import { imageFollowLoop } from './changes/images/follow-loop.js'
@@ -189,6 +190,9 @@ export function leaderLoops({
     stackOutcomeLoop({ ...orchestration, needsLogin: (service) => loginUses.isPending(service) }),
     imageFollowLoop({ ...asking, images: dispatcher.images, allowImage }),
     undoLoop({ ...asking, images: dispatcher.images }),
+    ...(deps.openCatalog
+      ? [stackRestoreLoop({ ...asking, images: dispatcher.images, openCatalog: deps.openCatalog })]
+      : []),
     expiryLoop({ ...asking, images: dispatcher.images }),
     pendingPortsLoop(orchestration),
     problems,

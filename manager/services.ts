@@ -20,6 +20,7 @@ import { raftService } from '#wire/services/raft-service.js'
 import { returnService } from '#wire/services/return-service.js'
 import { usageService } from '#wire/services/usage-service.js'
 import { servedMethods, type ServedMethod, type Transport } from '#wire/transport.js'
+import { createRestoreControl } from './backups/restore/requests.js'
 import { applyChanges } from './changes/apply.js'
 import { planChanges } from './changes/plan.js'
 import { createControl } from './control/control.js'
@@ -175,11 +176,12 @@ function createLeaderControl(
   dispatcher: Dispatcher,
   logBroker: LogBroker,
 ): Control {
+  const askNode: ControlDeps['askNode'] = (...question) => dispatcher.ask(...question)
+  const changeDeps = { ...deps, askNode, images: dispatcher.images }
   const controlDeps: ControlDeps = {
-    ...deps,
+    ...changeDeps,
+    restores: createRestoreControl(changeDeps),
     secrets: { mintJoinToken: createJoinToken, mintUnlockKey: createUnlockKey },
-    askNode: (nodeId, kind, body, signal) => dispatcher.ask(nodeId, kind, body, signal),
-    images: dispatcher.images,
     serviceLogs: (selector, options, signal) => logBroker.serviceLogs(selector, options, signal),
     mergedLogs: (selector, options, signal) => logBroker.mergedLogs(selector, options, signal),
     plan: (changes, actor) => planChanges(controlDeps, changes, actor),

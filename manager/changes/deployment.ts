@@ -64,6 +64,17 @@ export async function prepareDeployment(deps: ChangeDeps, given: ChangeRequest, 
   }
 }
 
+/** A restore brings its data along, so there is nothing to ask the nodes. */
+export function prepareRestore(request: ChangeRequest, stack: string): Deployment {
+  const survey = { presentVolumes: [], startingEmpty: [], newVolumes: [], remarks: new Map() }
+  return {
+    request: withStackLabels({ ...request, stack }, stack),
+    newServiceIds: new Map(),
+    portWarnings: new Map(),
+    ...survey,
+  }
+}
+
 function checkRequest(request: ChangeRequest): void {
   const { stack, prune, commit, rollbackTo } = request
   if (stack !== undefined) checkStackName(stack)

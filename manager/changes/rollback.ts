@@ -303,7 +303,7 @@ function maySkipRun(spec: ServiceSpec, service: Service): boolean {
 }
 
 /** The credentials of a revision may have expired. */
-function withNewerLogin(spec: ServiceSpec, present: ServiceSpec | undefined): ServiceSpec {
+export function withNewerLogin(spec: ServiceSpec, present: ServiceSpec | undefined): ServiceSpec {
   const { container } = spec.task
   const { image = '', registryAuth } = present?.task.container ?? {}
   if (!container || registryAuth === undefined) return spec

@@ -94,7 +94,12 @@ export function* writeChanges(
     tx,
     { ...deployment, request, remarks: ofVolumes.remarks },
     ids,
-    { ...origin, alongside, file, takenOverNodes: request.firstTasks?.map(({ nodeId }) => nodeId) },
+    {
+      ...origin,
+      alongside,
+      file,
+      takenOverNodes: origin.isRestore ? undefined : request.firstTasks?.map(({ nodeId }) => nodeId),
+    },
     rollback?.untouched,
   )
   const obstacle = stack === undefined || rollback ? undefined : findObstacle(tx, stack, origin.actor)
@@ -253,7 +258,8 @@ class ChangeWriter {
     const firstTasks = this.request.firstTasks?.filter((task) => task.service === spec.name) ?? []
     if (firstTasks.length > 0) {
       if (old) throw invalid('it exists already, so it cannot get first tasks')
-      if (rightsOf(tx, origin.actor).role !== 'admin') throw invalid('only an admin may choose its first tasks')
+      if (!origin.isRestore && rightsOf(tx, origin.actor).role !== 'admin')
+        throw invalid('only an admin may choose its first tasks')
       createFirstTasks(tx, { ids: this.ids, nowMs: () => origin.nowMs }, service, firstTasks)
     }
     // A file without `replicas` asks for one.

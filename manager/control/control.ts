@@ -87,6 +87,7 @@ export function createControl(deps: ControlDeps): Control {
 
     plan: (changes, actor) => deps.plan(changes, actor),
     apply: (changes, planId, actor) => deps.apply(changes, planId, actor),
+    ...deps.restores,
 
     getSource: async (stack, actor = unknownActor) =>
       withOutages(store.view(), stack, getSource(store.view(), stack, actor), clock.nowMs()),

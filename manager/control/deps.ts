@@ -3,6 +3,7 @@ import type { IdSource } from '#base/id.js'
 import type { OpenCatalog } from '#model/backups/backup-catalog.js'
 import type { Control } from '#model/control.js'
 import type { AskNode } from '#model/questions/question.js'
+import type { RestoreControl } from '#model/backups/restore-requests.js'
 import type { AlertSender } from '../monitoring/alerts/notification.js'
 import type { Store } from '../store/store.js'
 
@@ -40,6 +41,7 @@ export interface ControlDeps {
   /** Foretells what changes do, by way of the scheduler. */
   plan: Control['plan']
   apply: Control['apply']
+  restores: RestoreControl
   /** Collects logs, by way of the log broker. */
   serviceLogs: Control['serviceLogs']
   mergedLogs: Control['mergedLogs']

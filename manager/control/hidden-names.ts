@@ -63,6 +63,10 @@ export function withHiddenNames(control: Control, store: Store): Control {
     updateService: (id, version, spec, rollback, actor, ...rest) =>
       answer(actor, control.updateService(id, version, spec, rollback, actor, ...rest), cleanWarnings),
     createOneOff: (request, actor) => answer(actor, control.createOneOff(request, actor), cleanWarnings),
+    planRestore: (request, actor) =>
+      answer(actor, control.planRestore(request, actor), (plan, hide) => ({ ...plan, notes: plan.notes.map(hide) })),
+    getRestore: (stack, actor) =>
+      answer(actor, control.getRestore(stack), (restore, hide) => ({ ...restore, error: hide(restore.error) })),
     plan: (changes, actor) =>
       answer(actor, control.plan(changes, actor), (plan, hide) => {
         const shown = plan.changes

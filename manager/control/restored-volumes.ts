@@ -59,39 +59,44 @@ export function planTakeOver(tx: ReadTx, { volumes, nodeId, backupNodeId }: Rest
  * With `standbyId`, the node first has to make the volumes of that standby copy. `NODE:/PATH` in place of the volumes
  * names a bound directory, which needs no move.
  */
-export function recordRestoredVolumes(
-  tx: WriteTx,
-  { ids, clock }: MoveDeps,
-  restored: RestoredVolumes,
-  standbyId = '',
-): void {
+export function recordRestoredVolumes(tx: WriteTx, deps: MoveDeps, restored: RestoredVolumes, standbyId = ''): void {
   const place = parseDirectoryPlace(restored.volumes[0] ?? '')
   if (place) return confirmDirectory(tx, place)
-  const target = resolve(tx, 'node', restored.nodeId)
-  for (const [sourceId, volumes] of planTakeOver(tx, restored)) {
-    const { slots } = groupWith(groupsOn(tx, sourceId), volumes)
-    const move = {
-      id: ids.objectId(),
-      volumes: volumes.toSorted(),
-      targetId: target.id,
-      targetName: nodeName(target),
-      sourceId: sourceId as NodeId,
-      sourceName: findNodeName(tx, sourceId, volumes),
-      services: [...new Set(slots.map(({ service }) => service.spec.name))].sort(),
-    }
-    relocateVolumes(tx, move)
-    tx.create('volumeMove', {
-      ...move,
-      ...(standbyId === ''
-        ? { cause: 'restore', phase: 'done', endedAtMs: clock.nowMs(), uncleanNodeIds: [move.sourceId] }
-        : { cause: 'auto-promote', phase: 'switched', uncleanNodeIds: [] }),
-      error: '',
-      totalBytes: 0,
-      copiedBytes: 0,
-      triedNodeIds: [],
-      takeover: { standbyId, momentMs: restored.momentMs, isSetAside: false, keptAside: [] },
-    })
+  for (const [sourceId, volumes] of planTakeOver(tx, restored))
+    recordTakeOver(tx, deps, sourceId, { ...restored, volumes }, standbyId)
+}
+
+/** As `recordRestoredVolumes`, for the volumes of one node, and without its checks. */
+export function recordTakeOver(
+  tx: WriteTx,
+  { ids, clock }: MoveDeps,
+  sourceId: string,
+  { volumes, nodeId, momentMs }: Pick<RestoredVolumes, 'volumes' | 'nodeId' | 'momentMs'>,
+  standbyId = '',
+): void {
+  const target = resolve(tx, 'node', nodeId)
+  const { slots } = groupWith(groupsOn(tx, sourceId), volumes)
+  const move = {
+    id: ids.objectId(),
+    volumes: volumes.toSorted(),
+    targetId: target.id,
+    targetName: nodeName(target),
+    sourceId: sourceId as NodeId,
+    sourceName: findNodeName(tx, sourceId, volumes),
+    services: [...new Set(slots.map(({ service }) => service.spec.name))].sort(),
   }
+  relocateVolumes(tx, move)
+  tx.create('volumeMove', {
+    ...move,
+    ...(standbyId === ''
+      ? { cause: 'restore', phase: 'done', endedAtMs: clock.nowMs(), uncleanNodeIds: [move.sourceId] }
+      : { cause: 'auto-promote', phase: 'switched', uncleanNodeIds: [] }),
+    error: '',
+    totalBytes: 0,
+    copiedBytes: 0,
+    triedNodeIds: [],
+    takeover: { standbyId, momentMs, isSetAside: false, keptAside: [] },
+  })
 }
 
 /** The records of its volumes still have the name of a node that was removed. */

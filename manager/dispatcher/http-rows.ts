@@ -50,13 +50,15 @@ const drainedRows: HttpRowSource = {
 
 const maintenanceRows: HttpRowSource = {
   *all(tx) {
-    for (const { id } of tx.list('stackGrants')) {
+    for (const id of new Set([...tx.list('stackGrants'), ...tx.list('stackRestore')].map((row) => row.id))) {
       const row = maintenanceRowOf(tx, id)
       if (row !== undefined) yield [maintenanceKeyPrefix + id, row]
     }
   },
   changed: (tx, { table, object }) =>
-    table === 'stackGrants' ? [[maintenanceKeyPrefix + object.id, maintenanceRowOf(tx, object.id)]] : [],
+    table === 'stackGrants' || table === 'stackRestore'
+      ? [[maintenanceKeyPrefix + object.id, maintenanceRowOf(tx, object.id)]]
+      : [],
 }
 
 export const httpRowSources: readonly HttpRowSource[] = [

@@ -18,6 +18,8 @@ import type { Volume } from '#model/volume.js'
 import type { Failure } from '#model/monitoring/failure.js'
 import { errorFields } from '#model/monitoring/failure-message.js'
 import { failureOfStartOrder } from '#model/monitoring/failure-of.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import { waitForRestore } from '../backups/rules/restore-gates.js'
 import { withCheckedImage } from './checked-image.js'
 import type { Filter } from './filters/filter.js'
 import { volumeHomeFilter } from './filters/volume-home.js'
@@ -144,6 +146,9 @@ export class Scheduler implements LoopHandler {
       }
     } else if (change.table === 'cluster') {
       if (change.object.recovery) this.retry()
+    } else if (change.table === 'stackRestore') {
+      if (change.old?.isMixed) this.paths?.forgetAll()
+      this.retry(({ serviceAnnotations }) => serviceAnnotations.labels[stackLabel] === change.object.id)
     } else if (change.table === 'volume') {
       if (change.action === 'remove') this.volumes.removeVolume(change.object.id)
       else this.volumes.setVolume(change.object)
@@ -303,7 +308,7 @@ export class Scheduler implements LoopHandler {
     const waiting = (detail: string | undefined): Failure | undefined =>
       detail ? { kind: 'waiting', detail } : undefined
     return (
-      waiting((service && waitForWake(view, service)) ?? waitForMove(view, task)) ??
+      waiting((service && waitForWake(view, service)) ?? waitForRestore(view, task) ?? waitForMove(view, task)) ??
       waitForRival(view, task) ??
       waiting(this.oneOffs.obstacle(view, task))
     )

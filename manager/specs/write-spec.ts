@@ -59,6 +59,8 @@ export interface Origin {
   alongside?: CheckContext['alongside']
   takenOverNodes?: CheckContext['takenOverNodes']
   file?: StackFile | undefined
+  /** The specs are those of a backup. Their mounts lead to the restored data, and must stay as they are. */
+  isRestore?: boolean
 }
 
 export interface Written {
@@ -76,9 +78,8 @@ export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Writ
   const [id, present] = 'service' in change ? [change.service.id, change.service] : [change.id, undefined]
   const sent = 'spec' in change ? change.spec : previousSpecOf(change.service)
   const source = change.cause === 'restore' ? 'revision' : file && 'file'
-  const { spec: mounted, warnings: ofMounts } = source
-    ? withProjectMounts(tx.base, sent, source)
-    : { spec: sent, warnings: [] }
+  const { spec: mounted, warnings: ofMounts } =
+    source && !origin.isRestore ? withProjectMounts(tx.base, sent, source) : { spec: sent, warnings: [] }
   const isRollback = !('spec' in change) || change.cause === 'restore'
   const owner = 'owner' in change ? change.owner : undefined
   const { spec: given, warnings: ofSeal } = owner

@@ -96,7 +96,7 @@ export function* recordChanges(tx: WriteTx, origin: Origin, intent: Intent = {})
       continue
     }
     const own = deployment?.stack === name ? deployment : undefined
-    const isRollback = own?.rollbackTo !== undefined || Boolean(intent.rolledBackServices?.length)
+    const isRollback = origin.isRestore || own?.rollbackTo !== undefined || Boolean(intent.rolledBackServices?.length)
     const revision = yield* recordStack(tx, name, touched, origin, own, !isRollback && hasDefaults(tx, name))
     if (own) deployed = revision
   }
@@ -151,13 +151,13 @@ function* recordStack(
   tx: WriteTx,
   name: string,
   touched: Touched,
-  { actor, nowMs }: Origin,
+  { actor, nowMs, isRestore }: Origin,
   deployment: StackDeployment | undefined,
   undoesFailure: boolean,
 ): Steps<number | undefined> {
   const changed: ServiceChange[] = []
   for (const change of touched.services) {
-    if (!isSameRevision(change.before?.spec, change.after?.spec)) changed.push(change)
+    if (isRestore || !isSameRevision(change.before?.spec, change.after?.spec)) changed.push(change)
     yield
   }
   const stored = tx.get('stack', name)

@@ -6,6 +6,7 @@ import type { Annotations } from '#model/object.js'
 import type { ChangeRequest } from '#model/stacks/change-plan.js'
 import { describeLifetime } from '#model/stacks/stack-lifetime.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import { explainRestore } from '../backups/rules/restore-gates.js'
 import { changesOnlyReplicas, type ServiceChange } from './entries.js'
 import { recordRollback } from './followed-commit.js'
 import { describeNewHold, holdAfterRollback } from './holds.js'
@@ -34,7 +35,7 @@ export function steerStack(
   tx: WriteTx,
   stack: string,
   touched: Touched,
-  { actor, nowMs }: Origin,
+  { actor, nowMs, isRestore }: Origin,
   intent: Intent,
 ): void {
   const deployment = intent.deployment?.stack === stack ? intent.deployment : undefined
@@ -53,6 +54,8 @@ export function steerStack(
       updateStackRow(tx, stack, { hold: undefined, lifetime: undefined, maintenance: undefined, page: undefined })
     return
   }
+  const writes = touched.hasNewContent || touched.services.some(({ after }) => after)
+  if (writes && !isRestore) refuseFor(explainRestore(tx, stack, !isDeployment || actor.kind === 'follower'))
   const names = rolledBack.map(({ name }) => name)
   const [first] = names
   if (deployment?.rollbackTo !== undefined || first !== undefined)

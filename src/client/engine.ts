@@ -14,6 +14,7 @@ import { PlansClient } from './plans.js'
 import { PluginsClient } from './plugins.js'
 import { RebalanceClient } from './rebalance.js'
 import { ServicesClient } from './services.js'
+import { StackRestoresClient } from './stack-restores.js'
 import { StacksClient } from './stacks.js'
 import { SwarmBackupsClient } from './swarm-backups.js'
 import { NodesClient, SwarmClient, TasksClient } from './swarm.js'
@@ -42,6 +43,7 @@ export class EngineApi {
   readonly rebalance: RebalanceClient
   readonly nodes: NodesClient
   readonly services: ServicesClient
+  readonly restores: StackRestoresClient
   readonly stacks: StacksClient
   readonly takeovers: TakeoversClient
   readonly tasks: TasksClient
@@ -70,6 +72,7 @@ export class EngineApi {
     this.rebalance = new RebalanceClient(client)
     this.nodes = new NodesClient(client)
     this.services = new ServicesClient(client)
+    this.restores = new StackRestoresClient(client)
     this.stacks = new StacksClient(client)
     this.takeovers = new TakeoversClient(client)
     this.tasks = new TasksClient(client)

@@ -189,7 +189,7 @@ export class StacksClient {
 }
 
 /** `lack` continues the sentence "this daemon". */
-function explainMissing(lack: string, since = '0.3.0'): (cause: unknown) => never {
+export function explainMissing(lack: string, since = '0.3.0'): (cause: unknown) => never {
   return (cause) => {
     if (errorCodeOf(cause) !== 'no-route') throw cause
     throw new StatusError('unsupported', `this daemon ${lack}: upgrade the managers to skep ${since} or later`, {

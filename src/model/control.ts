@@ -1,3 +1,4 @@
+import type { RestoreControl } from './backups/restore-requests.js'
 import type { Actor } from './access/actor.js'
 import type { AlertChannelSpec, AlertOverview } from './monitoring/alert.js'
 import type { ApplyResult, ChangePlan, ChangeRequest } from './stacks/change-plan.js'
@@ -37,7 +38,7 @@ export interface TaskSelection {
  * `StatusError`s with Docker's texts. Updates name their base version, and are refused with `outOfSequence` if it is
  * not the current one. Calls that deployers may make name their `actor`, whose rights the leader checks.
  */
-export interface Control {
+export interface Control extends RestoreControl {
   getCluster(): Promise<Cluster>
   updateCluster(version: number, spec: ClusterSpec, rotate: TokenRotation, actor?: Actor): Promise<Cluster>
 

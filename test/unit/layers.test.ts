@@ -155,6 +155,14 @@ const layers: Record<string, readonly string[]> = {
     'manager/history',
     'manager/users',
   ],
+  'manager/backups/restore': [
+    ...onOrchestrator,
+    'manager/specs',
+    'manager/stacks',
+    'manager/data',
+    'manager/control',
+    'manager/changes',
+  ],
   'manager/changes': [...onOrchestrator, 'manager/specs', 'manager/stacks', 'manager/control', 'manager/allocator'],
   'manager/swarm-backup': [
     ...withWire,

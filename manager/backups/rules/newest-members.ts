@@ -64,6 +64,6 @@ function listWritten(specs: ReadonlyMap<string, ServiceSpec>, { service, slot, g
   const written = spec ? writtenDataOf(volumeUserOf({ id: '' as ServiceId, spec }, slot)) : []
   const own = written.some(({ isPerSlot }) => isPerSlot) ? written.filter(({ isPerSlot }) => isPerSlot) : written
   return own.flatMap(({ source, target }) =>
-    group.sources.filter(({ name, path }) => (path ?? name) === source).map(({ name }) => ({ name, target })),
+    group.sources.filter(({ name, path }) => [name, path].includes(source)).map(({ name }) => ({ name, target })),
   )
 }

@@ -10,6 +10,8 @@ import {
 import { useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 
+export const restoreFeature = 'the restore of a stack'
+
 export function findRunningRestore(tx: ReadTx, stack: string | undefined): StackRestore | undefined {
   const restore = stack === undefined ? undefined : tx.get('stackRestore', stack)
   return restore && !hasRestoreEnded(restore.phase) ? restore : undefined
@@ -18,7 +20,7 @@ export function findRunningRestore(tx: ReadTx, stack: string | undefined): Stack
 /** Records a restore, which the leader then plans and carries out. Throws `conflict` if the stack has one under way. */
 export function startRestore(tx: WriteTx, order: RestoreOrder, restoreId: string, nowMs: number): void {
   if (findRunningRestore(tx, order.stack)) throw conflict(`stack ${order.stack} is being restored already`)
-  useRelease(tx, stackBackupsSince, 'the restore of a stack')
+  useRelease(tx, stackBackupsSince, restoreFeature)
   const old = tx.get('stackRestore', order.stack)
   const restore: Omit<StackRestore, 'meta'> = {
     ...order,
@@ -31,7 +33,10 @@ export function startRestore(tx: WriteTx, order: RestoreOrder, restoreId: string
     changedAtMs: nowMs,
     revision: 0,
     parts: [],
-    kept: [],
+    isMixed: old?.isMixed ?? false,
+    isSealed: false,
+    notes: [],
+    kept: old?.isMixed ? old.kept : [],
     leftovers: old?.leftovers ?? [],
   }
   if (old) tx.update('stackRestore', { ...restore, meta: old.meta })
@@ -43,13 +48,14 @@ export function cancelRestore(tx: WriteTx, stack: string, nowMs: number): boolea
   const restore = findRunningRestore(tx, stack)
   if (!restore) return true
   if (!isPreparing(restore.phase) && !restore.isDrill) return false
-  endRestore(tx, restore, 'cancelled', '', nowMs)
+  tx.update('stackRestore', withOutcome(restore, 'cancelled', '', nowMs))
   return true
 }
 
-export function endRestore(tx: WriteTx, restore: StackRestore, phase: RestoreOutcome, error: string, nowMs: number) {
+/** The record of a restore that has ended. It no longer has the credentials of another swarm's repository. */
+export function withOutcome(restore: StackRestore, phase: RestoreOutcome, error: string, nowMs: number): StackRestore {
   const { place: _, ...rest } = restore
   const nodeIds = [...new Set(restore.parts.map(({ nodeId }) => nodeId))]
   const leftovers = [...restore.leftovers, ...nodeIds.map((nodeId) => ({ nodeId, restoreId: restore.restoreId }))]
-  tx.update('stackRestore', { ...rest, phase, error, changedAtMs: nowMs, leftovers })
+  return { ...rest, phase, error, changedAtMs: nowMs, leftovers }
 }

@@ -58,6 +58,8 @@ class PathChecker implements LoopHandler {
     } else if (change.table === 'directoryLocation') {
       const service = this.deps.store.view().byName('service', change.object.serviceName)
       if (service) this.dueIds.add(service.id)
+    } else if (change.table === 'stackRestore') {
+      if (change.old?.isMixed && !change.object.isMixed) this.markDue(this.bindingIds)
     } else if (change.table === 'node' && this.bindingIds.size > 0) {
       const { old, object: node } = change
       if (old?.status.state !== node.status.state || !fitsSameTasks(old, node)) this.markDue(this.bindingIds)

@@ -4,6 +4,7 @@ import { Availability, diskFaultOf, hasFailedDisk, nodeName, NodeState, type Nod
 import { isOpenProblem, problemId } from '#model/monitoring/problem.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
+import { explainClaim } from '../../backups/rules/restore-gates.js'
 import { GroupPlacer, notActive } from './group-placer.js'
 import { findPathProblem, groupsOn, groupWith, involves, type VolumeGroup } from './groups.js'
 import { MemberHosts } from '../../orchestrator/rules/member-hosts.js'
@@ -100,7 +101,8 @@ export class MovePlanner {
     }
     // A move that fails with a target leaves its tasks running. A standby copy is worth having on any node.
     const ofPaths = purpose === 'drain' ? this.pathProblem(group, target) : undefined
-    if (ofPaths !== undefined) return this.describe(group, target, ofPaths)
+    const obstacle = ofPaths ?? (purpose === 'copy' ? undefined : explainClaim(this.tx, this.source.id, group.volumes))
+    if (obstacle !== undefined) return this.describe(group, target, obstacle)
     if (purpose === 'drain' && this.staysAway(group, target))
       return {
         ...this.describe(group, undefined, 'every node that could take it has another member of its cluster'),
@@ -113,7 +115,14 @@ export class MovePlanner {
   /** The move to a given node, which counts as ready unless it is down: after an election, no node is for a moment. */
   planTo(volumes: string[], target: Node): PlannedMove {
     const group = groupWith(this.groups, volumes)
-    return this.describe(group, target, this.sourceProblem(group) ?? this.targetProblem(group, target) ?? '')
+    return this.describe(
+      group,
+      target,
+      explainClaim(this.tx, this.source.id, group.volumes) ??
+        this.sourceProblem(group) ??
+        this.targetProblem(group, target) ??
+        '',
+    )
   }
 
   private excluding(excludedIds: readonly string[], ofSource: Refusal): Exclusion {

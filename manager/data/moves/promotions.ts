@@ -12,6 +12,7 @@ import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { taskName } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
+import { explainClaim } from '../../backups/rules/restore-gates.js'
 import { groupsOn, groupWith, isNameInUse } from './groups.js'
 import type { StepDeps } from './steps.js'
 import { findUncleanTarget } from './takeovers.js'
@@ -45,6 +46,8 @@ export function planPromotion(tx: ReadTx, standbyId: string, nowMs: number): Pla
   const sourceName = source ? nodeName(source) : standby.primaryName
   const [first = ''] = standby.volumes
   const refuse = (problem: string): Error => conflict(`cannot promote ${standby.volumes.join(', ')}: ${problem}`)
+  const claim = explainClaim(tx, standby.primaryId, standby.volumes)
+  if (claim !== undefined) throw refuse(claim)
   const isReady = source?.status.state === NodeState.ready
   const isGone = isReady && standby.volumes.some((name) => hasVanished(tx, source.id, name))
   const isBroken = isReady && !isGone && hasFailedDisk(source)

@@ -1,7 +1,10 @@
 import type { Service } from '#model/service.js'
 import type { MaintenanceRow, StackMaintenance } from '#model/stacks/stack-maintenance.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import { hasMixedData } from '../../backups/rules/restore-gates.js'
 import type { ReadTx } from '../../store/store.js'
+
+const rulesOfRestore = { allowedSubnets: [], retryAfterSeconds: 30 }
 
 export function maintenanceOf(tx: ReadTx, stack: string | undefined): StackMaintenance | undefined {
   return stack === undefined ? undefined : tx.get('stackGrants', stack)?.maintenance
@@ -14,7 +17,8 @@ export function isInMaintenance(tx: ReadTx, { spec }: Service): boolean {
 
 /** What the proxies get for the stack, in JSON. Undefined if it is not in maintenance and has no page. */
 export function maintenanceRowOf(tx: ReadTx, stack: string): string | undefined {
-  const { maintenance, page } = tx.get('stackGrants', stack) ?? {}
+  const { maintenance: own, page } = tx.get('stackGrants', stack) ?? {}
+  const maintenance = own ?? (hasMixedData(tx, stack) ? rulesOfRestore : undefined)
   if (!maintenance && !page) return undefined
   return JSON.stringify({
     ...(maintenance && {

@@ -2,9 +2,10 @@ import type { ApiDeps } from '../backends.js'
 import type { Route } from '../route.js'
 import { backupContentsRoutes } from './contents.js'
 import { runRoutes } from './now.js'
+import { restoreRoutes } from './restore.js'
 import { setupRoutes } from './setup.js'
 
-const routeLists: readonly ((deps: ApiDeps) => Route[])[] = [setupRoutes, runRoutes, backupContentsRoutes]
+const routeLists: readonly ((deps: ApiDeps) => Route[])[] = [setupRoutes, runRoutes, backupContentsRoutes, restoreRoutes]
 
 /** The backups of whole stacks. They are not in Docker's API. */
 export function backupRoutes(deps: ApiDeps): Route[] {

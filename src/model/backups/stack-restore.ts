@@ -41,6 +41,14 @@ export interface StackRestore extends RestoreOrder {
   changedAtMs: number
   /** The revision that it has made. It is 0 as long as the stack is untouched. */
   revision: number
+  /**
+   * Set while the nodes may have data of different moments, so that no task may start. If the restore breaks off, only
+   * another restore or the stack's removal ends that.
+   */
+  isMixed: boolean
+  isSealed: boolean
+  /** Sentences about what comes back differently, or not at all. */
+  notes: string[]
   parts: RestorePart[]
   kept: KeptData[]
   /** The nodes that still have to forget this restore, or an earlier one of the stack. */
@@ -84,7 +92,6 @@ export function isPreparing(phase: RestorePhase): boolean {
   return phase === 'planning' || phase === 'staging'
 }
 
-/** Whether the nodes may have data of different moments, so that no task may start. */
 export function isSwitching(phase: RestorePhase): boolean {
   return phase === 'stopping' || phase === 'swapping'
 }

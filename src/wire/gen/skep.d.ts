@@ -11465,6 +11465,15 @@ export namespace skep {
             /** StackRestore recovery. */
             recovery?: (skep.v1.RestoreInRecovery.$Properties|null);
 
+            /** StackRestore isMixed. */
+            isMixed: boolean;
+
+            /** StackRestore isSealed. */
+            isSealed: boolean;
+
+            /** StackRestore notes. */
+            notes: string[];
+
             /**
              * Creates a new StackRestore instance using the specified properties.
              * @param [properties] Properties to set
@@ -11554,12 +11563,205 @@ export namespace skep {
                 /** StackRestore recovery */
                 recovery?: (skep.v1.RestoreInRecovery.$Properties|null);
 
+                /** StackRestore isMixed */
+                isMixed?: (boolean|null);
+
+                /** StackRestore isSealed */
+                isSealed?: (boolean|null);
+
+                /** StackRestore notes */
+                notes?: (string[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StackRestore. */
             type $Shape = skep.v1.StackRestore.$Properties;
+        }
+
+        /**
+         * Properties of a RestoreRequest.
+         * @deprecated Use skep.v1.RestoreRequest.$Properties instead.
+         */
+        interface IRestoreRequest extends skep.v1.RestoreRequest.$Properties {
+        }
+
+        /** Represents a RestoreRequest. */
+        class RestoreRequest {
+
+            /**
+             * Constructs a new RestoreRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RestoreRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RestoreRequest stack. */
+            stack: string;
+
+            /** RestoreRequest original. */
+            original: string;
+
+            /** RestoreRequest at. */
+            at: string;
+
+            /** RestoreRequest place. */
+            place?: (skep.v1.BackupPlace.$Properties|null);
+
+            /**
+             * Creates a new RestoreRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RestoreRequest instance
+             */
+            static create(properties: skep.v1.RestoreRequest.$Shape): skep.v1.RestoreRequest & skep.v1.RestoreRequest.$Shape;
+            static create(properties?: skep.v1.RestoreRequest.$Properties): skep.v1.RestoreRequest;
+
+            /**
+             * Encodes the specified RestoreRequest message. Does not implicitly {@link skep.v1.RestoreRequest.verify|verify} messages.
+             * @param message RestoreRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RestoreRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RestoreRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RestoreRequest & skep.v1.RestoreRequest.$Shape} RestoreRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RestoreRequest & skep.v1.RestoreRequest.$Shape;
+        }
+
+        namespace RestoreRequest {
+
+            /** Properties of a RestoreRequest. */
+            interface $Properties {
+
+                /** RestoreRequest stack */
+                stack?: (string|null);
+
+                /** RestoreRequest original */
+                original?: (string|null);
+
+                /** RestoreRequest at */
+                at?: (string|null);
+
+                /** RestoreRequest place */
+                place?: (skep.v1.BackupPlace.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RestoreRequest. */
+            type $Shape = skep.v1.RestoreRequest.$Properties;
+        }
+
+        /**
+         * Properties of a RestorePlan.
+         * @deprecated Use skep.v1.RestorePlan.$Properties instead.
+         */
+        interface IRestorePlan extends skep.v1.RestorePlan.$Properties {
+        }
+
+        /** Represents a RestorePlan. */
+        class RestorePlan {
+
+            /**
+             * Constructs a new RestorePlan.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RestorePlan.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RestorePlan backupId. */
+            backupId: string;
+
+            /** RestorePlan timeMs. */
+            timeMs: number;
+
+            /** RestorePlan revision. */
+            revision: number;
+
+            /** RestorePlan replaces. */
+            replaces: boolean;
+
+            /** RestorePlan isRunning. */
+            isRunning: boolean;
+
+            /** RestorePlan parts. */
+            parts: skep.v1.RestorePart.$Properties[];
+
+            /** RestorePlan notes. */
+            notes: string[];
+
+            /**
+             * Creates a new RestorePlan instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RestorePlan instance
+             */
+            static create(properties: skep.v1.RestorePlan.$Shape): skep.v1.RestorePlan & skep.v1.RestorePlan.$Shape;
+            static create(properties?: skep.v1.RestorePlan.$Properties): skep.v1.RestorePlan;
+
+            /**
+             * Encodes the specified RestorePlan message. Does not implicitly {@link skep.v1.RestorePlan.verify|verify} messages.
+             * @param message RestorePlan message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RestorePlan.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RestorePlan message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RestorePlan & skep.v1.RestorePlan.$Shape} RestorePlan
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RestorePlan & skep.v1.RestorePlan.$Shape;
+        }
+
+        namespace RestorePlan {
+
+            /** Properties of a RestorePlan. */
+            interface $Properties {
+
+                /** RestorePlan backupId */
+                backupId?: (string|null);
+
+                /** RestorePlan timeMs */
+                timeMs?: (number|null);
+
+                /** RestorePlan revision */
+                revision?: (number|null);
+
+                /** RestorePlan replaces */
+                replaces?: (boolean|null);
+
+                /** RestorePlan isRunning */
+                isRunning?: (boolean|null);
+
+                /** RestorePlan parts */
+                parts?: (skep.v1.RestorePart.$Properties[]|null);
+
+                /** RestorePlan notes */
+                notes?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RestorePlan. */
+            type $Shape = skep.v1.RestorePlan.$Properties;
         }
 
         /**

@@ -17522,6 +17522,7 @@ export const skep = $root.skep = (() => {
                 this.parts = [];
                 this.kept = [];
                 this.leftovers = [];
+                this.notes = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -17547,6 +17548,9 @@ export const skep = $root.skep = (() => {
             StackRestore.prototype.kept = $util.emptyArray;
             StackRestore.prototype.leftovers = $util.emptyArray;
             StackRestore.prototype.recovery = null;
+            StackRestore.prototype.isMixed = false;
+            StackRestore.prototype.isSealed = false;
+            StackRestore.prototype.notes = $util.emptyArray;
 
             StackRestore.create = function(properties) {
                 return new StackRestore(properties);
@@ -17600,6 +17604,13 @@ export const skep = $root.skep = (() => {
                         $root.skep.v1.RestoreLeftover.encode(message.leftovers[i], writer.uint32(146).fork(), _depth + 1).ldelim();
                 if (message.recovery != null)
                     $root.skep.v1.RestoreInRecovery.encode(message.recovery, writer.uint32(154).fork(), _depth + 1).ldelim();
+                if (message.isMixed != null && message.isMixed !== false)
+                    writer.uint32(160).bool(message.isMixed);
+                if (message.isSealed != null && message.isSealed !== false)
+                    writer.uint32(168).bool(message.isSealed);
+                if (message.notes != null && message.notes.length)
+                    for (let i = 0; i < message.notes.length; ++i)
+                        writer.uint32(178).string(message.notes[i]);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -17789,6 +17800,32 @@ export const skep = $root.skep = (() => {
                             message.recovery = $root.skep.v1.RestoreInRecovery.decode(reader, reader.size(), $undefined, _depth + 1, message.recovery);
                             continue;
                         }
+                    case 20: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isMixed = value;
+                            else
+                                delete message.isMixed;
+                            continue;
+                        }
+                    case 21: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isSealed = value;
+                            else
+                                delete message.isSealed;
+                            continue;
+                        }
+                    case 22: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.notes && message.notes.length))
+                                message.notes = [];
+                            message.notes.push(reader.stringVerify());
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -17807,6 +17844,285 @@ export const skep = $root.skep = (() => {
             };
 
             return StackRestore;
+        })();
+
+        v1.RestoreRequest = (function() {
+
+            const RestoreRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            RestoreRequest.prototype.stack = "";
+            RestoreRequest.prototype.original = "";
+            RestoreRequest.prototype.at = "";
+            RestoreRequest.prototype.place = null;
+
+            RestoreRequest.create = function(properties) {
+                return new RestoreRequest(properties);
+            };
+
+            RestoreRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.stack != null && message.stack !== "")
+                    writer.uint32(10).string(message.stack);
+                if (message.original != null && message.original !== "")
+                    writer.uint32(18).string(message.original);
+                if (message.at != null && message.at !== "")
+                    writer.uint32(26).string(message.at);
+                if (message.place != null)
+                    $root.skep.v1.BackupPlace.encode(message.place, writer.uint32(34).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            RestoreRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.RestoreRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.stack = value;
+                            else
+                                delete message.stack;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.original = value;
+                            else
+                                delete message.original;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.at = value;
+                            else
+                                delete message.at;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.place = $root.skep.v1.BackupPlace.decode(reader, reader.size(), $undefined, _depth + 1, message.place);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RestoreRequest;
+        })();
+
+        v1.RestorePlan = (function() {
+
+            const RestorePlan = function (properties) {
+                this.parts = [];
+                this.notes = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            RestorePlan.prototype.backupId = "";
+            RestorePlan.prototype.timeMs = 0;
+            RestorePlan.prototype.revision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            RestorePlan.prototype.replaces = false;
+            RestorePlan.prototype.isRunning = false;
+            RestorePlan.prototype.parts = $util.emptyArray;
+            RestorePlan.prototype.notes = $util.emptyArray;
+
+            RestorePlan.create = function(properties) {
+                return new RestorePlan(properties);
+            };
+
+            RestorePlan.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.backupId != null && message.backupId !== "")
+                    writer.uint32(10).string(message.backupId);
+                if (message.timeMs != null && !$Object.is(message.timeMs, 0))
+                    writer.uint32(17).double(message.timeMs);
+                if (message.revision != null && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                    writer.uint32(24).uint64(message.revision);
+                if (message.replaces != null && message.replaces !== false)
+                    writer.uint32(32).bool(message.replaces);
+                if (message.isRunning != null && message.isRunning !== false)
+                    writer.uint32(40).bool(message.isRunning);
+                if (message.parts != null && message.parts.length)
+                    for (let i = 0; i < message.parts.length; ++i)
+                        $root.skep.v1.RestorePart.encode(message.parts[i], writer.uint32(50).fork(), _depth + 1).ldelim();
+                if (message.notes != null && message.notes.length)
+                    for (let i = 0; i < message.notes.length; ++i)
+                        writer.uint32(58).string(message.notes[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            RestorePlan.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.RestorePlan();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.backupId = value;
+                            else
+                                delete message.backupId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.timeMs = value;
+                            else
+                                delete message.timeMs;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.revision = value;
+                            else
+                                delete message.revision;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.replaces = value;
+                            else
+                                delete message.replaces;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isRunning = value;
+                            else
+                                delete message.isRunning;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.parts && message.parts.length))
+                                message.parts = [];
+                            message.parts.push($root.skep.v1.RestorePart.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.notes && message.notes.length))
+                                message.notes = [];
+                            message.notes.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RestorePlan;
         })();
 
         v1.RestoreInRecovery = (function() {

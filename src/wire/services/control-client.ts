@@ -54,6 +54,10 @@ export function controlClient(client: Client<ControlMethods>): Control {
     getRevision: (stack, number) => client.getRevision({ stack, number }),
     listGrants: async (actor) => (await client.listGrants({}, { actor })).records,
     holdStack: (stack, reason, actor) => done(client.holdStack({ stack, reason }, { actor })),
+    planRestore: (request, actor) => client.planRestore(request, { actor }),
+    restoreStack: (request, actor) => client.restoreStack(request, { actor }),
+    getRestore: (ref, actor) => client.getRestore({ ref }, { actor }),
+    cancelRestore: (ref, actor) => done(client.cancelRestore({ ref }, { actor })),
     setMaintenance: (change, actor) => client.setMaintenance(change, { actor }),
     changeGrants: (change, actor) => done(client.changeGrants(change, { actor })),
 

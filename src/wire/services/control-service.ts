@@ -35,6 +35,8 @@ import type { Task } from '#model/task.js'
 import type { Issuer, IssuerSpec, RefusedSignIn, RuleSpec, SignedIn, VerifiedSignIn } from '#model/access/issuer.js'
 import type { InvitationRequest, KeyRef, NewUser, Redemption, User, UserChange, UserKey } from '#model/access/user.js'
 import type { Volume, VolumeSpec } from '#model/volume.js'
+import type { RestorePlan, RestoreRequest } from '#model/backups/restore-requests.js'
+import type { StackRestore } from '#model/backups/stack-restore.js'
 import { codec, type Codec } from '../encoding/codec.js'
 import { skep } from '#wire/gen/skep.js'
 import type { LogBatch, SubscribeLogsRequest } from './logbroker-service.js'
@@ -181,6 +183,19 @@ export const controlService = service('Control', {
     codec<MaintenanceState>(skep.v1.MaintenanceState),
     managers,
   ),
+  planRestore: unary(
+    codec<RestoreRequest>(skep.v1.RestoreRequest),
+    codec<RestorePlan>(skep.v1.RestorePlan),
+    managers,
+    readOnly,
+  ),
+  restoreStack: unary(
+    codec<RestoreRequest>(skep.v1.RestoreRequest),
+    codec<StackRestore>(skep.v1.StackRestore),
+    managers,
+  ),
+  getRestore: unary(refCodec, codec<StackRestore>(skep.v1.StackRestore), managers, readOnly),
+  cancelRestore: unary(refCodec, emptyCodec, managers),
   changeGrants: unary(codec<GrantChange>(skep.v1.GrantChange), emptyCodec, managers),
 
   volumeWarnings: unary(
@@ -339,6 +354,10 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     getRevision: ({ stack, number }) => control.getRevision(stack, number),
     listGrants: async (_request, { actor }) => ({ records: await control.listGrants(actor) }),
     holdStack: ({ stack, reason }, { actor }) => done(control.holdStack(stack, reason, actor)),
+    planRestore: (request, { actor }) => control.planRestore(request, actor),
+    restoreStack: (request, { actor }) => control.restoreStack(request, actor),
+    getRestore: ({ ref }, { actor }) => control.getRestore(ref, actor),
+    cancelRestore: ({ ref }, { actor }) => done(control.cancelRestore(ref, actor)),
     setMaintenance: (change, { actor }) => control.setMaintenance(change, actor),
     changeGrants: (change, { actor }) => done(control.changeGrants(change, actor)),
     volumeWarnings: async (about, { actor }) => ({ warnings: await control.volumeWarnings(about, actor) }),

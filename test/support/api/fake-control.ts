@@ -295,6 +295,18 @@ export class FakeControl implements Control {
   removeSource(stack: string): Promise<never> {
     return this.getSource(stack)
   }
+  planRestore({ stack }: { stack: string }): Promise<never> {
+    return this.getStack(stack)
+  }
+  restoreStack({ stack }: { stack: string }): Promise<never> {
+    return this.getStack(stack)
+  }
+  getRestore(stack: string): Promise<never> {
+    return this.getStack(stack)
+  }
+  cancelRestore(stack: string): Promise<never> {
+    return this.getStack(stack)
+  }
   async holdStack(): Promise<void> {}
 
   async setMaintenance({ stack }: MaintenanceChange): Promise<MaintenanceState> {

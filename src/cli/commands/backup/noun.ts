@@ -2,6 +2,7 @@ import { noun } from '../../command.js'
 import { cp } from './cp.js'
 import { ls } from './ls.js'
 import { now } from './now.js'
+import { restore } from './restore.js'
 import { setup } from './setup.js'
 
-export const backup = noun('backup', 'Back up, test and restore whole stacks', [setup, now, ls, cp])
+export const backup = noun('backup', 'Back up, test and restore whole stacks', [setup, now, ls, cp, restore])

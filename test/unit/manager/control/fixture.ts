@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import { createRestoreControl } from '#manager/backups/restore/requests.js'
 import { applyChanges } from '#manager/changes/apply.js'
 import { planChanges } from '#manager/changes/plan.js'
 import { createControl } from '#manager/control/control.js'
@@ -26,6 +27,9 @@ export function controlFixture(test: TestStore = createTestStore(), over: Partia
     mergedLogs: async function* () {},
     plan: (...request) => planChanges(deps, ...request),
     apply: (...request) => applyChanges(deps, ...request),
+    get restores() {
+      return createRestoreControl(deps)
+    },
     ...over,
   }
   const control = createControl(deps)

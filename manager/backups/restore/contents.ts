@@ -1,0 +1,73 @@
+import { invalid } from '#base/errors.js'
+import type { RestoreTarget } from '#model/backups/backup-jobs.js'
+import type { SavedGroup, StackDescription, StackObjects } from '#model/backups/stack-backup.js'
+import type { RestoreOrder, ServiceSlot } from '#model/backups/stack-restore.js'
+import { clusterOf } from '#model/services/service-cluster.js'
+import { renameStack } from '../rules/copy/rename-stack.js'
+import { sealObjects } from '../rules/copy/seal-objects.js'
+import { chooseNewestMembers, type MemberChoice } from '../rules/newest-members.js'
+
+/** A group of the backup, with the names that its data and services have in the restored stack. */
+export interface DataGroup {
+  saved: SavedGroup
+  targets: RestoreTarget[]
+  users: ServiceSlot[]
+  lateUsers: ServiceSlot[]
+}
+
+export interface Contents {
+  objects: StackObjects
+  groups: DataGroup[]
+  notes: string[]
+}
+
+export const placeNameOf = ({ to }: RestoreTarget): string => to.path ?? to.name
+
+/** What the restored stack consists of. It does not depend on the swarm, so every leader gets the same. */
+export function listContents(order: RestoreOrder, description: StackDescription, isSealed: boolean): Contents {
+  const { stack, original, isDrill, recovery } = order
+  const copy = stack === original ? undefined : renameStack(description, stack)
+  const named = copy?.objects ?? description.objects
+  const { objects, changes } = isSealed
+    ? sealObjects(named, { stack, original, isDrill })
+    : { objects: named, changes: [] }
+  checkVolumeNames(objects)
+  const rename = (slots: readonly ServiceSlot[]): ServiceSlot[] =>
+    slots.flatMap(({ service, slot }) => {
+      const spec = objects.services.find(({ name }) => name === (copy?.services.get(service) ?? service))
+      return spec ? { service: spec.name, slot } : []
+    })
+  const choices = chooseNewestMembers(description)
+  const groups = description.data.map((saved): DataGroup => {
+    const emptied = choices.flatMap((choice) => choice.emptied).filter(({ group }) => group === saved)
+    const sources = saved.sources.filter(({ name }) => !recovery?.keptSources.includes(name))
+    const targets = sources.flatMap(({ name, path }): RestoreTarget[] => {
+      const from = emptied.some(({ names }) => names.includes(name)) ? {} : { from: name }
+      if (!copy) return [{ ...from, to: { name, ...(path !== undefined && { path }) } }]
+      const volume = copy.volumes.get(name)
+      return volume ? [{ ...from, to: { name: volume.name }, labels: volume.labels }] : []
+    })
+    const late = targets.some(({ from }) => from === undefined) ? rename(emptied) : []
+    const lateUsers = late.filter(({ service }) => !isAwaitedByMember(objects, service))
+    return { saved, targets, users: rename(saved.users), lateUsers }
+  })
+  return { objects, groups, notes: [...changes, ...choices.map(describeChoice)] }
+}
+
+/** Such a member cannot wait for the others, because they wait for it. */
+function isAwaitedByMember({ services }: StackObjects, name: string): boolean {
+  return services.some((spec) => clusterOf(spec) && spec.before?.dependsOn.some(({ service }) => service === name))
+}
+
+/** A restored service has a new id, and would start on an empty volume. */
+function checkVolumeNames({ services }: StackObjects): void {
+  const spec = services.find(({ task }) => task.container?.mounts.some(({ source }) => source.includes('.Service.ID')))
+  if (spec)
+    throw invalid(`${spec.name} names a mount after its id, which a restore changes. Use "skep volume restore" instead`)
+}
+
+function describeChoice({ cluster, newest: { service, slot, group } }: MemberChoice): string {
+  const member = slot === 0 ? `its member on ${group.nodeName}` : `${service}.${slot}`
+  const why = group.role === 'primary' ? 'was the primary' : 'has the newest backup'
+  return `cluster ${cluster} comes back from ${member}, which ${why}. The other members start empty, and copy it`
+}

@@ -1,0 +1,86 @@
+import type { StackObjects } from '#model/backups/stack-backup.js'
+import type { RestorePart } from '#model/backups/stack-restore.js'
+import { boundPathsOf } from '#model/data/bound-paths.js'
+import { directoryLocationPrefix } from '#model/data/directory-location.js'
+import { slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
+import { dataOf } from '#model/data/task-data.js'
+import type { NodeId, ServiceId } from '#model/ids.js'
+import type { ServiceSpec } from '#model/service.js'
+import type { FirstTask } from '#model/stacks/change-plan.js'
+import { recordTakeOver } from '../../control/restored-volumes.js'
+import type { MoveDeps } from '../../data/moves/transitions.js'
+import { singleWriterDataOf } from '../../data/rules/directory-homes.js'
+import { matchesPlacement } from '../../orchestrator/rules/placement.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
+import { findHome, isPath, overlap } from './homes.js'
+
+/** The tasks that start beside their restored data, and those of jobs that had completed and must not run again. */
+export function listFirstTasks(
+  tx: ReadTx,
+  stack: string,
+  objects: StackObjects,
+  parts: readonly RestorePart[],
+): FirstTask[] {
+  return objects.services.flatMap((spec) => {
+    const isComplete = objects.completed.includes(spec.name)
+    const placed = parts.flatMap(({ nodeId, users }) =>
+      users.filter(({ service }) => service === spec.name).map(({ slot }) => ({ slot, nodeId })),
+    )
+    const all = [...(isComplete ? listPastRuns(tx, stack, spec, parts) : []), ...placed]
+    const unique = new Map(all.map((one) => [one.slot || one.nodeId, { ...one, service: spec.name, isComplete }]))
+    return [...unique.values()].sort((a, b) => a.slot - b.slot)
+  })
+}
+
+/** A run's node is recorded as that of its volumes, so it has to be the node that has them. */
+function listPastRuns(tx: ReadTx, stack: string, spec: ServiceSpec, parts: readonly RestorePart[]) {
+  const nodes = tx.list('node')
+  const allowed = nodes.filter((node) => matchesPlacement(spec.task.placement, node))
+  const slots = slotCountOf(spec)
+  if (slots === undefined) return allowed.map(({ id }) => ({ slot: 0, nodeId: id }))
+  return Array.from({ length: slots }, (_, at) => at + 1).flatMap((slot) => {
+    const sources = dataOf(volumeUserOf({ id: '' as ServiceId, spec }, slot)).flatMap(({ source }) => source || [])
+    const homes = [
+      ...parts.filter(({ names }) => overlap(names, sources)),
+      ...sources.flatMap((source) => findHome(tx, stack, source, [{ service: spec.name, slot }]) ?? []),
+    ]
+    const [node] = [...homes.flatMap(({ nodeId }) => tx.get('node', nodeId) ?? []), ...allowed, ...nodes]
+    return node ? { slot, nodeId: node.id } : []
+  })
+}
+
+/** Has nodes set their volumes aside if the restored ones are elsewhere. A node that is down does so when it returns. */
+export function takeOverVolumes(
+  tx: WriteTx,
+  deps: MoveDeps,
+  stack: string,
+  parts: readonly RestorePart[],
+  momentMs: number,
+): void {
+  for (const { nodeId, names, users } of parts) {
+    const bySource = new Map<string, string[]>()
+    for (const name of names.filter((one) => !isPath(one))) {
+      const sourceId = findHome(tx.base, stack, name, users)?.nodeId
+      if (sourceId !== undefined && !parts.some((part) => part.nodeId === sourceId && part.names.includes(name)))
+        bySource.set(sourceId, [...(bySource.get(sourceId) ?? []), name])
+    }
+    for (const [sourceId, volumes] of bySource) recordTakeOver(tx, deps, sourceId, { volumes, nodeId, momentMs })
+  }
+}
+
+/** A directory is otherwise recorded once a task runs, and until then a task could start on a node without it. */
+export function recordDirectories(tx: WriteTx, stack: string, parts: readonly RestorePart[]): void {
+  for (const { nodeId, nodeName, names, users } of parts)
+    for (const { service: serviceName, slot } of users) {
+      const service = tx.byName('service', serviceName)
+      if (!service) continue
+      const user = volumeUserOf(service, slot)
+      const targets = boundPathsOf(user).flatMap(({ path, target }) => (overlap([path], names) ? target : []))
+      for (const { source, target } of singleWriterDataOf(service, user)) {
+        const id = directoryLocationPrefix(source, serviceName) + nodeId
+        if (!targets.includes(target) || tx.get('directoryLocation', id)) continue
+        const place = { nodeId: nodeId as NodeId, nodeName, role: 'home' as const }
+        tx.create('directoryLocation', { id, source, target, serviceName, stack, ...place })
+      }
+    }
+}

@@ -1,0 +1,149 @@
+import { errorCodeOf, kindOf, messageOf } from '#base/errors.js'
+import { hasRestoreEnded, isPreparing, type StackRestore } from '#model/backups/stack-restore.js'
+import { NodeState } from '#model/node.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import type { Jobs } from '../../store/loop-jobs.js'
+import type { Loop } from '../../store/loop-scope.js'
+import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
+import { runBackupJob } from '../rules/node-jobs.js'
+import { withOutcome } from '../rules/restores.js'
+import { RestoreSteps, type RestoreDeps } from './steps.js'
+import { advanceRestore, headStartMs } from './transitions.js'
+
+type Deps = LoopDeps & RestoreDeps
+type Leftover = StackRestore['leftovers'][number] & { stack: string }
+
+/** How often a node or the repository may fail to answer before a restore gives up, as long as it still can. */
+const attemptsMax = 5
+/** How long a client can still read the outcome. */
+const keptForMs = 24 * 3_600_000
+
+/** Undefined in the phases that only wait. */
+function workKeyOf({ restoreId, phase }: StackRestore): string | undefined {
+  if (isPreparing(phase)) return `${restoreId} prepare`
+  return phase === 'swapping' ? `${restoreId} swap` : undefined
+}
+
+const hasLateUsers = ({ parts }: StackRestore): boolean => parts.some(({ lateUsers }) => lateUsers.length > 0)
+
+/** Carries out the restores of stacks. */
+class StackRestorer implements LoopHandler {
+  readonly name = 'stack restores'
+  private readonly work: Jobs<StackRestore>
+  private readonly cleanups: Jobs<Leftover>
+  private stacks = new Set<string | undefined>()
+  private isDue = false
+  private readonly markDue = (): void => void (this.isDue = true)
+
+  constructor(
+    private readonly deps: Deps,
+    private readonly loop: Loop,
+  ) {
+    this.work = loop.jobs<StackRestore>({
+      run(restore, signal) {
+        const steps = new RestoreSteps(deps, restore, signal)
+        return isPreparing(restore.phase) ? steps.prepare() : steps.swap()
+      },
+      onFailure: (restore, thrown) => this.recordFailure(restore, thrown),
+      pauseMs: (failures) => Math.min(10_000, 250 * 2 ** failures),
+      onEnd: this.markDue,
+    })
+    this.cleanups = loop.jobs<Leftover>({
+      run: (leftover, signal) => this.discard(leftover, signal),
+      onFailure: ({ stack, nodeId }, err) =>
+        deps.log.warn('cannot remove the staged data of a restore', { stack, node: nodeId, err }),
+      pauseMs: (failures) => Math.min(600_000, 500 * 2 ** failures),
+      onEnd: this.markDue,
+    })
+  }
+
+  reset(): void {
+    this.markDue()
+  }
+
+  observe(change: StoreChange): void {
+    if (change.table === 'stackRestore') this.markDue()
+    else if (this.stacks.size === 0) return
+    else if (change.table === 'task')
+      this.isDue ||= this.stacks.has(change.object.serviceAnnotations.labels[stackLabel])
+    else this.isDue ||= change.table === 'node' || change.table === 'stack' || change.table === 'service'
+  }
+
+  async run(): Promise<void> {
+    if (!this.isDue) return
+    this.isDue = false
+    const { store } = this.deps
+    const stored = store.view().list('stackRestore')
+    this.stacks = new Set(stored.map(({ id }) => id))
+    for (const restore of stored) await this.advance(restore)
+    const restores = store.view().list('stackRestore')
+    this.work.cancelWhere((_, key) => !restores.some((restore) => workKeyOf(restore) === key))
+    for (const restore of restores) this.startJobs(restore)
+  }
+
+  private async advance(restore: StackRestore): Promise<void> {
+    const { store, clock } = this.deps
+    const { id, phase, isMixed, leftovers, changedAtMs, restoreId } = restore
+    if (advanceRestore(store.view(), restore, clock.nowMs()) !== restore)
+      return store.update((tx) => {
+        const present = tx.get('stackRestore', id)
+        if (present) tx.update('stackRestore', advanceRestore(tx, present, clock.nowMs()))
+      })
+    if (hasLateUsers(restore)) return this.loop.wakeWithin(id, headStartMs / 10, this.markDue)
+    if (!hasRestoreEnded(phase) || isMixed || leftovers.length > 0) return
+    const leftMs = Math.min(keptForMs, changedAtMs + keptForMs - clock.nowMs())
+    if (leftMs > 0) return this.loop.wakeWithin(id, leftMs, this.markDue)
+    await store.update((tx) => {
+      if (tx.get('stackRestore', id)?.restoreId === restoreId) tx.remove('stackRestore', id)
+    })
+  }
+
+  private startJobs(restore: StackRestore): void {
+    const view = this.deps.store.view()
+    const isReady = (nodeId: string): boolean => view.get('node', nodeId)?.status.state === NodeState.ready
+    for (const { nodeId, restoreId } of restore.leftovers)
+      if (isReady(nodeId) || !view.get('node', nodeId))
+        this.cleanups.start(`${restoreId} ${nodeId}`, { stack: restore.id, nodeId, restoreId })
+    const key = workKeyOf(restore)
+    // After an election, a plan would find no room on the nodes that have yet to report.
+    const isEarly =
+      isPreparing(restore.phase) && view.list('node').some(({ status }) => status.state === NodeState.unknown)
+    if (key && !isEarly && restore.parts.every(({ nodeId, state }) => state === 'swapped' || isReady(nodeId)))
+      this.work.start(key, restore)
+  }
+
+  private async recordFailure(restore: StackRestore, thrown: unknown): Promise<void> {
+    const { store, clock, log } = this.deps
+    log.warn('a step of a restore has failed', { stack: restore.id, err: thrown })
+    const key = workKeyOf(restore) ?? ''
+    const failures = this.work.failuresOf(key)
+    const outcome = errorCodeOf(thrown) === 'no-room' ? 'no-room' : 'failed'
+    const mayPass =
+      outcome === 'failed' && ['unavailable', 'deadline'].includes(kindOf(thrown)) && failures < attemptsMax
+    const error = messageOf(thrown)
+    await store.update((tx) => {
+      const present = tx.get('stackRestore', restore.id)
+      if (!present || workKeyOf(present) !== key) return
+      if (isPreparing(present.phase) && !mayPass)
+        tx.update('stackRestore', withOutcome(present, outcome, error, clock.nowMs()))
+      // A node needs a moment to remove the containers of stopped tasks, which is not worth a message.
+      else if (failures > 2 && present.error !== error) tx.update('stackRestore', { ...present, error })
+    })
+  }
+
+  private async discard({ stack, nodeId, restoreId }: Leftover, signal: AbortSignal): Promise<void> {
+    const { store } = this.deps
+    if (store.view().get('node', nodeId)) await runBackupJob(this.deps, nodeId, 'discard', { restoreId }, { signal })
+    await store.update((tx) => {
+      const present = tx.get('stackRestore', stack)
+      if (!present) return
+      const leftovers = present.leftovers.filter((one) => one.nodeId !== nodeId || one.restoreId !== restoreId)
+      tx.update('stackRestore', { ...present, leftovers })
+    })
+  }
+}
+
+/** The loop that restores stacks from their backups. Start it while leading. */
+export function stackRestoreLoop(deps: Deps): StoreLoop<Deps> {
+  return new StoreLoop(deps, StackRestorer)
+}

@@ -1,0 +1,81 @@
+import { conflict, StatusError } from '#base/errors.js'
+import type { BackupPlace } from '#model/backups/backup-place.js'
+import type { RestoreOrder } from '#model/backups/stack-restore.js'
+import { slotCountOf } from '#model/data/local-volumes.js'
+import { hasEnded } from '#model/data/volume-move.js'
+import { protectedError } from '#model/access/protection.js'
+import { checkStackName } from '#model/stacks/stack.js'
+import { checkMayDeploy } from '../../specs/access/refusal.js'
+import { shownServiceName } from '../../specs/access/shown-names.js'
+import { explainHold } from '../../stacks/rules/hold.js'
+import { membersOf } from '../../stacks/rules/members.js'
+import { isProtected } from '../../stacks/rules/protection.js'
+import { sourceOf } from '../../stacks/rules/source.js'
+import type { ReadTx } from '../../store/store.js'
+import { rightsOf } from '../../users/rules/rights.js'
+import { findBackupPlace } from '../rules/place.js'
+import { hasMixedData } from '../rules/restore-gates.js'
+import { placeNameOf, type DataGroup } from './contents.js'
+import { findHome, listOtherUsers } from './homes.js'
+
+export function choosePlace(tx: ReadTx, order: Pick<RestoreOrder, 'place'>): BackupPlace {
+  const place = order.place ?? findBackupPlace(tx)
+  if (!place) throw conflict("this swarm has no backups of stacks. For another swarm's backups, add --recovery-file")
+  return place
+}
+
+export function checkRights(tx: ReadTx, { stack, original, actor, place }: Omit<RestoreOrder, 'backupId'>): void {
+  for (const name of [original, stack]) {
+    checkStackName(name)
+    checkMayDeploy(tx, actor, name)
+  }
+  if (place && rightsOf(tx, actor).role !== 'admin')
+    throw new StatusError('forbidden', 'only admins can use a recovery file')
+}
+
+/** Throws unless the actor may put a backup of the original in the stack's place now. */
+export function checkMayRestore(tx: ReadTx, order: RestoreOrder): void {
+  const { stack, original, actor, recovery } = order
+  checkRights(tx, order)
+  // Only another restore can start a stack whose restore has broken off.
+  if (recovery || hasMixedData(tx, stack)) return
+  const exists = membersOf(tx, stack, 'service').length > 0
+  if (stack !== original && (exists || sourceOf(tx, stack)))
+    throw conflict(`stack ${stack} exists already: choose another name for the copy`)
+  if (exists && isProtected(tx, stack)) throw protectedError(stack, 'a restore cannot replace its data')
+  const hold = explainHold(tx, stack, actor)
+  if (hold !== undefined) throw new StatusError('forbidden', hold)
+}
+
+export function checkNoMoves(tx: ReadTx, groups: readonly DataGroup[]): void {
+  const names = groups.flatMap(({ targets }) => targets.map(placeNameOf))
+  const move = tx
+    .list('volumeMove')
+    .find((one) => !hasEnded(one) && [...one.volumes, one.directory ?? ''].some((name) => names.includes(name)))
+  const [volume] = move?.volumes ?? []
+  if (move) throw conflict(`volume ${volume} is being moved: wait, or run "skep volume move --cancel ${volume}"`)
+}
+
+/** Throws if a service outside the stack uses data that is replaced. Returns notes about those that a user has stopped. */
+export function checkOtherUsers(
+  tx: ReadTx,
+  order: RestoreOrder,
+  { targets, users }: DataGroup,
+  nodeId: string,
+): string[] {
+  const { stack, actor, recovery } = order
+  const rights = rightsOf(tx, actor)
+  return targets.map(placeNameOf).flatMap((name) => {
+    // In a recovery, the others have lost this data too.
+    const homeId = recovery ? undefined : findHome(tx, stack, name, users)?.nodeId
+    const others = [...new Set([nodeId, homeId ?? nodeId])].flatMap((id) => listOtherUsers(tx, stack, id, [name]))
+    return others.map(({ spec }) => {
+      const other = shownServiceName(tx, rights, spec)
+      if (slotCountOf(spec) === 0 && rights.role === 'admin') return `${other} also gets the restored ${name}`
+      const remedy = rights.role === 'admin' ? 'Scale it to 0 or remove it first' : 'Ask an admin'
+      throw conflict(
+        `${other} also uses ${name}, which the restore would replace. ${remedy}, or restore a copy with --as`,
+      )
+    })
+  })
+}

@@ -1,0 +1,198 @@
+import { conflict, StatusError, unavailable } from '#base/errors.js'
+import { stackBackupsSince } from '#model/backups/stack-backup.js'
+import type { RestoreOrder, RestorePart, ServiceSlot } from '#model/backups/stack-restore.js'
+import { localVolumesOf, slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
+import { keepsData, writtenDataOf } from '#model/data/task-data.js'
+import { NodeState, nodeName, type Node } from '#model/node.js'
+import { runsAtLeast } from '#model/release.js'
+import { clusterOf } from '#model/services/service-cluster.js'
+import { GroupPlacer } from '../../data/moves/group-placer.js'
+import type { VolumeGroup } from '../../data/moves/groups.js'
+import { findUncleanTarget } from '../../data/moves/takeovers.js'
+import { keepsItsFiles } from '../../data/rules/directory-homes.js'
+import { nodeCount, type Refusal } from '../../scheduler/filters/filter.js'
+import { membersOf } from '../../stacks/rules/members.js'
+import type { ReadTx } from '../../store/store.js'
+import { listClaimedParts } from '../rules/restore-gates.js'
+import { placeNameOf, type DataGroup } from './contents.js'
+import { findHome, listOtherUsers, overlap } from './homes.js'
+
+const outdated: Refusal = (nodes) => `skep older than ${stackBackupsSince} on ${nodeCount(nodes)}`
+const taken: Refusal = (nodes) => `other data of that name on ${nodeCount(nodes)}`
+const unclean: Refusal = (nodes) => `an earlier copy is still being cleaned up on ${nodeCount(nodes)}`
+
+/** Groups that have to be on one node, because a task mounts several of them. */
+interface Unit {
+  groups: DataGroup[]
+  names: string[]
+  users: ServiceSlot[]
+}
+
+const isSameSlot = (a: ServiceSlot, b: ServiceSlot): boolean => a.service === b.service && a.slot === b.slot
+const noRoom = (message: string): StatusError => new StatusError('conflict', message, { errorCode: 'no-room' })
+
+/** Finds the nodes for a backup's data. `after` is a copy of the store that has the restored services, with unplaced tasks. */
+export class DataPlacer {
+  readonly nodes = new Map<DataGroup, Node>()
+  readonly notes: string[] = []
+  private readonly placer: GroupPlacer
+
+  /** The data of `staged` parts can no longer go elsewhere. */
+  constructor(
+    private readonly before: ReadTx,
+    private readonly after: ReadTx,
+    private readonly order: RestoreOrder,
+    private readonly staged: readonly RestorePart[],
+  ) {
+    this.placer = new GroupPlacer(after)
+  }
+
+  /** Throws `no-room` if no node fits. Data that can stay at home goes first, so that no other data takes its place. */
+  place(groups: readonly DataGroup[]): void {
+    const homeless = joinGroups(groups).filter((unit) => !this.placeAtHome(unit))
+    for (const unit of homeless) this.placeAnywhere(unit)
+    this.checkOtherTasks(groups.flatMap(({ users }) => users))
+  }
+
+  private placeAtHome(unit: Unit): boolean {
+    const staged = this.staged.find(({ snapshotId }) =>
+      unit.groups.some(({ saved }) => saved.snapshotId === snapshotId),
+    )
+    const tie = this.findTie(unit)
+    const home = this.findHomeNode(unit)
+    const node = staged ? this.before.get('node', staged.nodeId) : (tie?.node ?? home)
+    if (!node) return false
+    if (node.status.state !== NodeState.ready && keepsItsFiles(node))
+      throw unavailable(
+        `${nodeName(node)} may be about to connect. Wait until "skep node ls" shows it as ready or down`,
+      )
+    const refusal = this.exclude(unit, node, node === home) ?? this.placer.findRefusal(this.slotsOf(unit), node)
+    if (refusal && (staged || tie)) {
+      const why = tie ? `, which has ${tie.name},` : ''
+      throw noRoom(`${nodeName(node)}${why} cannot take ${unit.names.join(', ')} (${refusal(1)})`)
+    }
+    if (!refusal) this.assign(unit, node)
+    return !refusal
+  }
+
+  private placeAnywhere(unit: Unit): void {
+    const group = this.slotsOf(unit)
+    const exclude = (node: Node): Refusal | undefined => this.exclude(unit, node, false)
+    const fits = (node: Node): boolean => !exclude(node) && !this.placer.findRefusal(group, node)
+    const ready = this.before.list('node').filter(({ status }) => status.state === NodeState.ready)
+    const node = group.slots.length > 0 ? this.placer.chooseNode(group, exclude) : (ready.find(fits) ?? 'none is free')
+    if (typeof node !== 'string') return this.assign(unit, node)
+    const what = `${unit.names.join(', ')} of ${unit.groups[0]?.saved.nodeName}`
+    // A global service has data for each host, so a smaller swarm has no use for some of it.
+    const isOfHost = group.slots.every(({ service, slot }) => slot === 0 && !clusterOf(service.spec))
+    if (!isOfHost || !ready.every(exclude)) throw noRoom(`no node can take ${what}: ${node}`)
+    this.notes.push(`${what} is not restored, because each node has its own data of that name`)
+  }
+
+  /** A node with data that the tasks keep, because the restore does not replace it. */
+  private findTie(unit: Unit): { node: Node; name: string } | undefined {
+    const { stack, recovery } = this.order
+    for (const { service, slot } of this.slotsOf(unit).slots.filter((one) => keepsData(one.service.spec))) {
+      const user = volumeUserOf(service, slot)
+      const used = [...localVolumesOf(user).map(({ name }) => name), ...writtenDataOf(user).map(({ source }) => source)]
+      for (const name of new Set(used.filter((one) => !overlap([one], listSources(unit))))) {
+        const home = findHome(this.before, stack, name, unit.users)
+        if (!home) continue
+        const node = this.before.get('node', home.nodeId)
+        if (node && keepsItsFiles(node)) return { node, name }
+        if (recovery?.keptSources.includes(name)) throw conflict(`${name} is on ${home.nodeName}, which is down`)
+        this.notes.push(`${name} starts empty, because the backup lacks it and ${home.nodeName} is lost`)
+      }
+    }
+    return undefined
+  }
+
+  /** Data that several replicas have under one name has no record, and goes back to the node that it came from. */
+  private findHomeNode(unit: Unit): Node | undefined {
+    const { groups, users } = unit
+    const { stack, original } = this.order
+    const [home] = listSources(unit).flatMap((name) => findHome(this.before, stack, name, users) ?? [])
+    const saved = stack === original ? groups[0]?.saved.nodeId : undefined
+    const isShared = this.slotsOf(unit).slots.some(
+      ({ service, slot }) =>
+        (slotCountOf(service.spec) ?? Infinity) > 1 &&
+        !writtenDataOf(volumeUserOf(service, slot)).some(({ isPerSlot }) => isPerSlot),
+    )
+    return this.before.get('node', (isShared ? (saved ?? home?.nodeId) : (home?.nodeId ?? saved)) ?? '')
+  }
+
+  /** Other users of the data at its home share it on purpose, and `checkOtherUsers` deals with them. */
+  private exclude({ names }: Unit, node: Node, isHome: boolean): Refusal | undefined {
+    const { before, order } = this
+    if (!runsAtLeast(node, stackBackupsSince)) return outdated
+    const claimed = [
+      ...[...this.nodes].flatMap(([{ targets }, { id }]) => (id === node.id ? targets.map(placeNameOf) : [])),
+      ...listClaimedParts(before).flatMap((one) =>
+        one.stack !== order.stack && one.nodeId === node.id ? one.names : [],
+      ),
+    ]
+    if (overlap(names, claimed)) return taken
+    if (!isHome && listOtherUsers(before, order.stack, node.id, names).length > 0) return taken
+    return findUncleanTarget(before, names, node.id) === undefined ? undefined : unclean
+  }
+
+  private assign(unit: Unit, node: Node): void {
+    this.placer.reserve(this.slotsOf(unit), node.id)
+    for (const group of unit.groups) this.nodes.set(group, node)
+  }
+
+  /** A stack with fewer replicas is better than none, and a recovery brings back whatever it can. */
+  private checkOtherTasks(placed: readonly ServiceSlot[]): void {
+    const { stack, isDrill, recovery } = this.order
+    for (const service of membersOf(this.after, stack, 'service')) {
+      const { name } = service.spec
+      const open = this.after
+        .tasksByService(service.id)
+        .filter(({ slot, nodeId }) => nodeId === '' && !placed.some((one) => isSameSlot(one, { service: name, slot })))
+      for (const [at, { slot }] of open.entries()) {
+        const group = { volumes: [], slots: [{ service, slot, volumes: [] }] }
+        const node = this.placer.chooseNode(group, () => undefined)
+        if (typeof node === 'string') {
+          const hasNone = at === 0 && !placed.some((one) => one.service === name)
+          if (isDrill || (hasNone && !recovery)) throw noRoom(`no node can run ${name}: ${node}`)
+          this.notes.push(`tasks of ${name} will wait: ${node}`)
+          break
+        }
+        this.placer.reserve(group, node.id)
+      }
+    }
+  }
+
+  private slotsOf({ users }: Unit): VolumeGroup {
+    const slots = users.flatMap(({ service: name, slot }) => {
+      const service = this.after.byName('service', name)
+      return service ? { service, slot, volumes: [] } : []
+    })
+    return { volumes: [], slots }
+  }
+}
+
+/** Mounts and records know a volume with `o=bind` by its name, and not by its path. */
+function listSources({ names, groups }: Unit): string[] {
+  return [...names, ...groups.flatMap(({ targets }) => targets.map(({ to }) => to.name))]
+}
+
+function joinGroups(groups: readonly DataGroup[]): Unit[] {
+  const belongTogether = (a: DataGroup, b: DataGroup): boolean =>
+    !overlap(a.targets.map(placeNameOf), b.targets.map(placeNameOf)) &&
+    a.users.some(
+      (one) => (one.slot > 0 || a.saved.nodeId === b.saved.nodeId) && b.users.some((other) => isSameSlot(one, other)),
+    )
+  let sets: DataGroup[][] = []
+  for (const group of groups) {
+    const joined = sets.filter((set) => set.some((other) => belongTogether(group, other)))
+    sets = [...sets.filter((set) => !joined.includes(set)), [...joined.flat(), group]]
+  }
+  return sets.map((set) => ({
+    groups: set,
+    names: set.flatMap(({ targets }) => targets.map(placeNameOf)),
+    users: set
+      .flatMap(({ users }) => users)
+      .filter((one, at, all) => all.findIndex((other) => isSameSlot(one, other)) === at),
+  }))
+}

@@ -1,0 +1,96 @@
+import { notFound } from '#base/errors.js'
+import type { StackDescription } from '#model/backups/stack-backup.js'
+import type { RestoreOrder, RestorePart, StackRestore } from '#model/backups/stack-restore.js'
+import { slotCountOf } from '#model/data/local-volumes.js'
+import { nodeName, type Node } from '#model/node.js'
+import type { ChangeDeps } from '../../control/deps.js'
+import { newTask } from '../../orchestrator/task-factory.js'
+import { changeBytesMax } from '../../stacks/record.js'
+import { membersOf } from '../../stacks/rules/members.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
+import { listContents, placeNameOf, type DataGroup } from './contents.js'
+import { findHome } from './homes.js'
+import { checkMayRestore, checkNoMoves, checkOtherUsers } from './obstacles.js'
+import { DataPlacer } from './placement.js'
+import { writeRestore, type Restoration } from './write-restore.js'
+
+/** Limits the work of a plan. Further replicas are left to the scheduler. */
+const forecastSlotsMax = 100
+
+export interface PlannedRestore extends Restoration {
+  notes: string[]
+}
+
+/**
+ * Tries a restore on a copy of the store, and chooses the nodes for its data. Throws whatever would refuse it. With
+ * `decided`, it checks that an earlier plan still holds.
+ */
+export async function planRestore(
+  deps: ChangeDeps,
+  order: RestoreOrder,
+  description: StackDescription,
+  decided?: Pick<StackRestore, 'parts' | 'isSealed'>,
+): Promise<PlannedRestore> {
+  const { stack, original } = order
+  const before = deps.store.view()
+  checkMayRestore(before, order)
+  if (description.stack !== original) throw notFound(`stack ${original} has no backup ${order.backupId}`)
+  const hasOriginal = stack !== original && membersOf(before, original, 'service').length > 0
+  const isSealed = decided?.isSealed ?? (order.isDrill || hasOriginal)
+  const { objects, groups: all, notes } = listContents(order, description, isSealed)
+  const groups = all.filter(({ saved }) => decided?.parts.some((part) => part.snapshotId === saved.snapshotId) ?? true)
+  checkNoMoves(before, groups)
+  const restoration = { order, description, objects, isSealed }
+  const copy = deps.store.fork()
+  await copy.update(function* (tx) {
+    yield* writeRestore(tx, deps, { ...restoration, parts: [] })
+    replaceTasks(tx, deps, stack)
+  }, Infinity)
+  const placer = new DataPlacer(before, copy.view(), order, decided?.parts ?? [])
+  placer.place(groups)
+  const ofOthers = [...placer.nodes].flatMap(([group, node]) => checkOtherUsers(before, order, group, node.id))
+  const parts = [...placer.nodes].map(([group, node]) => describePart(group, node))
+  const written = await deps.store
+    .fork()
+    .update((tx) => writeRestore(tx, deps, { ...restoration, parts }), changeBytesMax)
+  const ofMoves = parts.flatMap((part) => describeMoves(before, stack, part))
+  return {
+    ...restoration,
+    parts,
+    notes: [...new Set([...notes, ...written.notes, ...placer.notes, ...ofMoves, ...ofOthers])],
+  }
+}
+
+/** Frees the room of the stack's present tasks, and adds the tasks that its orchestrators would create. */
+function replaceTasks(tx: WriteTx, { ids, clock }: ChangeDeps, stack: string): void {
+  for (const old of membersOf(tx.base, stack, 'service'))
+    for (const { id } of tx.tasksByService(old.id)) tx.remove('task', id)
+  const factory = { ids, nowMs: () => clock.nowMs() }
+  for (const service of membersOf(tx, stack, 'service')) {
+    if (service.runs || service.jobStatus || tx.tasksByService(service.id).length > 0) continue
+    for (let slot = 1; slot <= Math.min(forecastSlotsMax, slotCountOf(service.spec) ?? 0); slot++)
+      tx.create('task', newTask(factory, tx.list('cluster')[0], service, { slot }))
+  }
+}
+
+function describePart({ saved, targets, users, lateUsers }: DataGroup, node: Node): RestorePart {
+  const sources = saved.sources.filter(({ name }) => targets.some(({ from }) => from === name))
+  return {
+    snapshotId: saved.snapshotId,
+    nodeId: node.id,
+    nodeName: nodeName(node),
+    state: targets.length > 0 ? 'planned' : 'swapped',
+    bytes: sources.reduce((sum, { bytes }) => sum + bytes, 0),
+    stagedBytes: 0,
+    names: targets.map(placeNameOf),
+    users,
+    lateUsers,
+  }
+}
+
+function describeMoves(tx: ReadTx, stack: string, { names, users, nodeId }: RestorePart): string[] {
+  return names.flatMap((name) => {
+    const home = findHome(tx, stack, name, users)
+    return home && home.nodeId !== nodeId ? `${name} leaves ${home.nodeName}, which keeps its old data` : []
+  })
+}

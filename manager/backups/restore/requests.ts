@@ -1,0 +1,136 @@
+import { TimeLimit } from '#base/clock.js'
+import { conflict, invalid, notFound, StatusError, unavailable } from '#base/errors.js'
+import { shortId } from '#base/short-id.js'
+import { unknownActor, type Actor } from '#model/access/actor.js'
+import type { OpenCatalog } from '#model/backups/backup-catalog.js'
+import { chooseStackBackup } from '#model/backups/backup-choice.js'
+import { leftOutReasons } from '#model/backups/left-out.js'
+import type { RestoreControl, RestorePlan, RestoreRequest } from '#model/backups/restore-requests.js'
+import { stackBackupsSince } from '#model/backups/stack-backup.js'
+import { isPreparing, type RestorePart, type StackRestore } from '#model/backups/stack-restore.js'
+import type { ServiceId } from '#model/ids.js'
+import { ask } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
+import type { ChangeDeps } from '../../control/deps.js'
+import { findOutsideWriters } from '../../control/outside-writers.js'
+import { checkMayDeploy } from '../../specs/access/refusal.js'
+import { membersOf } from '../../stacks/rules/members.js'
+import { checkManagersHave } from '../../store/releases.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
+import { cancelRestore, findRunningRestore, restoreFeature, startRestore, withOutcome } from '../rules/restores.js'
+import { findHome, isPath } from './homes.js'
+import { checkMayRestore, checkRights, choosePlace } from './obstacles.js'
+import { planRestore, type PlannedRestore } from './plan.js'
+
+type Deps = ChangeDeps & { openCatalog?: OpenCatalog | undefined }
+
+const planTimeoutMs = 5 * 60_000
+
+export function createRestoreControl(deps: Deps): RestoreControl {
+  const { store, clock } = deps
+  return {
+    planRestore: (request, actor = unknownActor) => describePlan(deps, request, actor),
+    restoreStack: (request, actor = unknownActor) => store.update((tx) => orderRestore(tx, deps, request, actor)),
+    getRestore: async (stack) => getRestore(store.view(), stack),
+    cancelRestore: (stack, actor = unknownActor) =>
+      store.update((tx) => {
+        checkMayDeploy(tx, actor, stack)
+        if (getRestore(tx, stack).revision > 0 || !cancelRestore(tx, stack, clock.nowMs()))
+          throw conflict(`the restore of ${stack} has replaced its services already, so it cannot be cancelled`)
+      }),
+  }
+}
+
+function getRestore(tx: ReadTx, stack: string): StackRestore {
+  const found = tx.get('stackRestore', stack)
+  if (!found) throw notFound(`stack ${stack} has no recent restore`)
+  const { place: _, ...restore } = found
+  return restore
+}
+
+function orderRestore(
+  tx: WriteTx,
+  { clock, ids }: Deps,
+  { at, ...request }: RestoreRequest,
+  actor: Actor,
+): StackRestore {
+  const order = { ...request, actor, backupId: at, isDrill: false }
+  checkMayRestore(tx, order)
+  if (!/^[0-9a-f]{64}$/.test(at)) throw invalid('At must be the BackupID of a plan')
+  const running = findRunningRestore(tx, order.stack)
+  if (running) {
+    checkReplaceable(running)
+    tx.update('stackRestore', withOutcome(running, 'cancelled', '', clock.nowMs()))
+  }
+  startRestore(tx, order, ids.objectId(), clock.nowMs())
+  return getRestore(tx, order.stack)
+}
+
+/** Such a restore can neither go back nor on, as when one of its nodes has died. */
+const isStuck = ({ phase, error }: StackRestore): boolean => !isPreparing(phase) && error !== ''
+
+function checkReplaceable(running: StackRestore): void {
+  if (!isStuck(running) && running.phase !== 'starting')
+    throw conflict(
+      `stack ${running.stack} is being restored from backup ${shortId(running.backupId)}. Wait until that has ended`,
+    )
+}
+
+async function describePlan(deps: Deps, { at, ...request }: RestoreRequest, actor: Actor): Promise<RestorePlan> {
+  const { store, clock, openCatalog } = deps
+  const asked = { ...request, actor, isDrill: false }
+  checkRights(store.view(), asked)
+  checkManagersHave(store.view(), stackBackupsSince, restoreFeature)
+  if (!openCatalog) throw new StatusError('unsupported', 'the leader cannot read backups')
+  using limit = new TimeLimit(clock, planTimeoutMs, () => unavailable('the repository does not answer'))
+  const catalog = openCatalog(choosePlace(store.view(), request), limit.signal)
+  const {
+    id: backupId,
+    timeMs,
+    revision,
+  } = chooseStackBackup(await catalog.list(), request.original, at, clock.nowMs())
+  const running = findRunningRestore(store.view(), request.stack)
+  if (running?.backupId === backupId && !isStuck(running))
+    return { backupId, timeMs, revision, replaces: false, isRunning: true, parts: running.parts, notes: running.notes }
+  if (running) checkReplaceable(running)
+  const planned = await planRestore(deps, { ...asked, backupId }, await catalog.readStack(backupId))
+  const { parts, description } = planned
+  const services = planned.objects.services.map((spec) => ({ id: '' as ServiceId, spec }))
+  const ofWriters = [...(await findOutsideWriters(deps, services)).values()].flat()
+  const used = description.data.filter((group) =>
+    parts.some((part) => part.snapshotId === group.snapshotId && part.bytes > 0),
+  )
+  return {
+    backupId,
+    timeMs: Math.min(timeMs, ...used.map((group) => group.timeMs)),
+    revision,
+    replaces: await replacesSomething(deps, request.stack, parts, limit.signal),
+    isRunning: false,
+    parts,
+    notes: [...describeLeftOut(planned), ...planned.notes, ...ofWriters],
+  }
+}
+
+async function replacesSomething(
+  deps: Deps,
+  stack: string,
+  parts: readonly RestorePart[],
+  signal: AbortSignal,
+): Promise<boolean> {
+  const view = deps.store.view()
+  if (membersOf(view, stack, 'service').length > 0) return true
+  for (const { nodeId, names, users } of parts) {
+    if (names.some((name) => isPath(name) || findHome(view, stack, name, users))) return true
+    const kinds = await ask(deps, nodeId, questions.volumeKinds, names, signal)
+    if (kinds.some((kind) => kind !== 'missing')) return true
+  }
+  return false
+}
+
+function describeLeftOut({ order, description }: PlannedRestore): string[] {
+  const sentences = description.leftOut.map(({ service, source, target, reason }) => {
+    const stays = source !== '' && order.stack === order.original ? ' and stays as it is' : ''
+    return `${source || `${target} of ${service}`} is not in the backup${stays}, because ${leftOutReasons[reason]}`
+  })
+  return [...new Set(sentences)]
+}

@@ -1,0 +1,202 @@
+import { anySignal } from '#base/abort.js'
+import { conflict, errorCodeOf, kindOf, messageOf, StatusError, unavailable } from '#base/errors.js'
+import type { OpenCatalog } from '#model/backups/backup-catalog.js'
+import type { BackupJobKind, JobCall, OrderOf, ResultOf } from '#model/backups/backup-jobs.js'
+import type { BackupPlace } from '#model/backups/backup-place.js'
+import type { SavedImage, StackDescription } from '#model/backups/stack-backup.js'
+import type { RestorePart, StackRestore } from '#model/backups/stack-restore.js'
+import type { RepositoryAccess } from '#model/data/volume-backup.js'
+import { nodeName } from '#model/node.js'
+import { canAnswer } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
+import { directoryNameOf } from '#model/backups/directory-name.js'
+import type { ChangeDeps } from '../../control/deps.js'
+import { changeBytesMax } from '../../stacks/record.js'
+import type { WriteTx } from '../../store/store.js'
+import { rightsOf } from '../../users/rules/rights.js'
+import { runBackupJob } from '../rules/node-jobs.js'
+import { listContents } from './contents.js'
+import { isPath } from './homes.js'
+import { choosePlace } from './obstacles.js'
+import { planRestore } from './plan.js'
+import { writeRestore } from './write-restore.js'
+
+export interface RestoreDeps extends ChangeDeps {
+  openCatalog: OpenCatalog
+}
+
+const progressPeriodMs = 2_000
+
+/** The work of a restore that involves nodes or the repository. It can be repeated from any point. */
+export class RestoreSteps {
+  private description: Promise<StackDescription> | undefined
+
+  constructor(
+    private readonly deps: RestoreDeps,
+    private restore: StackRestore,
+    private readonly signal: AbortSignal,
+  ) {}
+
+  /** Plans, brings the data and images to the nodes, and replaces the services. */
+  async prepare(): Promise<void> {
+    const description = await this.readDescription()
+    if (this.restore.phase === 'planning') {
+      const { parts, notes, isSealed } = await planRestore(this.deps, this.restore, description)
+      await this.update(() => ({ phase: 'staging', parts, notes, isSealed, backupTimeMs: description.timeMs }))
+    }
+    await this.loadImages(description.images)
+    await this.stageAll()
+    const planned = await planRestore(this.deps, this.restore, description, this.restore)
+    await this.deps.store.update(
+      (tx) => this.replaceServices(tx, { ...planned, parts: this.restore.parts }),
+      changeBytesMax,
+    )
+  }
+
+  /** Puts the data in place on all nodes, and then lets the tasks start. */
+  async swap(): Promise<void> {
+    await this.stageAll()
+    const results = await Promise.allSettled(this.listNodeIds('staged').map((nodeId) => this.swapOn(nodeId)))
+    for (const result of results) if (result.status === 'rejected') throw result.reason
+    await this.update(() => ({ phase: 'starting', isMixed: false }))
+  }
+
+  private *replaceServices(tx: WriteTx, restoration: Parameters<typeof writeRestore>[2]) {
+    const { revision } = yield* writeRestore(tx, this.deps, restoration)
+    this.write(tx, () => ({ phase: 'stopping', isMixed: true, revision }))
+  }
+
+  /** Nodes work side by side, and each on one snapshot at a time. The first failure stops the others. */
+  private async stageAll(): Promise<void> {
+    const failed = new AbortController()
+    using signal = anySignal(this.signal, failed.signal)
+    const stageOn = async (nodeId: string): Promise<void> => {
+      for (const part of this.restore.parts)
+        if (part.nodeId === nodeId && part.state === 'planned') await this.stage(part, signal)
+    }
+    await Promise.all(
+      this.listNodeIds('planned').map((id) => stageOn(id).catch((thrown: unknown) => failed.abort(thrown))),
+    )
+    failed.signal.throwIfAborted()
+  }
+
+  private async stage({ nodeId, snapshotId, bytes }: RestorePart, signal: AbortSignal): Promise<void> {
+    const { clock } = this.deps
+    const { restoreId, isSealed, stack, actor } = this.restore
+    const owner = rightsOf(this.deps.store.view(), actor).role === 'admin' ? undefined : stack
+    const { groups } = listContents(this.restore, await this.readDescription(), isSealed)
+    const targets = groups.flatMap((group) => (group.saved.snapshotId === snapshotId ? group.targets : []))
+    const record = (fields: Partial<RestorePart>): Promise<void> =>
+      this.update(({ parts }) => ({
+        parts: parts.map((one) => (one.snapshotId === snapshotId ? { ...one, ...fields } : one)),
+      }))
+    let recordedAtMs = clock.monotonicMs()
+    const onProgress: JobCall['onProgress'] = ({ doneBytes }) => {
+      if (!doneBytes || clock.monotonicMs() - recordedAtMs < progressPeriodMs) return
+      recordedAtMs = clock.monotonicMs()
+      // Progress is only for display, and the write at the end notices a failure of the store.
+      record({ stagedBytes: Math.min(bytes, Math.round(doneBytes)) }).catch(() => undefined)
+    }
+    await this.runJob(
+      nodeId,
+      'stage',
+      { ...this.access, restoreId, snapshotId, targets, owner },
+      { signal, onProgress },
+    )
+    await record({ state: 'staged', stagedBytes: bytes })
+  }
+
+  /** Nodes fetch the images from the manager, as they do after a deployment. */
+  private async loadImages(images: SavedImage[]): Promise<void> {
+    if (images.length === 0) return
+    const ready = this.deps.store
+      .view()
+      .list('node')
+      .filter((node) => canAnswer(node, questions.backupJob))
+    const node =
+      ready.find(({ managerStatus }) => managerStatus?.leader) ??
+      ready.find(({ managerStatus }) => managerStatus) ??
+      ready[0]
+    if (!node) throw unavailable('no node is ready to load the images')
+    await this.runJob(node.id, 'loadImages', { ...this.access, stack: this.restore.stack, images })
+  }
+
+  private async swapOn(nodeId: string): Promise<void> {
+    const withState = (parts: RestorePart[], state: RestorePart['state']): RestorePart[] =>
+      parts.map((part) => (part.nodeId === nodeId && part.state === 'staged' ? { ...part, state } : part))
+    try {
+      const answer = await this.runJob(nodeId, 'swap', { restoreId: this.restore.restoreId })
+      const findPath = (name: string): string | undefined =>
+        this.restore.parts.flatMap(({ names }) => names).find((one) => isPath(one) && directoryNameOf(one) === name)
+      await this.update(({ parts, kept }) => ({
+        parts: withState(parts, 'swapped'),
+        kept: [
+          ...kept,
+          ...answer.kept.map(({ name, keptAs }) => ({
+            name: findPath(name) ?? name,
+            keptAs,
+            nodeName: this.nameOf(nodeId),
+          })),
+        ],
+      }))
+    } catch (thrown) {
+      if (errorCodeOf(thrown) === 'not-staged')
+        await this.update(({ parts }) => ({ parts: withState(parts, 'planned') }))
+      throw thrown
+    }
+  }
+
+  private async runJob<Kind extends BackupJobKind>(
+    nodeId: string,
+    kind: Kind,
+    order: OrderOf<Kind>,
+    call: JobCall = { signal: this.signal },
+  ): Promise<ResultOf<Kind>> {
+    try {
+      return await runBackupJob(this.deps, nodeId, kind, order, call)
+    } catch (cause) {
+      const errorCode = errorCodeOf(cause)
+      throw new StatusError(kindOf(cause), `on ${this.nameOf(nodeId)}, ${messageOf(cause)}`, {
+        cause,
+        ...(errorCode && { errorCode }),
+      })
+    }
+  }
+
+  private nameOf(nodeId: string): string {
+    const node = this.deps.store.view().get('node', nodeId)
+    return node ? nodeName(node) : nodeId
+  }
+
+  private listNodeIds(state: RestorePart['state']): string[] {
+    return [...new Set(this.restore.parts.filter((part) => part.state === state).map(({ nodeId }) => nodeId))]
+  }
+
+  private get place(): BackupPlace {
+    return choosePlace(this.deps.store.view(), this.restore)
+  }
+
+  /** Nodes do not get the key of the descriptions. */
+  private get access(): RepositoryAccess {
+    const { repository, credentials } = this.place
+    return { repository, credentials }
+  }
+
+  private readDescription(): Promise<StackDescription> {
+    return (this.description ??= this.deps.openCatalog(this.place, this.signal).readStack(this.restore.backupId))
+  }
+
+  private async update(change: (old: StackRestore) => Partial<StackRestore>): Promise<void> {
+    this.restore = await this.deps.store.update((tx) => this.write(tx, change))
+  }
+
+  private write(tx: WriteTx, change: (old: StackRestore) => Partial<StackRestore>): StackRestore {
+    const { id, restoreId, phase } = this.restore
+    const old = tx.get('stackRestore', id)
+    if (old?.restoreId !== restoreId || old.phase !== phase) throw conflict('the restore has ended meanwhile')
+    const fields = change(old)
+    const next = { ...old, ...fields, ...(fields.phase && { error: '', changedAtMs: this.deps.clock.nowMs() }) }
+    tx.update('stackRestore', next)
+    return next
+  }
+}

@@ -1,0 +1,63 @@
+/* The changes of a restore that follow from the store alone. */
+import { hasRestoreEnded, isPreparing, type RestorePart, type StackRestore } from '#model/backups/stack-restore.js'
+import { NodeState } from '#model/node.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import { TaskState } from '#model/task-state.js'
+import { isPlaced } from '#model/task.js'
+import { listCandidates } from '../../orchestrator/rules/primary-peers.js'
+import { membersOf } from '../../stacks/rules/members.js'
+import type { ReadTx } from '../../store/store.js'
+import { withOutcome } from '../rules/restores.js'
+
+/** Software that elects its primary by a majority needs the empty members, so they do not wait for ever. */
+export const headStartMs = 45_000
+
+/** Returns the record's next state, or the same object if it has to wait. */
+export function advanceRestore(tx: ReadTx, restore: StackRestore, nowMs: number): StackRestore {
+  const { id: stack, phase, parts, isMixed } = restore
+  const fail = (error: string): StackRestore => withOutcome(restore, 'failed', error, nowMs)
+  const lost = parts.find(({ nodeId, state }) => state !== 'swapped' && isLost(tx, nodeId))
+  if (isPreparing(phase)) return lost ? fail(`${lost.nodeName} has gone down`) : restore
+  if ((isMixed || phase === 'starting') && membersOf(tx, stack, 'service').length === 0)
+    return { ...(hasRestoreEnded(phase) ? restore : fail('the stack was removed')), isMixed: false }
+  if (phase === 'stopping') return hasTasks(tx, stack) ? restore : { ...restore, phase: 'swapping', changedAtMs: nowMs }
+  if (phase === 'swapping') {
+    const error = lost && `${lost.nodeName} is down. Bring it back, or run the restore again to use the other nodes`
+    return error && error !== restore.error ? { ...restore, error } : restore
+  }
+  const released = parts.map((part) => releaseLateUsers(tx, part, nowMs))
+  if (released.some((part, at) => part !== parts[at])) return { ...restore, parts: released }
+  if (phase !== 'starting') return restore
+  const revision = tx.get('stack', stack)?.revisions.find(({ number }) => number === restore.revision)
+  if (revision?.outcome === 'running') return restore
+  if (revision?.outcome === 'completed') return withOutcome(restore, 'done', '', nowMs)
+  return fail(
+    !revision || revision.outcome === 'superseded'
+      ? 'the stack was changed before it was known to run'
+      : revision.message,
+  )
+}
+
+function isLost(tx: ReadTx, nodeId: string): boolean {
+  return (tx.get('node', nodeId)?.status.state ?? NodeState.down) === NodeState.down
+}
+
+/** Tasks without data count too, because they would write to the restored databases. */
+function hasTasks(tx: ReadTx, stack: string): boolean {
+  return tx
+    .list('task')
+    .some((task) => task.serviceAnnotations.labels[stackLabel] === stack && isPlaced(task) && !isLost(tx, task.nodeId))
+}
+
+/** An empty member that started first could found a new cluster, which the member with the data would then copy. */
+function releaseLateUsers(tx: ReadTx, part: RestorePart, nowMs: number): RestorePart {
+  const lateUsers = part.lateUsers.filter(({ service: name }) => {
+    const service = tx.byName('service', name)
+    const running = listCandidates(tx, service?.id ?? '').filter(({ status }) => status.state === TaskState.running)
+    return (
+      service &&
+      !running.some(({ status }) => status.traffic?.passes || nowMs - (status.appliedAtMs ?? 0) >= headStartMs)
+    )
+  })
+  return lateUsers.length === part.lateUsers.length ? part : { ...part, lateUsers }
+}

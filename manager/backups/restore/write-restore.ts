@@ -1,0 +1,117 @@
+import { invalid } from '#base/errors.js'
+import type { StackDescription, StackObjects } from '#model/backups/stack-backup.js'
+import type { RestoreOrder, RestorePart } from '#model/backups/stack-restore.js'
+import type { ApplyResult, ChangeRequest } from '#model/stacks/change-plan.js'
+import { prepareRestore } from '../../changes/deployment.js'
+import { withNewerLogin } from '../../changes/rollback.js'
+import { writeChanges } from '../../changes/write-changes.js'
+import type { ChangeDeps } from '../../control/deps.js'
+import { createFile } from '../../control/files.js'
+import { createNetwork } from '../../control/networks.js'
+import { keepsItsFiles } from '../../data/rules/directory-homes.js'
+import { checkFileAccess } from '../../specs/access/objects.js'
+import { holdAfterRollback } from '../../stacks/holds.js'
+import { membersOf } from '../../stacks/rules/members.js'
+import { sealStack } from '../../stacks/rules/seal.js'
+import { updateStackRow } from '../../stacks/rules/stack-row.js'
+import type { Steps } from '../../store/steps.js'
+import type { WriteTx } from '../../store/store.js'
+import { adaptHostConstraints } from '../rules/host-constraints.js'
+import { listFirstTasks, recordDirectories, takeOverVolumes } from './locations.js'
+import { checkMayRestore } from './obstacles.js'
+
+export interface Restoration {
+  order: RestoreOrder
+  description: StackDescription
+  objects: StackObjects
+  isSealed: boolean
+  parts: RestorePart[]
+}
+
+/**
+ * Replaces the stack's objects with the backup's, and ties their tasks to the nodes of `parts`. The services are removed and
+ * created again, because a rolling update would run the newer version on the older data. So they also start in the order
+ * of `depends_on`, exactly as in a drill. Throws for any refusal.
+ */
+export function* writeRestore(
+  tx: WriteTx,
+  deps: ChangeDeps,
+  restoration: Restoration,
+): Steps<{ revision: number; notes: string[] }> {
+  const { order, description, objects, isSealed, parts } = restoration
+  const { stack, original, actor } = order
+  const nowMs = deps.clock.nowMs()
+  checkMayRestore(tx, order)
+  if (isSealed && !order.isDrill) sealStack(tx, stack, { original, isDrill: false })
+  const ofExternal = createExternals(tx, deps, restoration)
+  const hosts = tx.list('node').filter(keepsItsFiles)
+  const adapted = objects.services.map((spec) => {
+    const part = parts.find(({ users }) => users.some(({ service }) => service === spec.name)) ?? parts[0]
+    const host = (tx.get('node', part?.nodeId ?? '') ?? (description.data.length > 0 ? undefined : hosts[0]))
+      ?.description?.hostname
+    return adaptHostConstraints(withNewerLogin(spec, tx.byName('service', spec.name)?.spec), hosts, host)
+  })
+  const services = adapted.map(({ spec }) => spec)
+  const isOwn = ({ name }: { name: string }): boolean => !objects.external.includes(name)
+  const request: ChangeRequest = {
+    services,
+    secrets: objects.secrets.filter(isOwn),
+    configs: objects.configs.filter(isOwn),
+    networks: objects.networks.filter(isOwn),
+    external: objects.external,
+    removedServices: membersOf(tx, stack, 'service').map(({ spec }) => spec.name),
+    firstTasks: listFirstTasks(tx, stack, { ...objects, services }, parts),
+    defaults: objects.hasDefaults,
+    ...(objects.commit !== undefined && { commit: objects.commit }),
+  }
+  takeOverVolumes(tx, deps, stack, parts, description.timeMs)
+  // `checkMayRestore` has decided about both. The deployment would take the replaced services for lost ones.
+  const { hold, isProtected } = tx.get('stackGrants', stack) ?? {}
+  updateStackRow(tx, stack, { hold: undefined, isProtected: undefined })
+  const result = yield* writeChanges(tx, prepareRestore(request, stack), deps, { actor, nowMs, isRestore: true })
+  if (result.errors.length > 0) throw invalid(result.errors.join('\n'))
+  if (result.revision === undefined) throw invalid(`stack ${stack} is too large for a history, which a restore needs`)
+  updateStackRow(tx, stack, { hold, isProtected })
+  if (!order.isDrill) holdAfterRollback(tx, stack, `to backup ${order.backupId.slice(0, 8)}`, actor, nowMs)
+  const isHeld = !hold && tx.get('stackGrants', stack)?.hold !== undefined
+  recordDirectories(tx, stack, parts)
+  const notes = [
+    ...adapted.flatMap(({ changes }) => changes),
+    ...ofExternal,
+    ...describeChanges(tx, result),
+    ...(isHeld ? [`stack ${stack} is held afterwards, so that following does not undo the restore`] : []),
+  ]
+  return { revision: result.revision, notes }
+}
+
+/** Creates what the stack uses without defining it, if the swarm lacks it. Others may depend on one that exists. */
+function createExternals(tx: WriteTx, { ids }: ChangeDeps, { objects, order: { actor } }: Restoration): string[] {
+  const notes: string[] = []
+  const isExternal = ({ name }: { name: string }): boolean => objects.external.includes(name)
+  for (const table of ['secret', 'config'] as const)
+    for (const spec of objects[`${table}s`].filter(isExternal)) {
+      const present = tx.byName(table, spec.name)
+      if (!present) {
+        checkFileAccess(tx, actor, table, spec)
+        createFile(tx, table, ids.objectId(), spec)
+        notes.push(`the external ${table} ${spec.name} is created from the backup`)
+      } else if (Buffer.compare(present.spec.data, spec.data) !== 0)
+        notes.push(`the external ${table} ${spec.name} keeps its content, which differs from the backup's`)
+    }
+  for (const spec of objects.networks.filter((one) => isExternal(one) && !tx.byName('network', one.name))) {
+    createNetwork(tx, ids.objectId(), spec, actor)
+    notes.push(`the external network ${spec.name} is created from the backup`)
+  }
+  return notes
+}
+
+function describeChanges(tx: WriteTx, { changes }: ApplyResult): string[] {
+  return changes.flatMap(({ kind, name, action, warnings }) => {
+    if (action === 'update') return [`${kind} ${name} gets the backup's content`, ...warnings]
+    if (action !== 'remove') return []
+    const isBack = changes.some((other) => other.kind === kind && other.name === name && other.action === 'create')
+    if (!isBack) return [`service ${name} is removed, because the backup lacks it. Its volumes stay`, ...warnings]
+    const hasChosenPort = tx.byName('service', name)?.spec.endpoint?.ports.some(({ publishedPort }) => !publishedPort)
+    return [...warnings, ...(hasChosenPort ? [`${name} may get another published port, because it names none`] : [])]
+  })
+}

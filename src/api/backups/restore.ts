@@ -1,0 +1,57 @@
+import {
+  encodeRestore,
+  encodeRestorePlan,
+  type RestoreRequest,
+  type RestoreRequestJson,
+} from '#model/backups/restore-requests.js'
+import { shape, text } from '#model/schema/json-check.js'
+import type { ApiDeps } from '../backends.js'
+import type { Exchange } from '../exchange.js'
+import type { Route } from '../route.js'
+import { readSentPlace } from './sent-place.js'
+
+const requestBody = shape<RestoreRequestJson>({ From: text, At: text })
+
+async function readRequest(exchange: Exchange): Promise<RestoreRequest> {
+  const stack = exchange.param('name')
+  const { From, At = '' } = await exchange.readJson(requestBody)
+  const place = readSentPlace(exchange)
+  return { stack, original: From || stack, at: At, ...(place && { place }) }
+}
+
+/** The path names the stack that gets the backup. The leader checks the caller's right to the original. */
+export function restoreRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
+  return [
+    {
+      method: 'POST',
+      path: '/skep/v1/stacks/:name/restore/plan',
+      async handle(exchange) {
+        const plan = await swarm.control().planRestore(await readRequest(exchange), exchange.actor)
+        exchange.json(200, encodeRestorePlan(plan))
+      },
+    },
+    {
+      method: 'POST',
+      path: '/skep/v1/stacks/:name/restore',
+      async handle(exchange) {
+        const restore = await swarm.control().restoreStack(await readRequest(exchange), exchange.actor)
+        exchange.json(200, encodeRestore(restore))
+      },
+    },
+    {
+      method: 'GET',
+      path: '/skep/v1/stacks/:name/restore',
+      async handle(exchange) {
+        exchange.json(200, encodeRestore(await swarm.control().getRestore(exchange.param('name'), exchange.actor)))
+      },
+    },
+    {
+      method: 'DELETE',
+      path: '/skep/v1/stacks/:name/restore',
+      async handle(exchange) {
+        await swarm.control().cancelRestore(exchange.param('name'), exchange.actor)
+        exchange.json(200, {})
+      },
+    },
+  ]
+}

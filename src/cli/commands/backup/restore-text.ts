@@ -1,0 +1,65 @@
+import { humanSize } from '#base/byte-size.js'
+import { humanDuration } from '#base/human-duration.js'
+import { asSentence } from '#base/sentence.js'
+import { shortId } from '#base/short-id.js'
+import type { RestorePlanJson, StackRestoreJson } from '#model/backups/restore-requests.js'
+import type { RestorePhase } from '#model/backups/stack-restore.js'
+import { nothingChanged } from '#model/stacks/change-plan.js'
+
+export function describePlan(
+  plan: RestorePlanJson,
+  { stack, original }: { stack: string; original: string },
+  nowMs: number,
+): string {
+  const time = plan.Time.replace(/\.\d+Z$/, 'Z')
+  const age = humanDuration(Math.max(0, nowMs - Date.parse(plan.Time))).toLowerCase()
+  const backup = `backup ${shortId(plan.BackupID)} of ${time} (${age} ago)`
+  if (plan.IsRunning) return `Stack ${stack} is being restored from ${backup} already.`
+  const what = plan.Revision > 0 ? `revision ${plan.Revision} of ${original}` : original
+  const lines = [
+    `Restores ${what}${stack === original ? '' : ` as ${stack}`}, from ${backup}.`,
+    ...plan.Data.map(
+      ({ Names, NodeName, Bytes }) =>
+        `  ${Names.join(', ')} on ${NodeName}: ${Bytes > 0 ? humanSize(Bytes, 3) : 'empty'}`,
+    ),
+    ...plan.Notes.map((note) => `Note: ${note}.`),
+  ]
+  if (plan.Replaces) {
+    const ofData = plan.Data.length > 0 ? `Writes since ${time} are dropped, and the replaced data is kept. ` : ''
+    lines.push(`${ofData}All tasks of ${stack} stop for the switch.`)
+  }
+  return lines.join('\n')
+}
+
+const activities: Partial<Record<RestorePhase, string>> = {
+  staging: 'Downloading the backup',
+  stopping: 'Stopping the tasks',
+  swapping: 'Putting the data in place',
+  starting: 'Starting the services',
+}
+
+/** A download has a line for each tenth. */
+export function describeProgress({ Phase, Error: error, Data }: StackRestoreJson): string {
+  if (error !== '') return `Waiting: ${error}`
+  const total = Data.reduce((sum, { Bytes }) => sum + Bytes, 0)
+  const tenths = Math.floor((10 * Data.reduce((sum, { StagedBytes }) => sum + StagedBytes, 0)) / total)
+  const share = Phase === 'staging' && tenths > 0 && tenths < 10 ? `: ${tenths * 10}% of ${humanSize(total, 3)}` : ''
+  return Phase === 'staging' && tenths === 10 ? '' : `${activities[Phase] ?? ''}${share}`
+}
+
+export function describeKept({ Kept, Revision }: StackRestoreJson, stack: string): string {
+  if (Kept.length === 0) return ''
+  const steps = Kept.map(({ Name, KeptAs, NodeName }) =>
+    KeptAs.startsWith('/')
+      ? `  On ${NodeName}, move ${KeptAs} back to ${Name}.`
+      : `  Run "skep volume restore ${Name} --id ${KeptAs} --node ${NodeName}".`,
+  )
+  const last = Revision > 1 ? `Run "skep stack rollback ${stack} --to ${Revision - 1}".` : 'Scale them up again.'
+  return `${['The replaced data is kept. To go back to it, scale the services that use it to 0, and then:', ...steps, `  ${last}`].join('\n')}\n`
+}
+
+export function describeFailure({ Phase, Error: error, Revision }: StackRestoreJson, stack: string): string {
+  if (Phase === 'cancelled') return `The restore of ${stack} was cancelled. ${nothingChanged}`
+  if (Revision === 0) return `Stack ${stack} was not restored. ${asSentence(error)} ${nothingChanged}`
+  return `The restored stack ${stack} does not run: ${error}\nSee "skep status ${stack}".`
+}

@@ -1,0 +1,31 @@
+import type { BackupPlace } from '#model/backups/backup-place.js'
+import { recoveryHeaders } from '#model/backups/recovery-file.js'
+import type { RestorePlanJson, RestoreRequestJson, StackRestoreJson } from '#model/backups/restore-requests.js'
+import { stackBackupsSince } from '#model/backups/stack-backup.js'
+import type { Client } from './client.js'
+import { explainMissing } from './stacks.js'
+
+const pathOf = (stack: string): string => `/skep/v1/stacks/${encodeURIComponent(stack)}/restore`
+
+/** Not in Docker's API: restores stacks from their backups. `stack` is the one that gets the backup. */
+export class StackRestoresClient {
+  constructor(private readonly client: Client) {}
+
+  plan(stack: string, body: RestoreRequestJson, place?: BackupPlace): Promise<RestorePlanJson> {
+    return this.client
+      .json<RestorePlanJson>('POST', `${pathOf(stack)}/plan`, { body, headers: recoveryHeaders(place) })
+      .catch(explainMissing('cannot restore stacks', stackBackupsSince))
+  }
+
+  start(stack: string, body: RestoreRequestJson, place?: BackupPlace): Promise<StackRestoreJson> {
+    return this.client.json<StackRestoreJson>('POST', pathOf(stack), { body, headers: recoveryHeaders(place) })
+  }
+
+  inspect(stack: string): Promise<StackRestoreJson> {
+    return this.client.json<StackRestoreJson>('GET', pathOf(stack))
+  }
+
+  async cancel(stack: string): Promise<void> {
+    await this.client.json('DELETE', pathOf(stack))
+  }
+}

@@ -1,0 +1,95 @@
+import type { Actor } from '../access/actor.js'
+import type { BackupPlace } from './backup-place.js'
+import type { RestorePart, RestorePhase, StackRestore } from './stack-restore.js'
+
+export interface RestoreRequest {
+  stack: string
+  original: string
+  /** As `--at`, and empty for the newest backup. Only a plan chooses, so a restore needs the backup's full id. */
+  at: string
+  place?: BackupPlace
+}
+
+export interface RestorePlan {
+  backupId: string
+  /** The moment of the oldest data that comes back. Later writes are dropped. */
+  timeMs: number
+  revision: number
+  /** Whether there may be services or data that the restore replaces. */
+  replaces: boolean
+  /** Set if this very restore is under way, so that a client only has to follow it. */
+  isRunning: boolean
+  parts: RestorePart[]
+  notes: string[]
+}
+
+/** The control API of restores. No answer has a restore's `place`. */
+export interface RestoreControl {
+  planRestore(request: RestoreRequest, actor?: Actor): Promise<RestorePlan>
+  restoreStack(request: RestoreRequest, actor?: Actor): Promise<StackRestore>
+  getRestore(stack: string, actor?: Actor): Promise<StackRestore>
+  /** Throws `conflict` once the stack's services are replaced. */
+  cancelRestore(stack: string, actor?: Actor): Promise<void>
+}
+
+export interface RestoreRequestJson {
+  /** The stack whose backup is restored, if it is not the stack of the path. */
+  From?: string
+  At?: string
+}
+
+export interface RestoredDataJson {
+  Names: string[]
+  NodeName: string
+  Bytes: number
+  StagedBytes: number
+}
+
+export interface RestorePlanJson {
+  BackupID: string
+  Time: string
+  Revision: number
+  Replaces: boolean
+  IsRunning: boolean
+  Data: RestoredDataJson[]
+  Notes: string[]
+}
+
+export interface StackRestoreJson {
+  ID: string
+  BackupID: string
+  Phase: RestorePhase
+  Error: string
+  /** The stack's new revision, or 0 as long as the stack is untouched. */
+  Revision: number
+  Data: RestoredDataJson[]
+  Kept: { NodeName: string; Name: string; KeptAs: string }[]
+}
+
+function encodePart({ names, nodeName, bytes, stagedBytes }: RestorePart): RestoredDataJson {
+  return { Names: names, NodeName: nodeName, Bytes: bytes, StagedBytes: stagedBytes }
+}
+
+export function encodeRestorePlan(plan: RestorePlan): RestorePlanJson {
+  return {
+    BackupID: plan.backupId,
+    Time: new Date(plan.timeMs).toISOString(),
+    Revision: plan.revision,
+    Replaces: plan.replaces,
+    IsRunning: plan.isRunning,
+    Data: plan.parts.map(encodePart),
+    Notes: plan.notes,
+  }
+}
+
+export function encodeRestore(restore: StackRestore): StackRestoreJson {
+  return {
+    ID: restore.restoreId,
+    BackupID: restore.backupId,
+    Phase: restore.phase,
+    Error: restore.error,
+    Revision: restore.revision,
+    Data: restore.parts.map(encodePart),
+    Kept: restore.kept.map(({ nodeName, name, keptAs }) => ({ NodeName: nodeName, Name: name, KeptAs: keptAs })),
+  }
+}

@@ -1,0 +1,101 @@
+import { strict as assert } from 'node:assert'
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Lab } from '../../lab/lab.js'
+import type { LabHost } from '../../lab/lab-host.js'
+import { printLogs, startLab } from '../../lab/swarm.js'
+import { followAdvice } from '../../support/advice.js'
+import { createCheapRepository } from '../../support/data/backup-tools.js'
+import { eventually } from '../../support/eventually.js'
+
+/** The tests share one stack and its backup. */
+describe('skep backup restore', function () {
+  this.timeout(300_000)
+  this.bail(true)
+  let lab: Lab
+  let host: LabHost
+  const pathOf = (...names: string[]): string => join(lab.folder, ...names)
+
+  const read = (on: LabHost, stack = 'shop'): Promise<string> =>
+    on.skep('service', 'exec', `${stack}_db`, 'sh', '-c', 'echo $VERSION $(cat /run/secrets/key /data/day /files/day)')
+
+  async function deploy(version: number, day: string): Promise<void> {
+    const db = {
+      image: 'busybox',
+      command: ['sleep', '3600'],
+      stop_signal: 'SIGKILL',
+      environment: { VERSION: String(version) },
+      secrets: ['key'],
+      volumes: ['data:/data', `${pathOf('files')}:/files`],
+      deploy: { update_config: { monitor: '1s' } },
+    }
+    writeFileSync(pathOf('key'), `key${version}\n`)
+    writeFileSync(
+      pathOf('compose.yml'),
+      JSON.stringify({ services: { db }, volumes: { data: {} }, secrets: { key: { file: 'key' } } }),
+    )
+    await host.skep('stack', 'deploy', '--detach=false', '-c', pathOf('compose.yml'), 'shop')
+    await host.skep('service', 'exec', 'shop_db', 'sh', '-c', `echo ${day} | tee /data/day /files/day`)
+  }
+
+  before(async () => {
+    lab = await startLab(2)
+    host = lab.host(1)
+    await Promise.all([
+      ...lab.hosts.map((one) => one.skep('swarm', 'init')),
+      createCheapRepository(pathOf('repository')),
+    ])
+    mkdirSync(pathOf('files'))
+    writeFileSync(pathOf('credentials'), 'RESTIC_PASSWORD=correct horse\n')
+    await deploy(1, 'monday')
+    const files = ['--recovery-file', pathOf('recovery'), '--credentials-file', pathOf('credentials')]
+    await host.skep('backup', 'setup', pathOf('repository'), ...files)
+    await deploy(2, 'tuesday')
+  })
+  afterEach(async function () {
+    if (this.currentTest?.state === 'failed') await printLogs(lab)
+  })
+  after(() => lab?.close())
+
+  it('makes a copy without asking, and replaces nothing unasked', async () => {
+    await host.skep('backup', 'restore', 'shop', '--as', 'copy')
+    assert.equal(await read(host, 'copy'), '1 key1 monday monday')
+    const refused = await host.trySkep('backup', 'restore', 'shop')
+    assert.match(refused.stderr, /Restores revision 1 of shop.*Writes since \S+ are dropped.*add --yes/s)
+    assert.equal(await read(host), '2 key2 tuesday tuesday')
+  })
+
+  it('outlives a killed daemon, and says how to go back', async () => {
+    // This container holds up the swap, so the daemon dies in the middle of the restore.
+    await host.skep('run', '-d', '--name', 'reader', '-v', `${pathOf('files')}:/files:ro`, 'busybox', 'sleep', '3600')
+    const restoring = host.runSkep(['backup', 'restore', 'shop', '--yes'], { timeoutMs: 240_000 })
+    await eventually(
+      'the swap waits',
+      async () => /in use by container reader/.test(await host.skep('service', 'ps', '--no-trunc', 'shop_db')),
+      { timeoutMs: 90_000, everyMs: 500 },
+    )
+    await host.kill9()
+    await host.restart()
+    await host.skep('rm', '-f', 'reader')
+    const { code, stdout, stderr } = await restoring
+    assert.equal(code, 0, stdout + stderr)
+    assert.equal(await read(host), '1 key1 monday monday')
+
+    const [, kept = ''] = /move (\S+) back to/.exec(stdout) ?? []
+    assert.equal(readFileSync(join(kept, 'day'), 'utf8'), 'tuesday\n')
+    await host.skep('service', 'scale', 'shop_db=0')
+    await eventually('the task has stopped', async () => (await host.skep('ps', '-aq', '-f', 'name=shop_db')) === '')
+    await followAdvice(host, stdout, 'restore-text.ts: volume restore --id --node')
+    await followAdvice(host, stdout, 'restore-text.ts: stack rollback --to')
+    assert.equal(await eventually('it runs again', () => read(host)), '2 key2 tuesday monday')
+  })
+
+  it('moves a stack to another swarm, with its image', async () => {
+    const other = lab.host(2)
+    await other.skep('rmi', 'busybox')
+    await host.skep('stack', 'rm', 'shop')
+    rmSync(pathOf('files'), { recursive: true })
+    await other.skep('backup', 'restore', 'shop', '--yes', '--recovery-file', pathOf('recovery'))
+    assert.equal(await read(other), '1 key1 monday monday')
+  })
+})
