@@ -31,6 +31,7 @@ import {
 } from './file-versions.js'
 import { checkNewRouteSecret, checkUnusedByRoutes } from './http-routes.js'
 import { checkUnusedByMigrations } from './migration-journal.js'
+import { checkNotPlaceSecret } from '../backups/rules/place-secret.js'
 import { findBackupOpenedBy } from '../data/rules/recorded-backups.js'
 import { volumesWithSecret } from '../data/rules/volume-secrets.js'
 import { checkFileAccess, withDeployersStack } from '../specs/access/objects.js'
@@ -194,12 +195,14 @@ export function createFile<K extends FileTable>(
   isFromFile?: boolean,
 ): Tables[K] {
   validateFile(table, spec)
+  checkNotPlaceSecret(tx, table, spec.name)
   if (tx.byName(table, spec.name)) throw conflict(`${table} ${spec.name} already exists`)
   return storeFile(tx, table, id, spec, isFromFile)
 }
 
 /** Throws `invalid` if more than the labels differ. */
 export function relabelFile<K extends FileTable>(tx: WriteTx, table: K, current: Tables[K], spec: FileSpec): Tables[K] {
+  checkNotPlaceSecret(tx, table, current.spec.name)
   checkOnlyLabels(current.spec, spec)
   tx.update(table, { ...current, spec: { ...current.spec, labels: spec.labels } })
   return must(tx.get(table, current.id), `an updated ${table} is there`)
@@ -219,6 +222,7 @@ export function changeContent<K extends FileTable>(
   nowMs: number,
 ): Tables[K] {
   validateFile(table, spec)
+  checkNotPlaceSecret(tx, table, current.spec.name)
   if (table === 'secret') checkNewRouteSecret(tx, spec, exceptServices, nowMs)
   return changeVersion(tx, table, current, spec, newId)
 }
@@ -237,6 +241,7 @@ function removeFile(tx: WriteTx, table: FileTable, ref: string, actor: Actor): v
 
 /** Throws `invalid` with what uses the secret or config. */
 export function checkRemovable(tx: ReadTx, table: FileTable, { id, spec }: Tables[FileTable], rights: Rights): void {
+  checkNotPlaceSecret(tx, table, spec.name)
   checkUnused(tx, table, id, spec.name, rights)
   if (table === 'secret') {
     checkUnusedByBackups(tx, spec.name)

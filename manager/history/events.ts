@@ -20,6 +20,7 @@ import { failureMessage } from '#model/monitoring/failure-message.js'
 import { publicText } from '#model/monitoring/public-text.js'
 import { failureOfDecision } from '#model/monitoring/failure-of.js'
 import { isValidAt, lastValidityOf } from '#pki/certificate-grace.js'
+import { wholeSwarm, type StackBackupRecord } from '#model/backups/stack-backup-record.js'
 import { actorAttribute, deploymentEvents } from './deployment-events.js'
 import { maintenanceEvents } from './maintenance-events.js'
 import { moveEvents } from './move-events.js'
@@ -35,6 +36,7 @@ export const tablesWithEvents: readonly TableName[] = [
   'config',
   'volumeMove',
   'volumeBackup',
+  'stackBackup',
   'volumeStandby',
   'httpCertificate',
   'acmeAccount',
@@ -65,6 +67,8 @@ export function eventsOf(event: StoreEvent, nowMs: number, actor?: Actor): Clust
       return moveEvents(event.old, event.object)
     case 'volumeBackup':
       return backupEvents(event.old, event.object)
+    case 'stackBackup':
+      return stackBackupEvents(event.old, event.object)
     case 'volumeStandby':
       return standbyEvents(event.old, event.object)
     case 'httpCertificate':
@@ -147,6 +151,22 @@ function backupEvents(old: BackupRecord | undefined, record: BackupRecord): Clus
     name,
     timeMs: meta.updatedAtMs,
     attributes: { ...attributes, node },
+  }))
+}
+
+function stackBackupEvents(old: StackBackupRecord | undefined, record: StackBackupRecord): ClusterEvent[] {
+  const { id, meta } = record
+  const withRepository = ({ schedule, last }: StackBackupRecord) => ({
+    schedule,
+    ...(last && { last: { id: last.id, repository: schedule.settings.repository } }),
+  })
+  return backupEventsOf(old && withRepository(old), withRepository(record)).map((attributes) => ({
+    table: 'daemon',
+    action: 'backup',
+    id,
+    name: id === wholeSwarm ? 'swarm' : id,
+    timeMs: meta.updatedAtMs,
+    attributes,
   }))
 }
 

@@ -6,8 +6,11 @@ import { parseBackupLabels } from '#model/data/backup-settings.js'
 import { slotCountOf } from '#model/data/local-volumes.js'
 import type { ServiceId } from '#model/ids.js'
 import { parseSchedule } from '#model/jobs/cron.js'
+import { placeSecretName } from '#model/backups/backup-place.js'
+import { httpRoutesOf, secretsOf } from '#model/http/http-route.js'
 import { forEach, listing, type Check, type FormCheck } from './check.js'
 import { findBackupSecret, scheduledMountsOf, volumeOfMount } from '../data/rules/backup-plans.js'
+import { isPlaceSecret } from '../backups/rules/place-secret.js'
 
 const about = ({ source, target }: MountSpec, reason: string): string => `volume ${source || `at ${target}`}: ${reason}`
 
@@ -39,8 +42,15 @@ export const checkBackupLabels: FormCheck = forEach(
   },
 )
 
-/** The secrets of those backups have credentials for their repositories. */
+/** The secrets of those backups have credentials for their repositories. No service gets the secret of the swarm's place. */
 export const checkBackupSecrets: Check = listing(function* (spec, { tx, id }) {
+  const named = [
+    ...(spec.task.container?.secrets ?? []).flatMap((reference) => tx.get('secret', reference.id)?.spec.name ?? []),
+    ...httpRoutesOf(spec.labels).flatMap(secretsOf),
+    ...scheduledMountsOf(tx, { id, spec }).map(({ settings }) => settings.credentialsFrom),
+  ]
+  if (named.some((name) => isPlaceSecret(tx, name)))
+    yield `the secret ${placeSecretName} opens all backups of the swarm, so no service can use it: create another one`
   for (const { mount, settings } of scheduledMountsOf(tx, { id, spec })) {
     try {
       findBackupSecret(tx, settings)

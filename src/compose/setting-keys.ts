@@ -1,8 +1,10 @@
 import { messageOf } from '#base/errors.js'
 import { guessSetting, labelInFile } from '#model/settings/advice.js'
+import { backupSettings } from '#model/settings/backup-settings.js'
 import type { Carrier, Setting } from '#model/settings/setting.js'
 import { labelTextFor, respellLabels, settings } from '#model/settings/settings.js'
 import { limited } from '#model/settings/warnings.js'
+import { explainIgnoredBackupKeys } from './backup-keys.js'
 import { explainPublicPorts } from './ports.js'
 import type { ComposeFile, Service } from './specification.js'
 
@@ -50,8 +52,10 @@ export function wrongSettingValues({ services = {} }: ComposeFile): string[] {
 }
 
 /** A sentence for each setting of a stack's file that is misspelt, misplaced or overridden, and never reaches the managers. */
-export function ignoredSettingKeys({ services = {}, volumes = {} }: ComposeFile): string[] {
+export function ignoredSettingKeys(file: ComposeFile): string[] {
+  const { services = {}, volumes = {} } = file
   const found = [
+    ...explainIgnoredBackupKeys(file),
     ...Object.entries(services).flatMap(([name, service]) => [
       ...strayKeys(`services.${name}`, service, true),
       ...strayKeysBelow(`services.${name}.deploy`, service.deploy),
@@ -59,7 +63,10 @@ export function ignoredSettingKeys({ services = {}, volumes = {} }: ComposeFile)
       ...overriddenLabels(`services.${name}.deploy.labels`, 'service', service.deploy?.labels, service),
       ...overriddenLabels(`services.${name}.labels`, 'container', service.labels, service),
     ]),
-    ...Object.entries(volumes).flatMap(([name, volume]) => strayKeys(`volumes.${name}`, volume ?? {}, false)),
+    ...Object.entries(volumes).flatMap(([name, volume]) => {
+      const { 'x-backup': _, ...others } = volume ?? {}
+      return strayKeys(`volumes.${name}`, others, false)
+    }),
   ]
   return limited(found, 'settings have no effect')
 }
@@ -68,6 +75,8 @@ function strayKeys(path: string, mapping: object, isService: boolean): string[] 
   return Object.keys(mapping).flatMap((key) => {
     const meant = key.startsWith('x-') ? guessSetting(key.replace(/^x-(skep[._-])?/i, '')) : undefined
     if (!meant || (isService && key === meant.composeKey)) return []
+    if (meant === backupSettings.schedule)
+      return `${path}.${key} has no effect. Did you mean x-backup at the top of the file, or in a volume?`
     const { composeKey: rightKey } = meant
     const remedy = rightKey
       ? `${rightKey}${isService ? '' : ' directly in the service, beside its image'}`

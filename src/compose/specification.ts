@@ -1,6 +1,7 @@
 import { settings } from '#model/settings/settings.js'
 import { anyOf } from './json-schema.js'
 import { fileReferences, volumes } from './mounts.js'
+import { stackBackup, volumeBackup } from './backup-keys.js'
 import { pathKindsByPath } from './path-kinds.js'
 import { buildContext, contextPath, path } from './paths.js'
 import { ports } from './ports.js'
@@ -385,7 +386,14 @@ export const network = mapping({
 })
 export type Network = Read<typeof network>
 
-export const volume = mapping({ name: text, driver: text, driver_opts: options, external, labels })
+export const volume = mapping({
+  name: text,
+  driver: text,
+  driver_opts: options,
+  external,
+  labels,
+  'x-backup': volumeBackup,
+})
 export type Volume = Read<typeof volume>
 
 const dataObject = mapping({
@@ -424,6 +432,7 @@ export const composeFile = mapping({
   secrets: namedMapping(dataObject, { pattern: name }),
   configs: namedMapping(dataObject, { pattern: name }),
   models: namedMapping(model, { pattern: name }),
+  'x-backup': stackBackup,
   'x-paths': pathKindsByPath,
 })
 export type ComposeFile = Read<typeof composeFile>

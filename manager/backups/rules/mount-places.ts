@@ -13,6 +13,7 @@ import { TaskState } from '#model/task-state.js'
 import { findDirectoryHome, singleWriterDataOf } from '../../data/rules/directory-homes.js'
 import { hasStarted, lastStarted, ownLocation } from '../../data/rules/volume-homes.js'
 import { memberKeyOf } from '../../orchestrator/rules/members.js'
+import { matchesPlacement } from '../../orchestrator/rules/placement.js'
 import type { ReadTx } from '../../store/store.js'
 
 /** Where one slot of a service has the data of a mount. */
@@ -24,8 +25,6 @@ export interface MountPlace {
   slot: number
   /** Whether a task has started with it there. Its node has then checked that the stack may use it. */
   wasMounted: boolean
-  /** Whether the store knows that it exists, so that its absence is a loss. */
-  isKnown: boolean
   /** Why a backup of it would not have the service's data. */
   obstacle?: string
 }
@@ -80,10 +79,11 @@ function findPlace(
   const node = tx.get('node', nodeId)
   const shownNode = node ? nodeName(node) : home?.nodeName
   if (shownNode === undefined) return undefined
+  // A global service has left this node for good, although its last task there is still listed.
+  if (slot === 0 && node && !matchesPlacement(service.spec.task.placement, node)) return undefined
   const wasMounted = task?.nodeId === nodeId && hasStarted(task)
   const runs = task?.status.state === TaskState.running
-  const isKnown = (runs && wasMounted) || (home === location && location?.data !== undefined)
-  const place = { source, nodeId, nodeName: shownNode, slot, wasMounted, isKnown }
+  const place = { source, nodeId, nodeName: shownNode, slot, wasMounted }
   if (!runs || wasMounted || home !== directory) return place
   return { ...place, obstacle: `${service.spec.name} runs without its directory ${name}, which is on ${shownNode}` }
 }
@@ -94,7 +94,7 @@ function findFormerPlaces(tx: ReadTx, service: Service, mount: MountSpec, groups
       const lasting = user === service.spec.name && lastingSourceOf(volumeUserOf(service, slot), mount.source)
       const source = lasting && toSource(mount, lasting.name)
       if (!source || !tx.get('node', nodeId) || !sources.some((saved) => saved.name === source.name)) return []
-      return { source, nodeId, nodeName: name, slot, wasMounted: false, isKnown: false }
+      return { source, nodeId, nodeName: name, slot, wasMounted: false }
     }),
   )
 }

@@ -10,6 +10,7 @@ import { removedMigrationLabel } from '#model/settings/own-labels.js'
 import { valueOf, type Setting } from '#model/settings/setting.js'
 import { volumeSettings } from '#model/settings/volume-settings.js'
 import { isStackName, stackLabel } from '#model/stacks/stack.js'
+import { sealOf } from '../../stacks/rules/seal.js'
 import type { ReadTx } from '../../store/store.js'
 
 export interface BackupPolicy {
@@ -45,6 +46,7 @@ function keepSaved(services: readonly Service[]): Service[] {
 /** What a stack wants, whether or not the swarm has a place. Where its services differ, the wish for backups wins. */
 export function backupPolicyOf(tx: ReadTx, stack: string, services = listSavedServices(tx, stack)): BackupPolicy {
   if (stack === wholeSwarm) return { schedule: defaultBackupSchedule }
+  if (sealOf(tx, stack)) return { offBy: 'seal' }
   const valuesOf = (setting: Setting<string>) => services.map(({ spec }) => valueOf(setting, spec.labels))
   const [schedules, tests] = [valuesOf(backupSettings.schedule), valuesOf(backupSettings.test)]
   if (tx.get('stackGrants', stack)?.lifetime && !schedules.some(isSchedule)) return { offBy: 'lifetime' }
@@ -66,6 +68,17 @@ export function findMountSchedule(
   const [, ofPath] = paths.find(([path]) => cleanPath(path) === cleanPath(target)) ?? []
   if (ofPath !== undefined || hasOwnRepository(volume?.labels)) return ofPath
   return valueOf(volumeSettings.backupSchedule, volume?.labels)
+}
+
+/** The source of a written mount whose backups the new spec turns off. */
+export function findNewOptOut(old: ServiceSpec, next: ServiceSpec): string | undefined {
+  const listSources = (spec: ServiceSpec, isOff: boolean): string[] =>
+    (spec.task.container?.mounts ?? []).flatMap((mount) => {
+      const schedule = findMountSchedule(spec, mount) ?? valueOf(backupSettings.schedule, spec.labels)
+      return mount.source !== '' && !mount.readOnly && (schedule === scheduleOff) === isOff ? mount.source : []
+    })
+  const [before, after] = [listSources(old, false), listSources(next, false)]
+  return listSources(next, true).find((source) => before.includes(source) && !after.includes(source))
 }
 
 const isSchedule = (text: string | undefined): boolean => text !== undefined && text !== scheduleOff

@@ -56,7 +56,7 @@ export function listStackData(tx: ReadTx, stack: string, services = listSavedSer
   }
   const saved = new Set(included.map(({ mount }) => mount.source))
   const isSavedForOther = ({ source, reason }: LeftOut): boolean =>
-    saved.has(source) && (reason === 'read-only' || reason === 'unused')
+    saved.has(source) && ['read-only', 'unused', 'opted-out'].includes(reason)
   return { included, leftOut: leftOut.filter((one) => !isSavedForOther(one)) }
 }
 

@@ -43,10 +43,7 @@ function findNeed(
   { stack, included, fingerprint }: Survey,
   { last }: StackBackupRecord,
 ): { cause: string; delayMs: number } | undefined {
-  const unsaved = included.filter((one) => {
-    const reason = findSkipReason(last, one)
-    return !findSavedGroup(last, one) && (reason === undefined || (reason === 'unused' && one.isKnown))
-  })
+  const unsaved = included.filter((one) => !findSavedGroup(last, one) && !findSkipReason(last, one))
   const cause = [fingerprint, ...new Set(unsaved.map(({ source, nodeId }) => `${nodeId}/${source.name}`))].join()
   if (!last || unsaved.length > 0) return { cause, delayMs: newDataDelayMs }
   if (last.fingerprint === fingerprint) return undefined

@@ -22,6 +22,8 @@ export interface Run {
   catalog: BackupCatalog
   startedMs: number
   isScheduled: boolean
+  /** It is the same under a new leader, which then joins the jobs that nodes are running. */
+  occasion: string
   last: LastStackBackup | undefined
   /** The data that is saved anew although its schedule is not due. `usual` is that on the stack's own schedule. */
   renews: 'all' | 'usual' | 'none'

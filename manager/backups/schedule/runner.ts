@@ -96,6 +96,7 @@ export class Runner {
     return {
       deps,
       survey,
+      occasion: `${survey.fingerprint} ${record.requested} ${schedule.endedMs}`,
       last,
       mayRefer: last !== undefined,
       signal,

@@ -1,4 +1,4 @@
-import { conflict, errorCodeOf, kindOf, messageOf, notFound, StatusError, unavailable } from '#base/errors.js'
+import { conflict, errorCodeOf, internal, kindOf, messageOf, StatusError, unavailable } from '#base/errors.js'
 import { listSome } from '#base/list-some.js'
 import type { ResultOf } from '#model/backups/backup-jobs.js'
 import { belongsToHost, leftOutReasons } from '#model/backups/left-out.js'
@@ -19,6 +19,8 @@ import { addRecordedBackup } from '../../data/rules/recorded-backups.js'
 import type { ReadTx } from '../../store/store.js'
 import { runBackupJob } from '../rules/node-jobs.js'
 import { findSavedGroup, findSkipReason } from '../rules/stack-data.js'
+import { backupOwnerOf } from '../rules/policy.js'
+import { awaitsRecovery } from '../rules/recovery.js'
 
 export interface GroupResult {
   group: Group
@@ -50,7 +52,8 @@ export async function saveData(run: Run, isOvertaken: () => boolean): Promise<Gr
       run.signal.throwIfAborted()
       const earlier = referToEarlier(run, group)
       const saved = earlier.saved.map((one): SavedGroup => (one.role ? { ...one, role: 'away' } : one))
-      results.set(group, { ...earlier, saved, failure: explainFailure(group, thrown) })
+      const hasNoData = group.mounts.every((one) => ['remote', 'system'].includes(findSkipReason(run.last, one) ?? ''))
+      results.set(group, hasNoData ? earlier : { ...earlier, saved, failure: explainFailure(group, thrown) })
     }
   }
   return groups.map((group) => results.get(group) ?? referToEarlier(run, group))
@@ -62,7 +65,7 @@ function isCurrent({ last, renews, survey, deps }: Run, group: Group): boolean {
   const endedMs = deps.store.view().get('stackBackup', survey.stack)?.schedule.endedMs ?? 0
   return group.mounts.every((mount) => {
     const saved = findSavedGroup(last, mount)
-    const isSettled = saved ? saved.nodeId === group.nodeId : (findSkipReason(last, mount) ?? 'unused') !== 'unused'
+    const isSettled = saved ? saved.nodeId === group.nodeId : findSkipReason(last, mount) !== undefined
     return isSettled && deps.clock.nowMs() < nextTimeMs(group, Math.min((saved ?? last).timeMs, endedMs))
   })
 }
@@ -79,7 +82,7 @@ function referToEarlier({ last, mayRefer }: Run, group: Group): GroupResult {
 }
 
 async function saveGroup(run: Run, group: Group): Promise<GroupResult> {
-  const { deps, access, survey, isScheduled, signal } = run
+  const { deps, access, survey, isScheduled, occasion, signal } = run
   const { nodeId, nodeName, sources } = group
   checkSavable(deps.store.view(), group)
   const role = findRole(deps.store.view(), group)
@@ -87,7 +90,7 @@ async function saveGroup(run: Run, group: Group): Promise<GroupResult> {
     run.report(stepOf(waitsFor ? `waiting for ${waitsFor}` : `saving ${describeGroup(group)}`, bytes))
   onProgress({})
   const stack = survey.stack === wholeSwarm ? '' : survey.stack
-  const order = { ...access, stack, sources, isScheduled, owner: findOwnerToCheck(group) }
+  const order = { ...access, stack, sources, isScheduled, occasion, owner: findOwnerToCheck(group) }
   const result = await runBackupJob(deps, nodeId, 'save', order, { signal, onProgress })
   const { backup } = result
   const { saved, skipped } = readSources(run, group, result)
@@ -116,8 +119,7 @@ function readSources(
       if (made.path !== undefined && belongsToHost(cleanPath(source.path ?? made.path)))
         skipped.push({ nodeId: group.nodeId, name, reason: 'system' })
       else saved.push({ ...made, ...source, series: made.series.slice(0, idLengthMax) })
-    } else if (!reason || (reason === 'unused' && mounts.some(({ isKnown }) => isKnown)))
-      throw notFound(`${source.path ?? name} is missing there. See "skep status"`)
+    } else if (!reason) throw internal(`the node has neither saved ${source.path ?? name} nor said why`)
     else if ((reason === 'too-large' || reason === 'not-permitted') && mounts.some((one) => findSavedGroup(last, one)))
       // Backups without it would otherwise push out those that have it.
       throw conflict(
@@ -136,7 +138,8 @@ function checkSavable(tx: ReadTx, { nodeId, mounts }: Group): void {
   for (const { obstacle, source, service } of mounts) {
     if (obstacle !== undefined) throw conflict(obstacle)
     if (!tx.movesOfVolume(source.name).every(hasEnded)) throw conflict(`${source.name} is being moved`)
-    if (tx.get('volumeLocation', volumeLocationId(source.name, service.spec.name))?.restore)
+    const location = tx.get('volumeLocation', volumeLocationId(source.name, service.spec.name))
+    if (location?.restore || awaitsRecovery(tx, backupOwnerOf(service.spec)))
       throw conflict(`${source.name} has yet to be restored`)
   }
 }

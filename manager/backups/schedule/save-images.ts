@@ -1,3 +1,4 @@
+import { delay } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import { groupBy } from '#base/group.js'
 import { listSome } from '#base/list-some.js'
@@ -10,6 +11,10 @@ import { stepOf, type Run } from './run.js'
 import { runBackupJob } from '../rules/node-jobs.js'
 import { backupPolicyOf } from '../rules/policy.js'
 import { listSavedImages, savedSpecOf } from '../rules/stack-objects.js'
+
+/** A new leader learns within this time which nodes have which images. */
+const reportWaitMs = 20_000
+const lookAgainMs = 500
 
 /** Has nodes store the images that the repository lacks. Returns those that it has then. */
 export async function saveImages(
@@ -25,8 +30,10 @@ export async function saveImages(
   const wanted = listSavedImages(services.map(savedSpecOf))
   const stored = new Set(storedIds)
   const findHolder = ({ id }: SavedImage): string =>
-    deps.holdersOf(id).find((nodeId) => canAnswer(view.get('node', nodeId), questions.backupJob)) ?? ''
+    deps.holdersOf(id).find((nodeId) => canAnswer(deps.store.view().get('node', nodeId), questions.backupJob)) ?? ''
   const missing = new Map(wanted.filter(({ id }) => !stored.has(id)).map((image) => [image.id, image]))
+  for (let waitedMs = 0; waitedMs < reportWaitMs && ![...missing.values()].every(findHolder); waitedMs += lookAgainMs)
+    await delay(deps.clock, lookAgainMs, signal)
   const failures: unknown[] = []
   for (const [nodeId, images] of groupBy([...missing.values()], findHolder)) {
     if (nodeId === '') continue

@@ -25,6 +25,8 @@ const tickMs = 2_000
 const stacksAtOnce = 3
 /** After this time, a backup goes ahead beside a deployment, and fails beside a move or restore. */
 export const waitMaxMs = 15 * 60_000
+/** A check that is this late goes before the backups that are due. */
+const checkDelayMaxMs = 12 * 3_600_000
 const afterFailureMs = 10_000
 const unrelatedTables: readonly TableName[] = [
   'event',
@@ -138,8 +140,13 @@ export class StackSchedules {
     // Users come first, and then those who have waited longest, so that frequent schedules starve nobody.
     const rankOf = ({ record }: BackupJob): number => (record.id === wholeSwarm ? 2 : isRequested(record) ? 0 : 1)
     due.sort((a, b) => rankOf(a) - rankOf(b) || a.record.schedule.endedMs - b.record.schedule.endedMs)
+    this.startCheckIfIdle(view, place, checkDelayMaxMs)
     for (const job of due) this.startUnlessBlocked(view, job)
-    if (this.backups.running().length === 0 && this.isCheckDue(view) && !this.findTurnHolder(place))
+    this.startCheckIfIdle(view, place, 0)
+  }
+
+  private startCheckIfIdle(view: ReadTx, place: BackupPlace, lateMs: number): void {
+    if (this.backups.running().length === 0 && this.isCheckDue(view, lateMs) && !this.findTurnHolder(place))
       this.checks.start('check', place)
   }
 
@@ -188,13 +195,15 @@ export class StackSchedules {
   }
 
   /** The removal of old backups locks the repository, which would hold up a restore. */
-  private isCheckDue(view: ReadTx): boolean {
+  private isCheckDue(view: ReadTx, lateMs: number): boolean {
     const { last, checkedMs = 0 } = view.get('stackBackup', wholeSwarm) ?? {}
     if (!last || holdsSchedules(view) || view.list('stackRestore').some(({ id }) => findRunningRestore(view, id)))
       return false
     const nowMs = this.deps.clock.nowMs()
     // A clock that was ahead must not put the checks off.
-    return checkedMs > nowMs || this.hasPassed(nextTimeMs({ schedule: defaultBackupSchedule }, checkedMs) - nowMs)
+    return (
+      checkedMs > nowMs || this.hasPassed(nextTimeMs({ schedule: defaultBackupSchedule }, checkedMs) + lateMs - nowMs)
+    )
   }
 
   /** Whether no time is left. Otherwise the loop looks again when that is so. */

@@ -6,6 +6,7 @@ import { serviceSpec, type Service, type ServiceSpec } from '#model/service.js'
 import { toComparable } from '../../stacks/rules/members.js'
 import type { ReadTx } from '../../store/store.js'
 import { backupPolicyOf, listSavedServices } from '../rules/policy.js'
+import { awaitsRecovery } from '../rules/recovery.js'
 import { findRunningRestore } from '../rules/restores.js'
 import { listStackData, type StackData } from '../rules/stack-data.js'
 import { savedSpecOf } from '../rules/stack-objects.js'
@@ -41,7 +42,8 @@ export interface Obstacle {
 
 export function findObstacle(tx: ReadTx, { stack, services, included }: Survey): Obstacle | undefined {
   if (stack === wholeSwarm) return undefined
-  if (findRunningRestore(tx, stack)) return { kind: 'restore', text: 'the restore of the stack' }
+  if (findRunningRestore(tx, stack) || awaitsRecovery(tx, stack))
+    return { kind: 'restore', text: 'the restore of the stack' }
   const moving = included.find(({ source }) => !tx.movesOfVolume(source.name).every(hasEnded))
   if (moving) return { kind: 'move', text: `the move of volume ${moving.source.name}` }
   const revision = tx.get('stack', stack)?.revisions.at(-1)

@@ -18,7 +18,7 @@ import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { planBackups, type BackupPlan } from '../rules/backup-plans.js'
 import { repeatBackupsBeforeCreation } from '../rules/lost-backups.js'
-import { withBackup } from '../rules/recorded-backups.js'
+import { findOwnBackup, withBackup } from '../rules/recorded-backups.js'
 
 export interface BackupLoopDeps extends LoopDeps, AskDeps {
   /** Absent on a manager that cannot run restic itself, as in a simulation. */
@@ -207,7 +207,8 @@ class BackupLoop implements LoopHandler {
     view: ReadTx,
     { id, volume, nodeId, settings, credentials, stack, problem }: BackupPlan,
   ): BackupOrder | undefined {
-    const { schedule: state, last } = view.get('volumeBackup', id) ?? {}
+    const record = view.get('volumeBackup', id)
+    const [state, last] = [record?.schedule, record && findOwnBackup(record)]
     if (!state) return undefined
     const isFree =
       (this.writers.get(settings.repository) ?? nodeId) === nodeId && !this.stacks?.uses(settings.repository)

@@ -10,6 +10,7 @@ import { nodeName } from '#model/node.js'
 import type { Secret } from '#model/secret.js'
 import type { Service } from '#model/service.js'
 import { ownVolumesOf, stackLabel } from '#model/stacks/stack.js'
+import { placeSecretName } from '#model/backups/backup-place.js'
 import { lastStarted, ownLocation } from './volume-homes.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -52,7 +53,7 @@ function backupSettingsOf(
 export function backupSecretName(tx: ReadTx, stack: string, name: string): string {
   const prefixed = `${stack}_${name}`
   const secret = tx.byName('secret', prefixed)
-  if (!secret) return name
+  if (!secret || name === placeSecretName) return name
   const isForeign = (secret.spec.labels[stackLabel] ?? stack) !== stack
   return isForeign && tx.byName('secret', name) ? name : prefixed
 }

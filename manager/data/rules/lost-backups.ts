@@ -1,6 +1,6 @@
 import type { BackupRecord, LastBackup } from '#model/data/backup-record.js'
 import { describeRepositoryFault, hasRepositoryFault } from '#model/data/repository-faults.js'
-import { listRecordedBackups } from './recorded-backups.js'
+import { findOwnBackup, listRecordedBackups } from './recorded-backups.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 
 /* When a lost repository is created anew, the records of other volumes still name backups that were in the old one. */
@@ -46,7 +46,7 @@ function repeatLostBackups(tx: WriteTx, records: readonly BackupRecord[], made: 
   // The error has to be older than the new backup, which would otherwise count as gone too.
   const endedMs = made.timeMs - 1
   for (const record of records) {
-    const { schedule, last } = record
+    const [schedule, last] = [record.schedule, findOwnBackup(record)]
     if (schedule && last && last.timeMs <= lostMs && schedule.endedMs < endedMs)
       tx.update('volumeBackup', { ...record, schedule: { ...schedule, error, unusable, tries: 0, endedMs } })
   }

@@ -1,3 +1,4 @@
+import { placeSecretName } from '#model/backups/backup-place.js'
 import type { BackupRecord, LastBackup, ManualBackup } from '#model/data/backup-record.js'
 import { compareBackups } from '#model/data/backup-schedule.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
@@ -12,6 +13,11 @@ const otherBackupsMax = 8
 
 export function listRecordedBackups({ last, others }: RecordedBackups): LastBackup[] {
   return [...(last ? [last] : []), ...(others?.backups ?? [])]
+}
+
+/** The last backup that is no part of a stack's. The volume's own schedule and secret are judged by it. */
+export function findOwnBackup(record: RecordedBackups): LastBackup | undefined {
+  return listRecordedBackups(record).find(({ secret }) => secret !== '' && secret !== placeSecretName)
 }
 
 /** Adds a backup to those of a record. `last` always has a secret, so that the swarm can restore it by itself. */
@@ -35,14 +41,15 @@ function withCreation(backup: LastBackup, all: readonly LastBackup[]): LastBacku
   return timesMs.length > 0 ? { ...backup, repositoryCreatedMs: Math.max(...timesMs) } : backup
 }
 
-/** A backup without a secret must not hide which secret opens the repository. */
+/** A backup without a secret must not hide which secret opens the repository, nor a stack's backup the volume's own. */
 function replaces(newer: LastBackup, older: LastBackup): boolean {
+  if (older.secret !== '' && (newer.secret === placeSecretName) !== (older.secret === placeSecretName)) return false
   return newer.repository === older.repository && (newer.secret !== '' || older.secret === '')
 }
 
 /** A record whose last backup needs the secret. It outlives its service. */
 export function findBackupOpenedBy(tx: ReadTx, secret: string): BackupRecord | undefined {
-  return tx.list('volumeBackup').find(({ last }) => last?.secret.toLowerCase() === secret.toLowerCase())
+  return tx.list('volumeBackup').find((record) => findOwnBackup(record)?.secret.toLowerCase() === secret.toLowerCase())
 }
 
 /** Records a backup once for each service that uses the volume on that node. Returns the ids of their records. */

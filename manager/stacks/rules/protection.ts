@@ -11,6 +11,7 @@ import { stackLabel } from '#model/stacks/stack.js'
 import { volumeGroup, type Volume } from '#model/volume.js'
 import { listRecordedBackups } from '../../data/rules/recorded-backups.js'
 import type { ReadTx } from '../../store/store.js'
+import { findNewOptOut } from '../../backups/rules/policy.js'
 
 /* The checks throw `forbidden` if a protected stack would lose something. */
 
@@ -60,6 +61,8 @@ export function checkUpdateUnprotected(
   if (stack === undefined || isHelperJob(spec)) return
   if (next.labels[stackLabel] !== stack || isHelperJob(next))
     throw protectedError(stack, `its service ${spec.name} cannot leave it`)
+  const optedOut = tx.get('stackBackup', stack) && findNewOptOut(spec, next)
+  if (optedOut) throw protectedError(stack, `the backups of ${optedOut} cannot be turned off`)
   checkTakenOver(stack, spec, next, listOtherSpecs(tx, spec, [...(alongside?.values() ?? [])], false))
 }
 

@@ -1,5 +1,6 @@
 import { invalid } from '#base/errors.js'
 import { own } from '#base/own.js'
+import { withBackupLabels } from '#compose/backup-keys.js'
 import { ComposeLoader, type Environment, type LoadSettings } from '#compose/load.js'
 import { completeServices } from '#compose/normalize.js'
 import { activeProfiles, findComposeFiles, hasProfile } from '#compose/project.js'
@@ -82,7 +83,7 @@ export async function loadStackFile(files: readonly string[], options: StackOpti
     const located = withOwnNetworks(withBuildFolder(service, options.resolvePaths ? folder : '.'), complete)
     return [name, withCommitArgument(located, environment)] as const
   })
-  return {
+  const loaded: StackFile = {
     ...file,
     ...(Object.keys(manual).length > 0 && { jobs: manual }),
     services: Object.fromEntries(
@@ -101,6 +102,8 @@ export async function loadStackFile(files: readonly string[], options: StackOpti
     inactive: all.flatMap(([name, service]) => (hasProfile(service, active) ? [] : [name])),
     disabled: Object.fromEntries(all.filter(([, service]) => !hasProfile(service, active))),
   }
+  // A schedule may be a variable.
+  return options.interpolate ? withBackupLabels(loaded) : loaded
 }
 
 /** A build without a context is of the Compose file's directory, wherever the command runs. */

@@ -4,6 +4,7 @@ import { categoryOf, type EventCategory } from '#model/monitoring/history.js'
 import { failureOfRevision } from '#model/monitoring/failure-of.js'
 import { describeRevisionFailure } from '#model/monitoring/failure-text.js'
 import type { RevisionOutcome } from '#model/stacks/stack-history.js'
+import { isStackName } from '#model/stacks/stack.js'
 
 /** An event of the swarm in words. */
 export interface TimelineEntry {
@@ -37,7 +38,8 @@ export function timelineEntryOf({ Type, Action, Actor, timeNano = 0 }: EventMess
   const category = categoryOf(event)
   if (category === 'routine') return undefined
   const [label, text] = describe(event)
-  const isOfStack = Action === 'deploy' || Action === 'maintenance'
+  const isOfStack =
+    Action === 'deploy' || Action === 'maintenance' || (Type === 'daemon' && Action === 'backup' && isStackName(id))
   const kind = isOfStack ? 'stack' : Action === 'certificate' ? 'route' : (subject ?? event.table)
   return {
     timeMs: event.timeMs,

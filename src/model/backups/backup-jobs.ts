@@ -19,7 +19,14 @@ export interface BackupJobs {
   probe: { order: RepositoryAccess; result: { repositoryId: string } }
   /** Backs up exactly these sources from one moment. With `owner`, volumes of other stacks are skipped. */
   save: {
-    order: RepositoryAccess & { stack: string; sources: DataSource[]; isScheduled: boolean; owner?: string | undefined }
+    order: RepositoryAccess & {
+      stack: string
+      sources: DataSource[]
+      isScheduled: boolean
+      owner?: string | undefined
+      /** Keeps an order from joining a job that began before a deployment, or before a user has asked. */
+      occasion?: string | undefined
+    }
     result: {
       /** Absent if all sources were skipped. */
       backup?: VolumeBackup | undefined

@@ -6,12 +6,13 @@ export const leftOutReasons: Readonly<Record<LeftOutReason, string>> = {
   'opted-out': 'its backups are turned off',
   system: "it is a socket or one of the system's paths",
   'read-only': 'the service only reads it',
-  remote: 'it is on a network share, or belongs to a volume plugin',
+  remote: 'it is on a network share or in memory, or belongs to a volume plugin',
   unnamed: 'each task gets a new one: mount a named volume there to keep it',
   cache: 'it is a cache, by its volume policy or its type',
   unused: 'no task has used it yet',
   'too-large': 'it is too large for a local copy on its node',
-  'not-permitted': 'it does not belong to the stack',
+  'not-permitted':
+    'it belongs to another stack, or a symbolic link leads to it from a directory that a container writes',
 }
 
 const systemTrees =

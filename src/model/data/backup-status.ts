@@ -73,8 +73,8 @@ export function describeLateBackup({ State, Error: error = '', OverdueSince = ''
 
 /** The attributes of the events `backup` that a change of a schedule's state leads to. */
 export function backupEventsOf(
-  old: { schedule?: ScheduleState; last?: LastBackup } | undefined,
-  { schedule, last }: { schedule?: ScheduleState; last?: LastBackup },
+  old: { schedule?: ScheduleState; last?: Pick<LastBackup, 'id' | 'repository'> } | undefined,
+  { schedule, last }: { schedule?: ScheduleState; last?: Pick<LastBackup, 'id' | 'repository'> },
 ): Record<string, string>[] {
   const events: Record<string, string>[] = []
   if (last && last.id !== old?.last?.id) events.push({ result: 'done', backup: last.id, repository: last.repository })

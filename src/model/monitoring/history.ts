@@ -16,7 +16,7 @@ export type EventCategory = 'deployment' | 'decision' | 'problem' | 'node' | 'vo
 
 export function categoryOf({ table, action, attributes }: ClusterEvent): EventCategory {
   if (action === 'problem' || action === 'certificate') return action
-  if (table === 'volume') return 'volume'
+  if (table === 'volume' || action === 'backup') return 'volume'
   if (attributes['decision'] !== undefined) return 'decision'
   const details = Object.keys(attributes).filter((key) => key !== 'name' && key !== 'stack')
   if (action === 'update' && details.length === 0) return 'routine'

@@ -44,6 +44,7 @@ export const backupJobShapes: {
       stack: text,
       sources: listOf(source),
       isScheduled: flag,
+      occasion: maybe(text),
       owner: maybe(text),
     }),
     result: complete<ResultOf<'save'>>({

@@ -1,4 +1,4 @@
-import { scheduleOff } from '../data/backup-labels.js'
+import { asksForBackups, hasOwnRepository, scheduleOff } from '../data/backup-labels.js'
 import { parseSchedule } from '../jobs/cron.js'
 import type { ServiceSpec } from '../service.js'
 import { howToSet, labelInFile } from './advice.js'
@@ -70,7 +70,10 @@ function backupSpanMs(spec: ServiceSpec, volume: string): number {
 /** By the names of volumes. Of several mounts of a volume, one with the label counts. */
 function labelsWith(setting: Setting, sets: readonly LabelSet[]): Map<string | undefined, LabelSet['labels']> {
   const found = new Map<string | undefined, LabelSet['labels']>()
-  for (const { on, labels, volume } of sets)
+  // A schedule without a repository makes no backups of its own.
+  const counts = ({ labels }: LabelSet): boolean =>
+    setting !== volumeSettings.backupSchedule || !asksForBackups(labels) || hasOwnRepository(labels)
+  for (const { on, labels, volume } of sets.filter(counts))
     if (on === setting.on && found.get(volume)?.[setting.label] === undefined) found.set(volume, labels)
   return found
 }

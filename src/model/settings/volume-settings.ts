@@ -48,8 +48,8 @@ export const volumeSettings = {
         ? [{ name: 'a backup schedule without a repository', since: stackBackupsSince, isForAgents: false }]
         : [],
     warn: (schedule) => explainZone(zoneOf(schedule)),
-    lost: (old = scheduleOff, next = scheduleOff, labels) =>
-      hasOwnRepository(labels) && old !== scheduleOff && next === scheduleOff ? ['the scheduled backups'] : [],
+    lost: (old = scheduleOff, next = scheduleOff) =>
+      old !== scheduleOff && next === scheduleOff ? ['the scheduled backups'] : [],
   }),
 
   backupRepository: declareSetting({

@@ -1,0 +1,150 @@
+/*
+ * The key `x-backup` of a file and of its volumes. Older files use that name for their own data, such as an anchor with
+ * the labels of volumes. So a list, or a mapping with other keys than skep's, is left alone.
+ */
+import { invalid, messageOf } from '#base/errors.js'
+import { own } from '#base/own.js'
+import { closest } from '#base/suggest.js'
+import { BackupLabel } from '#model/data/backup-labels.js'
+import { cleanPath } from '#model/data/task-data.js'
+import {
+  backupSettings,
+  defaultBackupSchedule,
+  defaultTestSchedule,
+  parseBackupSchedule,
+} from '#model/settings/backup-settings.js'
+import { respellBackupSchedule } from '#model/settings/spelling.js'
+import type { VolumeMount } from './mounts.js'
+import { absolutePath } from './paths.js'
+import { free, type Shape } from './shapes.js'
+import type { ComposeFile, Service } from './specification.js'
+
+const keys = ['schedule', 'test', 'paths']
+const anyType = ['object', 'array', 'string', 'number', 'boolean', 'null']
+
+const isMapping = (value: unknown): value is Record<string, unknown> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
+const isSetting = (value: unknown): value is Record<string, unknown> =>
+  isMapping(value) && Object.keys(value).every((key) => keys.includes(key)) && !Array.isArray(value['paths'])
+const scheduleSchema = (what: string) => ({
+  description: `${what}: a schedule such as "0 3 * * *", or off.`,
+  type: anyType,
+})
+
+export const volumeBackup: Shape<unknown> = {
+  ...free,
+  omits: () => false,
+  schema: () => scheduleSchema('When the volume is backed up'),
+}
+
+export const stackBackup: Shape<unknown> = {
+  ...volumeBackup,
+  schema: () => ({
+    description: "The stack's backups: off, or a mapping with schedule, test and paths.",
+    type: anyType,
+    properties: {
+      schedule: scheduleSchema('When the stack is backed up'),
+      test: scheduleSchema('When its backup is restored as a test'),
+      paths: scheduleSchema('For the source of each bind mount'),
+    },
+  }),
+  read(node, at) {
+    const value = free.read(node, at)
+    if (!isSetting(value) || !isMapping(value['paths'])) return value
+    const paths = Object.entries(value['paths']).map(([path, schedule]) => [absolutePath(path, at), schedule] as const)
+    return { ...value, paths: Object.fromEntries(paths) }
+  },
+}
+
+/** The file with the labels for which its keys `x-backup` stand. Throws `invalid` for a wrong schedule. */
+export function withBackupLabels<File extends ComposeFile>(file: File): File {
+  const { schedule, test, paths } = readSetting(file)
+  const common = {
+    ...toLabel(backupSettings.schedule.label, readSchedule(schedule, 'x-backup')),
+    ...toLabel(backupSettings.test.label, readSchedule(test, 'x-backup.test', defaultTestSchedule)),
+  }
+  const bySource = new Map(
+    paths.map(([path, value]) => [cleanPath(path), readSchedule(value, `x-backup.paths: ${path}`)]),
+  )
+  const services = Object.entries(file.services ?? {}).map(([name, service]) => {
+    const byTarget = listBinds(file, service).flatMap(({ source = '', target = '' }) => {
+      const text = bySource.get(cleanPath(source))
+      return text === undefined ? [] : [[cleanPath(target), text] as const]
+    })
+    const ofPaths = byTarget.length > 0 ? JSON.stringify(Object.fromEntries(byTarget)) : undefined
+    const added = { ...common, ...toLabel(backupSettings.paths.label, ofPaths) }
+    if (Object.keys(added).length === 0) return [name, service] as const
+    return [
+      name,
+      { ...service, deploy: { ...service.deploy, labels: { ...added, ...service.deploy?.labels } } },
+    ] as const
+  })
+  const volumes = Object.entries(file.volumes ?? {}).map(([name, volume]) => {
+    const value = volume?.['x-backup']
+    const text = typeof value === 'object' ? undefined : readSchedule(value, `volumes.${name}.x-backup`)
+    if (text === undefined) return [name, volume] as const
+    if (respellBackupSchedule(volume?.labels?.[BackupLabel.schedule] ?? text) !== text)
+      throw invalid(`volumes.${name}: x-backup and the label ${BackupLabel.schedule} differ: keep one of them`)
+    return [name, { ...volume, labels: { ...volume?.labels, [BackupLabel.schedule]: text } }] as const
+  })
+  return {
+    ...file,
+    services: Object.fromEntries(services),
+    ...(file.volumes && { volumes: Object.fromEntries(volumes) }),
+  }
+}
+
+/** A sentence for each `x-backup` that seems to be meant for skep, and has no effect. */
+export function explainIgnoredBackupKeys(file: ComposeFile): string[] {
+  const { 'x-backup': given, services = {}, volumes = {} } = file
+  const looksMeant = (value: unknown): boolean =>
+    isMapping(value) && Object.keys(value).some((key) => keys.includes(key) || closest(key, keys) !== undefined)
+  const binds = Object.values(services).flatMap((service) => listBinds(file, service))
+  const sources = new Set(binds.map(({ source = '' }) => cleanPath(source)))
+  return [
+    ...(looksMeant(given) && !isSetting(given)
+      ? ['x-backup has no effect: give it only the keys schedule, test and paths, as in {paths: {./media: off}}']
+      : []),
+    ...readSetting(file).paths.flatMap(([path]) =>
+      sources.has(cleanPath(path)) ? [] : `x-backup.paths names ${path}, which no service binds`,
+    ),
+    ...Object.entries(volumes).flatMap(([name, volume]) =>
+      looksMeant(volume?.['x-backup']) ? `volumes.${name}.x-backup has no effect: write a schedule, or off` : [],
+    ),
+  ]
+}
+
+function readSetting({ 'x-backup': given }: ComposeFile): {
+  schedule?: unknown
+  test?: unknown
+  paths: [string, unknown][]
+} {
+  if (!isSetting(given)) return { schedule: typeof given === 'object' ? undefined : given, paths: [] }
+  const { paths } = given
+  if (paths !== undefined && paths !== null && !isMapping(paths))
+    throw invalid('x-backup.paths must be a mapping, as in {./media: off}')
+  return { ...given, paths: Object.entries(paths ?? {}) }
+}
+
+/** An empty value, as from a variable that is not set, leaves the default. */
+function readSchedule(value: unknown, where: string, whenOn = defaultBackupSchedule): string | undefined {
+  if (value === undefined || value === null || value === '') return undefined
+  const text = typeof value === 'string' ? value : JSON.stringify(value)
+  try {
+    return /^(on|true|yes)$/i.test(text) ? whenOn : parseBackupSchedule(respellBackupSchedule(text))
+  } catch (thrown) {
+    throw invalid(`${where}: ${messageOf(thrown)}, or write off`, thrown)
+  }
+}
+
+const toLabel = (label: string, text: string | undefined): Record<string, string> =>
+  text === undefined ? {} : { [label]: text }
+
+function listBinds(file: ComposeFile, service: Service | undefined, seen: readonly Service[] = []): VolumeMount[] {
+  if (!service || seen.includes(service)) return []
+  const { volumes = [], volumes_from: others = [] } = service
+  const inherited = others
+    .flatMap((from) => listBinds(file, own(file.services ?? {}, from.split(':')[0] ?? ''), [...seen, service]))
+    .filter(({ target }) => !volumes.some((mount) => mount.target === target))
+  return [...inherited, ...volumes.filter(({ type }) => type === 'bind')]
+}

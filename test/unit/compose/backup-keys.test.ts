@@ -1,0 +1,40 @@
+import { strict as assert } from 'node:assert'
+import { loadStackFile, type StackFile } from '#cli/stack/load.js'
+import { ignoredSettingKeys } from '#compose/setting-keys.js'
+
+function load(text: string): Promise<StackFile> {
+  const services = 'services: {web: {image: web, volumes: ["./media/:/m"]}, cron: {image: web, volumes_from: [web]}}'
+  return loadStackFile(['-'], {
+    ...{ cwd: '/project', home: undefined, environment: {}, interpolate: true, resolvePaths: true },
+    stdin: () => Promise.resolve(`${services}\n${text}`),
+    onMissing: assert.fail,
+  })
+}
+
+describe('the key x-backup', () => {
+  it('means off in each spelling that YAML gives it', async () => {
+    for (const off of ['off', '"off"', 'OFF', 'false', 'no']) {
+      const file = await load(`x-backup: ${off}\nvolumes: {data: {x-backup: ${off}}}`)
+      assert.deepEqual(file.services['web']?.deploy?.labels, { 'skep.backup': 'off' })
+      assert.deepEqual(file.volumes?.['data']?.labels, { 'skep.backup.schedule': 'off' })
+      assert.deepEqual(ignoredSettingKeys(file), [])
+    }
+  })
+
+  it("gives its schedules to the services, and a path's to those that bind it", async () => {
+    const file = await load('x-backup: {schedule: "@every 2d", test: off, paths: {./media: "@weekly", /typo: off}}')
+    const labels = { 'skep.backup': '@every 48h', 'skep.backup.test': 'off', 'skep.backup.paths': '{"/m":"@weekly"}' }
+    for (const { deploy } of Object.values(file.services)) assert.deepEqual(deploy?.labels, labels)
+    assert.deepEqual(ignoredSettingKeys(file), ['x-backup.paths names /typo, which no service binds'])
+  })
+
+  it('refuses a wrong schedule, and warns of a misspelt key', async () => {
+    await assert.rejects(load('x-backup: nightly'), /x-backup: invalid schedule "nightly"/)
+    assert.match(ignoredSettingKeys(await load('x-backup: {shedule: "@hourly"}')).join(), /x-backup has no effect/)
+  })
+
+  it("may still hold the user's own anchor", async () => {
+    const file = await load('x-backup: &backup {skep.backup.keep: 7}\nvolumes: {data: {labels: *backup}}')
+    assert.deepEqual([file.services['web']?.deploy, ignoredSettingKeys(file)], [undefined, []])
+  })
+})
