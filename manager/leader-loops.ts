@@ -65,6 +65,7 @@ import { externalSigner } from './trust/ca/external-ca.js'
 import { rootRenewalLoop } from './trust/ca/renewal-loop.js'
 import { rotationLoop } from './trust/ca/rotation-loop.js'
 import { signingLoop } from './trust/ca/signing-loop.js'
+import { drillLoop } from './backups/drill/drill-loop.js'
 
 export interface LeaderLoopDeps extends LoopDeps {
   identity: IdentitySource
@@ -194,6 +195,7 @@ export function leaderLoops({
       ? [stackRestoreLoop({ ...asking, images: dispatcher.images, openCatalog: deps.openCatalog })]
       : []),
     expiryLoop({ ...asking, images: dispatcher.images }),
+    ...(deps.openCatalog ? [drillLoop({ ...asking, openCatalog: deps.openCatalog })] : []),
     pendingPortsLoop(orchestration),
     problems,
     ...(alertSender ? [alertLoop({ ...alerts, alertSender, alertHoldMs })] : []),

@@ -26,26 +26,35 @@ export async function runHooks(
   signal: AbortSignal,
 ): Promise<void> {
   for (const { command, user, privileged, dir, env } of hooks) {
-    const id = await execs.create(container, {
+    const request = {
       Cmd: command,
-      AttachStdout: true,
-      AttachStderr: true,
       Privileged: privileged,
       Env: env,
       ...(user !== '' && { User: user }),
       ...(dir !== '' && { WorkingDir: dir }),
-    })
-    const session = await execs.start(id, { tty: false })
-    try {
-      const output = await unlessAborted(endOf(session), signal)
-      const { ExitCode: code } = await execs.inspect(id)
-      if (code === 0) continue
-      const end = output === '' ? '' : `: ${output}`
-      const whole = `${kind} hook ${JSON.stringify(command.join(' '))} exited with ${code ?? '?'}${end}`
-      throw new TaskError({ kind: 'error', detail: `${kind} hook failed`, output: whole })
-    } finally {
-      session.close()
     }
+    const { code, output } = await runCommand(execs, container, request, signal)
+    if (code === 0) continue
+    const end = output === '' ? '' : `: ${output}`
+    const whole = `${kind} hook ${JSON.stringify(command.join(' '))} exited with ${code ?? '?'}${end}`
+    throw new TaskError({ kind: 'error', detail: `${kind} hook failed`, output: whole })
+  }
+}
+
+/** Runs a command in a container, and returns its exit code and the end of its output. */
+export async function runCommand(
+  execs: TaskExecs,
+  container: string,
+  request: ExecConfig,
+  signal: AbortSignal,
+): Promise<{ code: ExecInspect['ExitCode']; output: string }> {
+  const id = await execs.create(container, { ...request, AttachStdout: true, AttachStderr: true })
+  const session = await execs.start(id, { tty: false })
+  try {
+    const output = await unlessAborted(endOf(session), signal)
+    return { code: (await execs.inspect(id)).ExitCode, output }
+  } finally {
+    session.close()
   }
 }
 

@@ -35,6 +35,8 @@ import { runSteps, type Steps } from '../store/steps.js'
 import { IssuerControl } from '../users/issuer-control.js'
 import { refuseSignIn, signIn } from '../users/sign-in.js'
 import { UserControl } from '../users/user-control.js'
+import { readDrill, requestDrill } from '../backups/rules/drills.js'
+import { checkMayDeploy } from '../specs/access/refusal.js'
 
 /**
  * The control API on the leader. It checks requests against the store and writes them there. Loops that watch the store
@@ -103,6 +105,12 @@ export function createControl(deps: ControlDeps): Control {
     changeGrants: (change, actor) => store.update((tx) => changeGrants(tx, change, actor, clock.nowMs())),
     setMaintenance: (change, actor = unknownActor) =>
       store.update((tx) => setMaintenance(tx, change, { actor, nowMs: clock.nowMs() })),
+    requestDrill: (stack, actor = unknownActor) =>
+      store.update((tx) => {
+        checkMayDeploy(tx, actor, stack)
+        return requestDrill(tx, stack, deps.ids, clock.nowMs())
+      }),
+    getDrill: async (stack) => readDrill(store.view(), stack),
     holdStack: (stack, reason, actor = unknownActor) =>
       store.update((tx) => setHold(tx, stack, reason, { actor, nowMs: clock.nowMs() })),
 

@@ -14,6 +14,7 @@ import type { Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
 import type { Transaction } from '../store/transaction.js'
 import { advanceReport, describePurpose } from './report-outcome.js'
+import { sealOf } from './rules/seal.js'
 
 const headOutcomes: Record<Exclude<SourceHead['state'], 'deploying'>, DeploymentOutcome> = {
   applied: 'unchanged',
@@ -104,7 +105,7 @@ function createReport(tx: Transaction, report: Omit<DeploymentReport, 'id' | 'me
   const channelIds = tx
     .list('alertChannel')
     .flatMap(({ id, deployments }) => (deployments?.stacks.some((one) => matchesStack(one, report.stack)) ? id : []))
-  if (channelIds.length === 0) return
+  if (channelIds.length === 0 || sealOf(tx, report.stack)) return
   // The id includes the time, so that ids keep growing after all earlier reports were removed.
   const number = Math.max(tx.nowMs * 1000, Number(tx.last('deploymentReport')?.id ?? 0) + 1)
   tx.create('deploymentReport', { ...report, id: String(number).padStart(16, '0'), channelIds })

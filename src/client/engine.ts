@@ -1,4 +1,5 @@
 import { AlertsClient } from './alerts.js'
+import { BackupDrillsClient } from './backup-drills.js'
 import { BackupRunsClient } from './backup-runs.js'
 import { BackupContentsClient } from './backup-contents.js'
 import { BuildClient } from './build.js'
@@ -27,6 +28,7 @@ import { VolumesClient } from './volumes.js'
 /** The Engine API of one daemon, with typed calls for each noun. Connects on the first call. */
 export class EngineApi {
   readonly alerts: AlertsClient
+  readonly backupDrills: BackupDrillsClient
   readonly backupRuns: BackupRunsClient
   readonly backupContents: BackupContentsClient
   readonly build: BuildClient
@@ -56,6 +58,7 @@ export class EngineApi {
 
   constructor(private readonly client: Client) {
     this.alerts = new AlertsClient(client)
+    this.backupDrills = new BackupDrillsClient(client)
     this.backupRuns = new BackupRunsClient(client)
     this.backupContents = new BackupContentsClient(client)
     this.build = new BuildClient(client)

@@ -2,6 +2,7 @@ import { closeSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { readFile, statfs } from 'node:fs/promises'
+import { runBackupCheck } from '#agent/executor/backup-check.js'
 import { BackupJobTable } from '#agent/data/backups/backup-job-table.js'
 import { catalogOpener } from '#agent/data/backups/catalog/restic-catalog.js'
 import { OrderedRestores } from '#agent/data/backups/ordered-restores.js'
@@ -278,6 +279,7 @@ export async function startDaemon(
       .set('save', (order, call) => backups.save(order, call))
       .set('stage', (order, call) => backups.staged.stage(order, call))
       .set('swap', (order, call) => backups.staged.swap(order, call))
+      .set('check', (order, { signal }) => runBackupCheck({ execs: parts.engine.execs, clock }, order, signal))
       .set('discard', (order) => backups.staged.discard(order))
     agent.answers.set(questions.backupJob, (job) => backupJobs.answer(job))
 

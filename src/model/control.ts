@@ -23,6 +23,7 @@ import type { Task } from './task.js'
 import type { Issuer, IssuerSpec, RefusedSignIn, RuleSpec, SignedIn, VerifiedSignIn } from './access/issuer.js'
 import type { InvitationRequest, KeyRef, NewUser, Redemption, User, UserChange, UserKey } from './access/user.js'
 import type { Volume, VolumeSpec } from './volume.js'
+import type { BackupDrill } from './backups/backup-drill.js'
 
 /** Selects tasks that match all given fields. */
 export interface TaskSelection {
@@ -103,6 +104,9 @@ export interface Control extends RestoreControl {
   changeGrants(change: GrantChange, actor?: Actor): Promise<void>
   /** Without a reason, it ends the hold. */
   holdStack(stack: string, reason: string | undefined, actor?: Actor): Promise<void>
+  /** Queues a test of the stack's newest backup, or joins the one that is under way. */
+  requestDrill(stack: string, actor?: Actor): Promise<BackupDrill>
+  getDrill(stack: string): Promise<BackupDrill>
   /** Resolves when the change is stored, with what the proxies are about to serve. */
   setMaintenance(change: MaintenanceChange, actor?: Actor): Promise<MaintenanceState>
 

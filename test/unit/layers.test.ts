@@ -135,6 +135,7 @@ const layers: Record<string, readonly string[]> = {
   'manager/activities/balance': [...onOrchestrator, 'manager/data'],
   'manager/backups': onStore,
   'manager/backups/schedule': onStore,
+  'manager/backups/drill': [...onStore, 'manager/stacks'],
   'manager/data/backups': [...onStore, 'manager/backups/schedule'],
   'manager/data': onOrchestrator,
   'manager/data/restore': [...onOrchestrator, 'manager/data', 'manager/control'],

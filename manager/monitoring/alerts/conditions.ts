@@ -5,6 +5,7 @@ import type { ReadTx } from '../../store/store.js'
 import type { Condition } from './lifecycle.js'
 import { isSilenced } from './silences.js'
 import { describeSubject } from './text.js'
+import { sealOfSubject } from '../../stacks/rules/seal.js'
 
 const namedEffectsMax = 10
 
@@ -14,7 +15,9 @@ const namedEffectsMax = 10
  * resolved, which gives the services of a host that has returned the time to start.
  */
 export function readConditions(tx: ReadTx, nowMs: number): Map<string, Condition> {
-  const problems = tx.list('problem').filter((problem) => isOpenProblem(problem) && problem.level === 'problem')
+  const problems = tx
+    .list('problem')
+    .filter((problem) => isOpenProblem(problem) && problem.level === 'problem' && !sealOfSubject(tx, problem.subject))
   const byId = new Map(problems.map((problem) => [problem.id, problem]))
   const byRoot = groupBy(problems, (problem) => findRootCause(problem, byId))
   const isFiring = (id: string): boolean => tx.get('alert', id)?.status === 'firing'

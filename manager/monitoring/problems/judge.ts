@@ -36,6 +36,7 @@ import { backupFaults, moveFaults, protectionFaults, standbyFaults } from './vol
 import { missingBackupFaults } from './missing-backup-faults.js'
 import { backupTestFaults, stuckRestoreFaults } from './restore-faults.js'
 import { repositoryHostFaults, stackBackupFaults } from './stack-backup-faults.js'
+import { sealOfSubject } from '../../stacks/rules/seal.js'
 
 const restartMaxMs = 45_000
 
@@ -91,7 +92,8 @@ export function* judgeSwarm({ tx, nowMs, answers, requests, services }: Evidence
     found.push(check(tx, nowMs))
   }
   found.push(requestFaults(tx, requests), yield* missingBackupFaults(tx, nowMs))
-  const faults = withIds(found.flat())
+  // The result of a drill tells what is wrong with its copy.
+  const faults = withIds(found.flat().filter(({ subject }) => !sealOfSubject(tx, subject)?.isDrill))
   for (const fault of faults) if (isAwayForLong(tx, fault, nowMs)) fault.level = 'problem'
   for (const fault of faults) if (fault.code === 'node-silent') Object.assign(fault, explainSilence(tx, fault))
   for (const fault of faults)

@@ -1,8 +1,10 @@
 import { stackBackupsSince } from '#model/backups/stack-backup.js'
+import type { ProblemSubject } from '#model/monitoring/problem.js'
 import type { StackSeal } from '#model/stacks/stack-seal.js'
 import { useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { hasServicesOrNetworks } from './existence.js'
+import { ownerOf } from './owner.js'
 import { updateStackRow } from './stack-row.js'
 
 export function sealOf(tx: ReadTx, stack: string | undefined): StackSeal | undefined {
@@ -11,6 +13,16 @@ export function sealOf(tx: ReadTx, stack: string | undefined): StackSeal | undef
 
 export function isDrillCopy(tx: ReadTx, stack: string | undefined): boolean {
   return sealOf(tx, stack)?.isDrill === true
+}
+
+/** The seal of the stack that a problem is about. */
+export function sealOfSubject(tx: ReadTx, { kind, id, name }: ProblemSubject): StackSeal | undefined {
+  if (kind === 'stack') return sealOf(tx, name)
+  const service = kind === 'service' ? tx.get('service', id) : undefined
+  if (service) return sealOf(tx, ownerOf(tx, service))
+  // Volumes and removed services have only their names. The name of a drill's copy is random, so no other stack has it.
+  const seal = kind === 'service' || kind === 'volume' ? sealOf(tx, name.split('_', 1)[0]) : undefined
+  return seal?.isDrill ? seal : undefined
 }
 
 /** The seal applies to the services and networks that are written after this call. */

@@ -81,6 +81,8 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'GET /skep/v1/services/:id/refusals': { role: 'deployer', check: 'service' },
   'POST /skep/v1/stacks/:name/files': { role: 'deployer', check: 'stack' },
   'POST /skep/v1/stacks/:name/files/missing': { role: 'deployer', check: 'stack' },
+  'POST /skep/v1/stacks/:name/backup-test': { role: 'deployer', check: 'stack' },
+  'GET /skep/v1/stacks/:name/backup-test': { role: 'deployer', check: 'stack' },
   'PUT /skep/v1/stacks/:name/hold': { role: 'deployer', check: 'stack' },
   'DELETE /skep/v1/stacks/:name/hold': { role: 'deployer', check: 'stack' },
   'POST /skep/v1/stacks/:name/restore/plan': { role: 'deployer', check: 'stack' },

@@ -78,6 +78,7 @@ export const actionNames: Readonly<Record<string, string>> = {
   'POST /skep/v1/stacks/:name/restore/plan': 'backup restore plan',
   'POST /skep/v1/stacks/:name/restore': 'backup restore',
   'DELETE /skep/v1/stacks/:name/restore': 'backup restore cancel',
+  'POST /skep/v1/stacks/:name/backup-test': 'backup test',
   'PUT /skep/v1/stacks/:name/hold': 'stack hold',
   'DELETE /skep/v1/stacks/:name/hold': 'stack resume',
   'POST /skep/v1/stacks/:name/maintenance/on': 'stack maintenance on',

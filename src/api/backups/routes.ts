@@ -4,8 +4,15 @@ import { backupContentsRoutes } from './contents.js'
 import { runRoutes } from './now.js'
 import { restoreRoutes } from './restore.js'
 import { setupRoutes } from './setup.js'
+import { drillRoutes } from './test.js'
 
-const routeLists: readonly ((deps: ApiDeps) => Route[])[] = [setupRoutes, runRoutes, backupContentsRoutes, restoreRoutes]
+const routeLists: readonly ((deps: ApiDeps) => Route[])[] = [
+  setupRoutes,
+  drillRoutes,
+  runRoutes,
+  backupContentsRoutes,
+  restoreRoutes,
+]
 
 /** The backups of whole stacks. They are not in Docker's API. */
 export function backupRoutes(deps: ApiDeps): Route[] {

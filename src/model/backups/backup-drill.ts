@@ -9,7 +9,7 @@ export interface BackupDrill {
   run?: DrillRun
   /** The last drill that has passed or failed. */
   last?: DrillResult
-  /** A later drill that had no room. It proves nothing, so it does not replace `last`. */
+  /** A later drill that had no room, or was interrupted. It proves nothing, so it does not replace `last`. */
   postponed?: DrillResult
   /** The copies whose volumes may still be on nodes that were down, or could not remove them. */
   leftovers: { copy: string; nodeId: string }[]
@@ -35,7 +35,7 @@ export interface DrillRun {
 }
 
 export interface DrillResult extends Pick<DrillRun, 'copy' | 'backupId' | 'backupTimeMs' | 'notes'> {
-  outcome: 'passed' | 'failed' | 'no-room'
+  outcome: 'passed' | 'failed' | 'no-room' | 'interrupted'
   timeMs: number
   /** From the start of the restore until the result. */
   durationMs: number

@@ -54,6 +54,11 @@ export interface BackupJobs {
   swap: { order: { restoreId: string }; result: { kept: { name: string; keptAs: string }[] } }
   /** Forgets a restore, and removes what it has staged. */
   discard: { order: { restoreId: string }; result: Record<string, never> }
+  /** Runs a shell command in a container of a drill's copy. It has no exit code if it has not ended in time. */
+  check: {
+    order: { containerId: string; command: string; timeoutMs: number }
+    result: { exitCode?: number | undefined; output: string }
+  }
   /** The node must have the images. */
   saveImages: { order: RepositoryAccess & { images: SavedImage[] }; result: Record<string, never> }
   /** Loads those that the node lacks, without taking a name from another image. */

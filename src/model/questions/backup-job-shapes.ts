@@ -77,6 +77,10 @@ export const backupJobShapes: {
     }),
   },
   discard: { order: ofRestore, result: empty },
+  check: {
+    order: complete<OrderOf<'check'>>({ containerId: text, command: text, timeoutMs: fraction }),
+    result: complete<ResultOf<'check'>>({ exitCode: maybe(fraction), output: text }),
+  },
   saveImages: { order: complete<OrderOf<'saveImages'>>({ ...access, images }), result: empty },
   loadImages: { order: complete<OrderOf<'loadImages'>>({ ...access, stack: text, images }), result: empty },
 }

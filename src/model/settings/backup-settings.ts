@@ -66,10 +66,15 @@ export const backupSettings = {
     ...option,
     label: 'skep.backup.check',
     composeKey: 'x-backup-check',
-    help: 'shell command that must succeed in the service after a test restore',
+    help: 'shell command that must succeed in the service after a test restore; with `off`, the service may fail there',
     parse(text, label) {
       if (text.trim() === '') throw invalid(`the label ${label} needs a command, as in "test -s /data/app.db"`)
       return text
     },
   }),
+}
+
+/** Whether the service may fail in the copy of a drill, because it cannot work without the outside. */
+export function isSkippedByDrills({ labels }: { labels: Readonly<Record<string, string>> }): boolean {
+  return labels[backupSettings.check.label]?.trim() === 'off'
 }

@@ -53,6 +53,8 @@ export function controlClient(client: Client<ControlMethods>): Control {
     getStack: (ref) => client.getStack({ ref }),
     getRevision: (stack, number) => client.getRevision({ stack, number }),
     listGrants: async (actor) => (await client.listGrants({}, { actor })).records,
+    requestDrill: (ref, actor) => client.requestDrill({ ref }, { actor }),
+    getDrill: (ref) => client.getDrill({ ref }),
     holdStack: (stack, reason, actor) => done(client.holdStack({ stack, reason }, { actor })),
     planRestore: (request, actor) => client.planRestore(request, { actor }),
     restoreStack: (request, actor) => client.restoreStack(request, { actor }),

@@ -52,6 +52,7 @@ import {
   volumeMoveCodec,
 } from '../encoding/object-codecs.js'
 import { emptyCodec, serverStream, service, unary, type CallerRole, type Handlers } from '../service-table.js'
+import type { BackupDrill } from '#model/backups/backup-drill.js'
 
 export interface RefRequest {
   ref: string
@@ -177,6 +178,8 @@ export const controlService = service('Control', {
     readOnly,
   ),
   listGrants: unary(emptyCodec, codec<{ records: StackGrants[] }>(skep.v1.GrantList), managers, readOnly),
+  requestDrill: unary(refCodec, codec<BackupDrill>(skep.v1.BackupDrill), managers),
+  getDrill: get(codec<BackupDrill>(skep.v1.BackupDrill)),
   holdStack: unary(codec<{ stack: string; reason?: string | undefined }>(skep.v1.HoldRequest), emptyCodec, managers),
   setMaintenance: unary(
     codec<MaintenanceChange>(skep.v1.MaintenanceChange),
@@ -353,6 +356,8 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     getStack: ({ ref }) => control.getStack(ref),
     getRevision: ({ stack, number }) => control.getRevision(stack, number),
     listGrants: async (_request, { actor }) => ({ records: await control.listGrants(actor) }),
+    requestDrill: ({ ref }, { actor }) => control.requestDrill(ref, actor),
+    getDrill: ({ ref }) => control.getDrill(ref),
     holdStack: ({ stack, reason }, { actor }) => done(control.holdStack(stack, reason, actor)),
     planRestore: (request, { actor }) => control.planRestore(request, actor),
     restoreStack: (request, { actor }) => control.restoreStack(request, actor),

@@ -312,6 +312,12 @@ export class FakeControl implements Control {
   async setMaintenance({ stack }: MaintenanceChange): Promise<MaintenanceState> {
     return { stack, digest: '' }
   }
+  requestDrill(stack: string): Promise<never> {
+    return this.getStack(stack)
+  }
+  getDrill(stack: string): Promise<never> {
+    return this.getStack(stack)
+  }
   async getStack(name: string): Promise<never> {
     throw notFound(`stack ${name} not found`)
   }

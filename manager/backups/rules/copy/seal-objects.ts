@@ -1,5 +1,6 @@
 import type { StackObjects } from '#model/backups/stack-backup.js'
 import type { ServiceSpec } from '#model/service.js'
+import { isSkippedByDrills } from '#model/settings/backup-settings.js'
 import { serviceSettings } from '#model/settings/service-settings.js'
 import { valueOf } from '#model/settings/setting.js'
 import { shortName, stackLabel } from '#model/stacks/stack.js'
@@ -21,8 +22,13 @@ export function sealObjects(
     ipv6Enabled: false,
   }
   const networks = new Map([fallback, ...objects.networks].map((spec) => [spec.name, sealNetwork(spec)]))
+  const skipped = seal.isDrill ? objects.services.filter(isSkippedByDrills).map(({ name }) => name) : []
   const sealed = objects.services.map((spec) =>
-    sealService(keepReadiness(spec), { ...seal, fallbackNetwork, findNetwork: (name) => networks.get(name) }),
+    sealService(keepReadiness(withoutDependencies(spec, skipped)), {
+      ...seal,
+      fallbackNetwork,
+      findNetwork: (name) => networks.get(name),
+    }),
   )
   const services = sealed.map(({ spec }) => spec)
   const used = new Set(services.flatMap(({ task }) => task.networks.map(({ target }) => target)))
@@ -38,4 +44,10 @@ export function sealObjects(
 function keepReadiness(spec: ServiceSpec): ServiceSpec {
   if (spec.defaults?.role !== 'server' || valueOf(serviceSettings.ready, spec.labels) !== 'port') return spec
   return { ...spec, defaults: { ...spec.defaults, isExposed: true } }
+}
+
+function withoutDependencies(spec: ServiceSpec, names: readonly string[]): ServiceSpec {
+  if (!spec.before) return spec
+  const dependsOn = spec.before.dependsOn.filter(({ service }) => !names.includes(service))
+  return { ...spec, before: { ...spec.before, dependsOn } }
 }

@@ -11,7 +11,11 @@ const kept = true
 export const sealedSettings: Readonly<Record<string, typeof kept | string>> = {
   // Without routes, no request would wake a service that has scaled to zero.
   'skep.autoscale': 'autoscaling',
+  // No sealed stack is backed up or tested, whatever these four say.
+  'skep.backup': kept,
   'skep.backup.check': kept,
+  'skep.backup.paths': kept,
+  'skep.backup.test': kept,
   'skep.backup.credentials-file': 'backups',
   'skep.backup.keep': 'backups',
   'skep.backup.schedule': 'backups',

@@ -4,5 +4,6 @@ import { ls } from './ls.js'
 import { now } from './now.js'
 import { restore } from './restore.js'
 import { setup } from './setup.js'
+import { test } from './test.js'
 
 export const backup = noun('backup', 'Back up, test and restore whole stacks', [setup, now, ls, cp, restore])

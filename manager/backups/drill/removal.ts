@@ -1,0 +1,92 @@
+import type { BackupDrill, DrillResult } from '#model/backups/backup-drill.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import { isPlaced } from '#model/task.js'
+import { removeStack } from '../../stacks/retention.js'
+import { isFromStackFile } from '../../stacks/rules/file-objects.js'
+import { membersOf } from '../../stacks/rules/members.js'
+import { updateStackRow } from '../../stacks/rules/stack-row.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
+import { cancelRestore } from '../rules/restores.js'
+import { listAllServices, listUsedNodeIds } from './copy.js'
+import type { Ending } from './ending.js'
+
+/*
+ * A copy is removed in three steps: its services, then its volumes on each node, and then all else. Each step goes by the
+ * stack's label and never by a name, and the seal keeps users from creating services and networks with that label.
+ */
+
+export const drillActor = { kind: 'loop', name: 'backup tests' } as const
+export type Leftover = BackupDrill['leftovers'][number]
+
+const textLengthMax = 4_000
+
+/** Records the result and stops the copy. Does nothing if that drill has its result already. */
+export function beginRemoval(tx: WriteTx, stack: string, copy: string, ending: Ending, nowMs: number): void {
+  const drill = tx.get('backupDrill', stack)
+  if (drill?.run?.copy !== copy || drill.run.result) return
+  const { backupId, backupTimeMs, notes, startedAtMs } = drill.run
+  const result: DrillResult = {
+    copy,
+    backupId,
+    backupTimeMs,
+    notes,
+    outcome: ending.outcome,
+    timeMs: nowMs,
+    durationMs: Math.max(0, nowMs - startedAtMs),
+    // The copy is gone by the time that somebody reads this.
+    message: ending.message.replaceAll(`${copy}_`, '').slice(0, textLengthMax),
+    output: (ending.output ?? '').slice(-textLengthMax),
+  }
+  const nodeIds = new Set([...listUsedNodeIds(tx, copy), ...listLocations(tx, copy).map(({ nodeId }) => nodeId)])
+  const leftovers = [...drill.leftovers, ...[...nodeIds].map((nodeId) => ({ copy, nodeId }))]
+  tx.actor = drillActor
+  tx.update('backupDrill', { ...drill, leftovers, run: { ...drill.run, phase: 'removing', result } })
+  cancelRestore(tx, copy, nowMs)
+  for (const { id } of listAllServices(tx, copy)) tx.remove('service', id)
+  if (tx.get('stack', copy)) removeStack(tx, copy)
+}
+
+/** Whether a task or the restore could still create a volume on the node. */
+export function isBusyWithCopy(tx: ReadTx, { copy, nodeId }: Leftover): boolean {
+  if (tx.get('stackRestore', copy)?.leftovers.some((one) => one.nodeId === nodeId)) return true
+  return tx.tasksByNode(nodeId).some((task) => isPlaced(task) && task.serviceAnnotations.labels[stackLabel] === copy)
+}
+
+export function recordCleared(tx: WriteTx, stack: string, { copy, nodeId }: Leftover): void {
+  const drill = tx.get('backupDrill', stack)
+  if (!drill) return
+  const leftovers = drill.leftovers.filter((one) => one.copy !== copy || one.nodeId !== nodeId)
+  tx.update('backupDrill', { ...drill, leftovers })
+  if (drill.run?.copy !== copy) forgetCopy(tx, copy, leftovers)
+}
+
+/** Publishes the result, and makes way for the next drill. */
+export function finishDrill(tx: WriteTx, stack: string): void {
+  const old = tx.get('backupDrill', stack)
+  const result = old?.run?.result
+  if (!old || !result) return
+  const { run: _, postponed: _earlier, ...drill } = old
+  const isVerdict = result.outcome === 'passed' || result.outcome === 'failed'
+  tx.update('backupDrill', isVerdict ? { ...drill, last: result } : { ...drill, postponed: result })
+  forgetCopy(tx, result.copy, drill.leftovers)
+}
+
+function forgetCopy(tx: WriteTx, copy: string, leftovers: readonly Leftover[]): void {
+  tx.actor = drillActor
+  // The allocator removes such a network after its last task, which may be on a node that is down.
+  for (const network of membersOf(tx, copy, 'network'))
+    if (tx.tasksUsing('network', network.id).some(isPlaced)) tx.update('network', { ...network, pendingDelete: true })
+    else tx.remove('network', network.id)
+  for (const kind of ['secret', 'config'] as const)
+    for (const file of membersOf(tx, copy, kind))
+      if (isFromStackFile(tx, kind, file) && tx.servicesUsing(kind, file.id).length === 0) tx.remove(kind, file.id)
+  for (const { id, serviceId } of listLocations(tx, copy))
+    if (!tx.get('service', serviceId)) tx.remove('volumeLocation', id)
+  if (leftovers.some((one) => one.copy === copy)) return
+  if (tx.get('stackRestore', copy)) tx.remove('stackRestore', copy)
+  updateStackRow(tx, copy, { seal: undefined, hasDefaults: undefined, hold: undefined })
+}
+
+function listLocations(tx: ReadTx, copy: string) {
+  return tx.byIdPrefix('volumeLocation', `${copy}_`, Infinity).filter((one) => one.serviceName.startsWith(`${copy}_`))
+}

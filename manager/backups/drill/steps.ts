@@ -1,0 +1,96 @@
+import { conflict } from '#base/errors.js'
+import type { OpenCatalog } from '#model/backups/backup-catalog.js'
+import type { DrillRun } from '#model/backups/backup-drill.js'
+import { ask, type AskDeps } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
+import { shortName } from '#model/stacks/stack.js'
+import { changeBytesMax } from '../../stacks/record.js'
+import type { WriteTx } from '../../store/store.js'
+import type { LoopDeps } from '../../store/store-loop.js'
+import { findBackupPlace } from '../rules/place.js'
+import { startRestore } from '../rules/restores.js'
+import { checkCopy } from './checks.js'
+import { listJudgedServices, listRunningTasks } from './copy.js'
+import { failed, type Ending } from './ending.js'
+import { beginRemoval, drillActor, recordCleared, type Leftover } from './removal.js'
+import { findMissingData, surveyBackup } from './survey.js'
+
+/* The steps of a drill that wait for the repository or a node. Each may be repeated. */
+
+export interface DrillDeps extends LoopDeps, AskDeps {
+  openCatalog: OpenCatalog
+}
+
+export interface Drill {
+  stack: string
+  run: DrillRun
+}
+
+/** Returns false, and writes nothing, if the drill has moved on meanwhile. */
+export function updateRun(tx: WriteTx, { stack, run }: Drill, fields: Partial<DrillRun>): boolean {
+  const row = tx.get('backupDrill', stack)
+  if (row?.run?.copy !== run.copy || row.run.phase !== run.phase) return false
+  tx.update('backupDrill', { ...row, run: { ...row.run, ...fields } })
+  return true
+}
+
+export async function beginRestore(deps: DrillDeps, drill: Drill, signal: AbortSignal): Promise<void> {
+  const { store, clock, ids } = deps
+  const [{ stack }, { copy }, startedAtMs] = [drill, drill.run, clock.nowMs()]
+  const [place, backup] = [findBackupPlace(store.view()), store.view().get('stackBackup', stack)?.last]
+  if (!place || !backup)
+    return endDrill(deps, drill, { outcome: 'interrupted', message: 'The stack no longer has backups.' })
+  const description = await deps.openCatalog(place, signal).readStack(backup.id)
+  const facts = { ...surveyBackup(description, copy), startedAtMs, backupId: backup.id, backupTimeMs: backup.timeMs }
+  const missing = findMissingData(description)
+  const order = { stack: copy, original: stack, backupId: backup.id, actor: drillActor, isDrill: true }
+  await store.update((tx) => {
+    if (!updateRun(tx, drill, { ...facts, phase: 'restoring' })) return
+    if (missing) beginRemoval(tx, stack, copy, missing, clock.nowMs())
+    else startRestore(tx, order, ids.objectId(), clock.nowMs())
+  })
+}
+
+export async function runChecks(deps: DrillDeps, drill: Drill, signal: AbortSignal): Promise<void> {
+  const { copy } = drill.run
+  const before = deps.store.view()
+  const services = listJudgedServices(before, copy)
+  const tasks = services.flatMap((service) => listRunningTasks(before, service))
+  const failure = await checkCopy(deps, before, drill.run, signal)
+  signal.throwIfAborted()
+  const running = new Set(
+    services.flatMap((service) => listRunningTasks(deps.store.view(), service)).map(({ id }) => id),
+  )
+  const ended = tasks.find(({ id }) => !running.has(id))
+  const crash = ended && {
+    ...failed(`${shortName(copy, ended.serviceAnnotations.name)} stopped during the checks.`),
+    taskId: ended.id,
+  }
+  await endDrill(deps, drill, failure ?? crash ?? { outcome: 'passed', message: '' })
+}
+
+export async function endDrill(deps: DrillDeps, { stack, run }: Drill, ending: Ending): Promise<void> {
+  const task = deps.store.view().get('task', ending.taskId ?? '')
+  const containerId = task?.status.container?.containerId
+  const log = task && containerId ? await ask(deps, task.nodeId, questions.lastOutput, containerId).catch(() => '') : ''
+  const output = [log, ending.output].filter(Boolean).join('\n')
+  await deps.store.update(
+    (tx) => beginRemoval(tx, stack, run.copy, { ...ending, output }, deps.clock.nowMs()),
+    changeBytesMax,
+  )
+}
+
+/** The node keeps a volume that a user has given to another service meanwhile. */
+export async function clearNode(
+  deps: DrillDeps,
+  stack: string,
+  leftover: Leftover,
+  signal: AbortSignal,
+): Promise<void> {
+  const { copy, nodeId } = leftover
+  const isMember = deps.store.view().get('node', nodeId) !== undefined
+  const results = isMember ? await ask(deps, nodeId, questions.removeStackVolumes, copy, signal) : []
+  const kept = results.find(({ error }) => error !== '')
+  if (kept) throw conflict(`volume ${kept.name} cannot be removed: ${kept.error}`)
+  await deps.store.update((tx) => recordCleared(tx, stack, leftover), changeBytesMax)
+}

@@ -1,0 +1,51 @@
+import type { DrillRun } from '#model/backups/backup-drill.js'
+import { leftOutReasons } from '#model/backups/left-out.js'
+import type { LeftOut, StackDescription } from '#model/backups/stack-backup.js'
+import { isDatabaseDirectory } from '#model/data/data-writer.js'
+import { slotCountOf } from '#model/data/local-volumes.js'
+import { isSkippedByDrills } from '#model/settings/backup-settings.js'
+import { shortName } from '#model/stacks/stack.js'
+import { renameStack } from '../rules/copy/rename-stack.js'
+import { sealObjects } from '../rules/copy/seal-objects.js'
+import { failed, type Ending } from './ending.js'
+
+const notesMax = 50
+
+/** What a drill has to remember of a backup. */
+export function surveyBackup(description: StackDescription, copy: string): Pick<DrillRun, 'notes' | 'volumes'> {
+  const { stack, objects, data, leftOut } = description
+  const renamed = renameStack(description, copy)
+  const notes = [
+    ...objects.services
+      .filter(isSkippedByDrills)
+      .map(({ name }) => `${shortName(stack, name)} is not tested, because its x-backup-check is off.`),
+    ...leftOut.filter(({ reason }) => reason !== 'system').map((one) => describeLeftOut(stack, one)),
+    ...sealObjects(renamed.objects, { stack: copy, original: stack, isDrill: true }).changes,
+  ]
+  if (notes.length > notesMax)
+    notes.splice(notesMax, Infinity, `There are ${notes.length - notesMax} more differences.`)
+  const volumes = data
+    .flatMap(({ sources }) => sources)
+    .map(({ name, bytes }) => ({ name: renamed.volumes.get(name)?.name ?? name, bytes }))
+  return { notes, volumes }
+}
+
+/** A service would start well without its data, and so prove nothing. */
+export function findMissingData({ stack, objects, data, leftOut }: StackDescription): Ending | undefined {
+  const missing = leftOut.find(({ service, target, reason }) => {
+    if (reason === 'too-large' || reason === 'not-permitted') return true
+    const spec = objects.services.find(({ name }) => name === service)
+    if (!spec || isSkippedByDrills(spec) || slotCountOf(spec) === 0) return false
+    if (['opted-out', 'cache', 'read-only'].includes(reason) || !isDatabaseDirectory(target)) return false
+    // The image's own directory stays empty if the database is told to use another one.
+    const hasData = data.some(
+      ({ users, sources }) => users.some((user) => user.service === service) && sources.some(({ bytes }) => bytes > 0),
+    )
+    return reason !== 'unnamed' || !hasData
+  })
+  return missing && failed(describeLeftOut(stack, missing))
+}
+
+function describeLeftOut(stack: string, { service, target, reason }: LeftOut): string {
+  return `The backup lacks ${target} of ${shortName(stack, service)}, because ${leftOutReasons[reason]}.`
+}

@@ -1,0 +1,92 @@
+import { humanSize } from '#base/byte-size.js'
+import { delay } from '#base/clock.js'
+import { conflict, kindOf, messageOf, unavailable } from '#base/errors.js'
+import { asSentence } from '#base/sentence.js'
+import { shortId } from '#base/short-id.js'
+import type { DrillPhase } from '#model/backups/backup-drill.js'
+import type { DrillJson, DrillResultJson } from '#model/backups/backup-drill-json.js'
+import { describeTime } from '#model/monitoring/problem-text.js'
+import { checkStackName } from '#model/stacks/stack.js'
+import { verb } from '../../command.js'
+import type { Context } from '../../context.js'
+import { ProgressLines } from '../../progress/lines.js'
+import { escapeInLines } from '../../terminal-text.js'
+
+const pollMs = 500
+/** The election of a leader, or the restart of the daemon, takes less than this. */
+const outageMaxMs = 120_000
+
+const steps: Record<DrillPhase, (copy: string) => string> = {
+  waiting: () => 'waiting for its turn',
+  restoring: (copy) => `restoring as ${copy}`,
+  starting: () => 'waiting until the copy is healthy and stays up',
+  checking: () => 'checking the data',
+  removing: () => 'removing the copy',
+}
+
+export const test = verb({
+  name: 'test',
+  summary: "Prove that a stack's newest backup restores",
+  details: [
+    'Restores the backup as a sealed copy that can reach nobody, waits until it is healthy, runs each x-backup-check, and removes the copy.',
+    'Exits with 1 unless the test passes. The test goes on after Ctrl-C.',
+  ].join('\n'),
+  usage: 'STACK',
+  minArgs: 1,
+  maxArgs: 1,
+  flags: {},
+  async run({ context, args: [stack = ''] }) {
+    checkStackName(stack)
+    const result = await followDrill(context, stack)
+    const hasPassed = result.Outcome === 'passed'
+    for (const note of result.Notes) context.stdout.write(escapeInLines(`  ${note}\n`))
+    const lines = describeResult(stack, result)
+    if (result.HasLeftovers)
+      lines.push(`A node still has volumes of ${result.Copy}. They are removed as soon as it can.`)
+    const out = hasPassed ? context.stdout : context.stderr
+    out.write(escapeInLines(`${lines.join('\n')}\n`))
+    return hasPassed ? 0 : 1
+  },
+})
+
+async function followDrill(context: Context, stack: string): Promise<DrillResultJson> {
+  const lines = new ProgressLines(context.stdout)
+  let drill = await context.api.backupDrills.request(stack)
+  const copy = drill.Run?.Copy
+  while (drill.Run && drill.Run.Copy === copy) {
+    const { Phase: phase, DoneBytes: current = 0, TotalBytes: total = 0 } = drill.Run
+    const bar = { current, total, counts: `${humanSize(current, 3)}/${humanSize(total, 3)}` }
+    lines.show({ id: stack, text: steps[phase](drill.Run.Copy), ...(total > 0 && context.stdout.isTTY && { bar }) })
+    drill = await awaitNews(context, stack)
+  }
+  lines.end()
+  const result = drill.Results.find(({ Copy }) => Copy === copy)
+  if (!result) throw conflict(`a later test of ${stack} has replaced the result of this one. See "skep status"`)
+  return result
+}
+
+async function awaitNews({ api, clock }: Context, stack: string): Promise<DrillJson> {
+  for (const startMs = clock.monotonicMs(); ; ) {
+    await delay(clock, pollMs)
+    try {
+      return await api.backupDrills.inspect(stack)
+    } catch (thrown) {
+      if (kindOf(thrown) === 'forbidden' || kindOf(thrown) === 'notFound') throw thrown
+      if (clock.monotonicMs() - startMs > outageMaxMs)
+        throw unavailable(
+          `${asSentence(messageOf(thrown))} The test goes on when the swarm can: see "skep status"`,
+          thrown,
+        )
+    }
+  }
+}
+
+function describeResult(stack: string, { Outcome, Backup, Seconds, Message, Output }: DrillResultJson): string[] {
+  const backup = Backup
+    ? `Backup ${shortId(Backup.ID)} of ${stack}, from ${describeTime(Backup.Time)},`
+    : `The backup of ${stack}`
+  if (Outcome === 'passed') return [`${backup} was restored and works. The test took ${Seconds} s.`]
+  if (Outcome !== 'failed') return [`${backup} was not tested. ${Message}`]
+  const output = Output === '' ? [] : ['Its last output:', ...Output.split('\n').map((line) => `  ${line}`)]
+  return [`${backup} has failed its test. ${Message}`, ...output]
+}

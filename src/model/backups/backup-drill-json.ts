@@ -1,0 +1,43 @@
+import type { BackupDrill, DrillPhase, DrillResult } from './backup-drill.js'
+
+/** The answer of `/skep/v1/stacks/NAME/backup-test`. */
+export interface DrillJson {
+  /** The test that is under way. `Copy` is the name of its stack, and identifies the test. */
+  Run?: { Copy: string; Phase: DrillPhase; DoneBytes?: number; TotalBytes?: number }
+  /** The last test that has passed or failed, and a later one that could not be finished. */
+  Results: DrillResultJson[]
+}
+
+export interface DrillResultJson {
+  Copy: string
+  Outcome: DrillResult['outcome']
+  Time: string
+  Seconds: number
+  /** Absent if the repository could not be read. */
+  Backup?: { ID: string; Time: string }
+  Message: string
+  Output: string
+  Notes: string[]
+  /** Whether a node has yet to remove volumes of the copy. */
+  HasLeftovers: boolean
+}
+
+export function encodeDrill({ run, last, postponed, leftovers }: BackupDrill): DrillJson {
+  const encodeResult = (result: DrillResult): DrillResultJson => ({
+    Copy: result.copy,
+    Outcome: result.outcome,
+    Time: new Date(result.timeMs).toISOString(),
+    Seconds: Math.round(result.durationMs / 1000),
+    ...(result.backupId !== '' && {
+      Backup: { ID: result.backupId, Time: new Date(result.backupTimeMs).toISOString() },
+    }),
+    Message: result.message,
+    Output: result.output,
+    Notes: result.notes,
+    HasLeftovers: leftovers.some(({ copy }) => copy === result.copy),
+  })
+  return {
+    ...(run && { Run: { Copy: run.copy, Phase: run.phase } }),
+    Results: [last, postponed].filter((result) => result !== undefined).map(encodeResult),
+  }
+}
