@@ -200,20 +200,23 @@ describe("a node's jobs for the backups of stacks", function () {
       await host.start()
       assert.deepEqual(host.leftovers(), [])
     }
+    // Targets that become empty need no restic, and are swapped in the same way.
+    const emptied = saved.sources.map((to) => ({ to }))
+    const countOld = (): number => paths.filter((path) => existsSync(at(path))).length
     for (let moments = 0, hasDied = true; hasDied; moments++) {
       write('later', ...paths)
-      await stage(saved)
+      await stage(saved, emptied)
       host.store.momentsLeft = moments
       hasDied = await swap().then(
         () => false,
         () => host.store.momentsLeft < 0,
       )
       await host.start()
-      assert.deepEqual([new Set(paths.map(read)).size, host.volumes.lockOf('data')], [1, undefined], `at ${moments}`)
-      if (hasDied && read('db/rows') === 'later') continue
+      assert.deepEqual([countOld() % paths.length, host.volumes.lockOf('data')], [0, undefined], `at ${moments}`)
+      if (hasDied && countOld() > 0) continue
       const { kept } = await swap()
       const old = kept.map(({ name, keptAs }) => (name === 'data' ? host.read(keptAs) : read(`${keptAs}/rows`)))
-      assert.deepEqual([read('db/rows'), old.join(), host.leftovers()], ['saved', 'later,later,later,later', []])
+      assert.deepEqual([countOld(), old.join(), host.leftovers()], [0, 'later,later,later,later', []])
       await discard()
     }
   })

@@ -182,6 +182,19 @@ describe('a moment of volumes', function () {
       assert.deepEqual(frozen(), ['paused'])
     })
 
+    it('freezes the writers of a bound directory together with those of a volume', async () => {
+      const path = join(folder, 'bound')
+      runShell(folder, 'mkdir bound')
+      await volumes.ensure({ name: 'behind', options: { type: 'none', o: 'bind', device: path } })
+      const binds = { direct: `${path}:/d`, indirect: 'behind:/d', volume: 'data:/d', reader: `${path}:/d:ro` }
+      for (const [name, bind] of Object.entries(binds)) await run(name, [bind])
+      let frozen: string[] = []
+      const moments = openMoments({ inPause: () => (frozen = Object.keys(binds).filter(isFrozen)) })
+      const bound = new Map([['_bound', { folder: path, mountedAs: [path] }]])
+      await using _moment = await moments.captureExactly(['data'], bound, never)
+      assert.deepEqual(frozen, ['direct', 'indirect', 'volume'])
+    })
+
     it('lets a start, a kill and an exec wait for the end of the pause', async () => {
       await run('killed', ['data:/data'])
       await run('entered', ['data:/data'])

@@ -72,7 +72,7 @@ export async function undoMove(move: Move): Promise<void> {
   if (findLinkedPath(move) !== undefined || (!pinned && exists(from))) return
   await applyMove({ ...move, from: to, to: from })
   // This only succeeds for the directory that was to keep the old data.
-  if (pinned && /[.-]old-\w+$/.test(to)) await rmdir(to).catch(() => undefined)
+  if (pinned) await rmdir(to).catch(() => undefined)
 }
 
 function findLinkedPath({ from, to, pinned }: Move): string | undefined {
