@@ -44,6 +44,7 @@ export async function openBackups({
   agent,
   moments,
   swarm,
+  config,
   restic,
   engineId,
   ids,
