@@ -49,9 +49,7 @@ async function checkData(
   name: string,
 ): Promise<Ending | undefined> {
   const parts = tx.get('stackRestore', run.copy)?.parts ?? []
-  const lateSlots = parts.flatMap(({ lateUsers }) => lateUsers).filter((user) => user.service === service.spec.name)
-  // The other members of a cluster start empty on purpose.
-  const tasks = listRunningTasks(tx, service).filter((task) => !lateSlots.some(({ slot }) => slot === task.slot))
+  const tasks = listRunningTasks(tx, service)
   for (const task of tasks)
     for (const { source, target, readOnly } of localVolumeMounts(task.spec)) {
       const volume = lastingSourceOf(task, source)?.name ?? ''

@@ -1,6 +1,7 @@
-import type { BackupDrill, DrillResult } from '#model/backups/backup-drill.js'
+import { drillActor, type BackupDrill, type DrillResult } from '#model/backups/backup-drill.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { isPlaced } from '#model/task.js'
+import { TaskState } from '#model/task-state.js'
 import { removeStack } from '../../stacks/retention.js'
 import { isFromStackFile } from '../../stacks/rules/file-objects.js'
 import { membersOf } from '../../stacks/rules/members.js'
@@ -15,7 +16,6 @@ import type { Ending } from './ending.js'
  * stack's label and never by a name, and the seal keeps users from creating services and networks with that label.
  */
 
-export const drillActor = { kind: 'loop', name: 'backup tests' } as const
 export type Leftover = BackupDrill['leftovers'][number]
 
 const textLengthMax = 4_000
@@ -75,7 +75,8 @@ function forgetCopy(tx: WriteTx, copy: string, leftovers: readonly Leftover[]): 
   tx.actor = drillActor
   // The allocator removes such a network after its last task, which may be on a node that is down.
   for (const network of membersOf(tx, copy, 'network'))
-    if (tx.tasksUsing('network', network.id).some(isPlaced)) tx.update('network', { ...network, pendingDelete: true })
+    if (tx.tasksUsing('network', network.id).some(({ status }) => status.state <= TaskState.running))
+      tx.update('network', { ...network, pendingDelete: true })
     else tx.remove('network', network.id)
   for (const kind of ['secret', 'config'] as const)
     for (const file of membersOf(tx, copy, kind))

@@ -30,6 +30,8 @@ export function findObstacle(tx: ReadTx, copy: string, watch: Watch): Ending | u
     if (keepsTaskOut(tx, copy, node, own))
       return noRoom(`Another task needed the CPU or memory that the copy had reserved on ${host}.`)
   }
+  // The empty members of a cluster get no node until the member with the data is up.
+  if (tx.get('stackRestore', copy)?.parts.some(({ lateUsers }) => lateUsers.length > 0)) return undefined
   for (const { id, spec } of listJudgedServices(tx, copy)) {
     const task = tx.tasksByService(id).find(lacksNode)
     if (task && watch.hasHeld(`${id} unplaced`, unplacedMaxMs))

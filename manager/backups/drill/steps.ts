@@ -1,6 +1,6 @@
 import { conflict } from '#base/errors.js'
 import type { OpenCatalog } from '#model/backups/backup-catalog.js'
-import type { DrillRun } from '#model/backups/backup-drill.js'
+import { drillActor, type DrillRun } from '#model/backups/backup-drill.js'
 import { ask, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { shortName } from '#model/stacks/stack.js'
@@ -12,7 +12,7 @@ import { startRestore } from '../rules/restores.js'
 import { checkCopy } from './checks.js'
 import { listJudgedServices, listRunningTasks } from './copy.js'
 import { failed, type Ending } from './ending.js'
-import { beginRemoval, drillActor, recordCleared, type Leftover } from './removal.js'
+import { beginRemoval, recordCleared, type Leftover } from './removal.js'
 import { findMissingData, surveyBackup } from './survey.js'
 
 /* The steps of a drill that wait for the repository or a node. Each may be repeated. */

@@ -7,6 +7,7 @@ import { isSkippedByDrills } from '#model/settings/backup-settings.js'
 import { shortName } from '#model/stacks/stack.js'
 import { renameStack } from '../rules/copy/rename-stack.js'
 import { sealObjects } from '../rules/copy/seal-objects.js'
+import { chooseNewestMembers } from '../rules/newest-members.js'
 import { failed, type Ending } from './ending.js'
 
 const notesMax = 50
@@ -24,8 +25,10 @@ export function surveyBackup(description: StackDescription, copy: string): Pick<
   ]
   if (notes.length > notesMax)
     notes.splice(notesMax, Infinity, `There are ${notes.length - notesMax} more differences.`)
+  // All members of a cluster but one start empty on purpose.
+  const emptied = chooseNewestMembers(description).flatMap((choice) => choice.emptied.flatMap(({ names }) => names))
   const volumes = data
-    .flatMap(({ sources }) => sources)
+    .flatMap(({ sources }) => sources.filter(({ name }) => !emptied.includes(name)))
     .map(({ name, bytes }) => ({ name: renamed.volumes.get(name)?.name ?? name, bytes }))
   return { notes, volumes }
 }

@@ -1,3 +1,4 @@
+import { drillActor } from '#model/backups/backup-drill.js'
 import { encodeDrill } from '#model/backups/backup-drill-json.js'
 import type { ApiDeps } from '../backends.js'
 import type { Exchange } from '../exchange.js'
@@ -8,8 +9,21 @@ export function drillRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
   const request = async (exchange: Exchange): Promise<void> => {
     exchange.json(200, encodeDrill(await swarm.control().requestDrill(exchange.param('name'), exchange.actor)))
   }
+  // The caller's right to the original covers these figures. The restore may have ended a moment ago.
+  const readProgress = async (copy: string): Promise<{ DoneBytes: number; TotalBytes: number }> => {
+    const { parts = [] } =
+      (await swarm
+        .control()
+        .getRestore(copy, drillActor)
+        .catch(() => undefined)) ?? {}
+    return {
+      DoneBytes: parts.reduce((sum, { stagedBytes }) => sum + stagedBytes, 0),
+      TotalBytes: parts.reduce((sum, { bytes }) => sum + bytes, 0),
+    }
+  }
   const inspect = async (exchange: Exchange): Promise<void> => {
     const drill = encodeDrill(await swarm.control().getDrill(exchange.param('name')))
+    if (drill.Run?.Phase === 'restoring') Object.assign(drill.Run, await readProgress(drill.Run.Copy))
     exchange.json(200, drill)
   }
   const path = '/skep/v1/stacks/:name/backup-test'

@@ -1,5 +1,7 @@
 import type { Meta } from '../object.js'
 
+export const drillActor = { kind: 'loop', name: 'backup tests' } as const
+
 /** The tests of a stack's backups. A drill restores the newest backup as a sealed copy, checks the copy, and removes it. */
 export interface BackupDrill {
   /** The stack's name. */

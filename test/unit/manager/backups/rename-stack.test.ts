@@ -26,7 +26,7 @@ function renameMounts(mounts: string[], sources: Parameters<typeof describeShop>
 describe('the renaming of a stack for a copy', () => {
   it('gives the copy its own external objects, and follows every reference', () => {
     const web = stackService('web', {
-      labels: { 'skep.http': 'shop.example.com,port=80,basic-auth=key', 'compose.container-name': 'front' },
+      labels: { 'skep.http': 'shop.example.com=80 basic-auth=key', 'compose.container-name': 'front' },
       container: { Secrets: [{ SecretID: 'old', SecretName: 'key', File: { Name: 'key' } }] },
       task: { Networks: [{ Target: 'proxy', Aliases: ['web'] }] },
       service: { Skep: { DependsOn: [{ Service: 'shop_migrate' }] } },
@@ -40,7 +40,7 @@ describe('the renaming of a stack for a copy', () => {
     const { task, before, labels } = objects.services[0] ?? assert.fail()
     assert.deepEqual([objects.external, objects.completed], [[], ['copy_migrate']])
     assert.equal(before?.dependsOn[0]?.service, 'copy_migrate')
-    assert.equal(labels['skep.http'], 'shop.example.com,port=80,basic-auth=copy_key')
+    assert.equal(labels['skep.http'], 'shop.example.com=80 basic-auth=copy_key')
     assert.deepEqual(
       task.container?.secrets.map(({ id, name, file }) => [id, name, file?.name]),
       [['', 'copy_key', 'key']],

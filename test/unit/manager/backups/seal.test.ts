@@ -43,7 +43,7 @@ describe('the seal of a stack', () => {
   })
 
   const ways: Record<string, ServiceParts> = {
-    routes: { labels: { 'skep.http': 'shop.example.com,port=80' } },
+    routes: { labels: { 'skep.http': 'shop.example.com=80' } },
     'new images of its tag': { labels: { 'skep.follow': 'deploy' } },
     'labels for other programs': { container: { Labels: { 'traefik.enable': 'true' } } },
     'the log driver gelf': { task: { LogDriver: { Name: 'gelf' } } },

@@ -1,0 +1,164 @@
+import { strict as assert } from 'node:assert'
+import { unavailable } from '#base/errors.js'
+import { setScheduleHold } from '#manager/activities/rules/schedule-hold.js'
+import { NodeState } from '#model/node.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import { TaskState } from '#model/task-state.js'
+import { secret, taskSpec } from '../../../support/cluster/objects.js'
+import { DrilledSwarm } from '../../../support/data/drilled-swarm.js'
+
+const [hourMs, megabyte] = [3_600_000, 1024 ** 2]
+const reserving = (gigabytes: number) => ({
+  task: { Resources: { Reservations: { MemoryBytes: gigabytes * 1024 ** 3 } } },
+})
+
+describe('the test of a backup', () => {
+  it('passes after the check, and leaves only its result', async () => {
+    await using swarm = await DrilledSwarm.start({ db: { labels: { 'skep.backup.check': 'verify' } } })
+    assert.equal((await swarm.drill()).outcome, 'passed')
+    assert.deepEqual(swarm.checks, ['verify'])
+    await swarm.assertClean()
+  })
+
+  for (const phase of ['restoring', 'starting', 'checking', 'removing'] as const)
+    it(`goes on under a leader that takes over while it is ${phase}`, async () => {
+      await using swarm = await DrilledSwarm.start()
+      swarm.stalledPhase = phase
+      await swarm.reach(phase)
+      await swarm.changeLeader()
+      assert.equal((await swarm.finish()).outcome, 'passed')
+      await swarm.assertClean()
+    })
+
+  it('blames the database that crashes, with its output, and not the application that waits for it', async () => {
+    await using swarm = await DrilledSwarm.start()
+    swarm.manager.agent.behave = () => 'fail'
+    const { outcome, message, output } = await swarm.drill()
+    assert.deepEqual([outcome, message.split(' ')[0], output], ['failed', 'db', 'last words'])
+    await swarm.assertClean()
+  })
+
+  it('fails if the database keeps crashing some seconds after its start', async () => {
+    await using swarm = await DrilledSwarm.start()
+    await swarm.reach('starting')
+    while (swarm.row.run) {
+      await swarm.manager.pass(12_000, 2_000)
+      for (const { id } of swarm.tasksOf('db')) await swarm.manager.agent.end(id, TaskState.failed)
+    }
+    assert.equal(swarm.row.last?.outcome, 'failed')
+  })
+
+  it('lets a service fail whose check is off, and starts those that depend on it', async () => {
+    await using swarm = await DrilledSwarm.start({ db: { labels: { 'skep.backup.check': 'off' } } })
+    swarm.manager.agent.behave = ({ spec }) => (spec.container?.image === 'db' ? 'reject' : 'run')
+    const { outcome, notes } = await swarm.drill()
+    assert.deepEqual([outcome, notes], ['passed', ['db is not tested, because its x-backup-check is off.']])
+  })
+
+  it('fails with the output of a check that fails', async () => {
+    await using swarm = await DrilledSwarm.start({ db: { labels: { 'skep.backup.check': 'verify' } } })
+    swarm.checkResult = { exitCode: 3, output: 'no rows' }
+    const { message, output } = await swarm.drill()
+    assert.deepEqual([message, output], ['The x-backup-check of db exited with code 3.', 'no rows'])
+  })
+
+  for (const [savedBytes, fault] of [
+    [0, 'has started empty'],
+    [900 * megabyte, 'has discarded its data'],
+  ] as const)
+    it(`fails if a healthy database ${fault}`, async () => {
+      await using swarm = await DrilledSwarm.start({ savedBytes })
+      assert.match((await swarm.drill()).message, new RegExp(`^db ${fault}`))
+    })
+
+  it("fails if the backup lacks a database's volume", async () => {
+    const leftOut = [{ service: 'shop_web', source: '', target: '/var/lib/mysql', reason: 'unnamed' as const }]
+    await using swarm = await DrilledSwarm.start({ leftOut })
+    assert.match((await swarm.drill()).message, /lacks \/var\/lib\/mysql of web/)
+    await swarm.assertClean()
+  })
+
+  it('fails without the repository, and keeps that result when the next test has no room', async () => {
+    await using swarm = await DrilledSwarm.start({ db: reserving(9) })
+    swarm.catalog.failure = unavailable('the repository does not answer')
+    assert.equal((await swarm.drill()).message, 'The repository does not answer.')
+    swarm.catalog.failure = undefined
+    assert.equal((await swarm.drill()).outcome, 'no-room')
+    assert.equal(swarm.row.last?.outcome, 'failed')
+    await swarm.assertClean()
+  })
+
+  it('yields CPU and memory, and gives its room to a task that needs it', async () => {
+    await using swarm = await DrilledSwarm.start({ db: reserving(5) })
+    await swarm.reach('starting')
+    await swarm.manager.pass(2_000, 500)
+    const { cpuShares, oomScoreAdj } = swarm.tasksOf('db')[0]?.spec.container ?? {}
+    assert.deepEqual([cpuShares, oomScoreAdj], [64, 1000])
+    const reservations = { nanoCpus: 0, memoryBytes: 5 * 1024 ** 3, generic: [] }
+    await swarm.manager.create('real', { task: taskSpec({ resources: { reservations } }) })
+    assert.match((await swarm.finish()).message, /Another task needed/)
+    await swarm.assertClean()
+    assert.equal(swarm.manager.running('real').length, 1)
+  })
+
+  it('gives way when the disk fills', async () => {
+    await using swarm = await DrilledSwarm.start()
+    await swarm.reach('starting')
+    await swarm.manager.setNode('n1', (node) => ({
+      ...node,
+      description: { ...(node.description ?? assert.fail()), spaceProblem: 'full' },
+    }))
+    assert.equal((await swarm.finish()).outcome, 'no-room')
+    await swarm.assertClean()
+  })
+
+  it('ends when its node dies, and removes the volumes when the node is back', async () => {
+    await using swarm = await DrilledSwarm.start()
+    const setState = (state: NodeState) =>
+      swarm.manager.setNode('n1', (node) => ({ ...node, status: { ...node.status, state } }))
+    await swarm.reach('starting')
+    await setState(NodeState.down)
+    assert.equal((await swarm.finish()).outcome, 'interrupted')
+    assert.equal(swarm.volumes.size, 1)
+    await swarm.changeLeader()
+    await setState(NodeState.ready)
+    await swarm.assertClean()
+  })
+
+  it("keeps a user's secret that has the copy's name and label", async () => {
+    await using swarm = await DrilledSwarm.start()
+    await swarm.reach('starting')
+    const copy = swarm.row.run?.copy ?? ''
+    const spec = { name: `${copy}_mine`, labels: { [stackLabel]: copy }, data: new Uint8Array(1) }
+    await swarm.manager.store.update((tx) => tx.create('secret', secret('mine', { spec, isFromFile: false })))
+    await swarm.finish()
+    assert.ok(swarm.manager.store.view().get('secret', 'mine'))
+  })
+
+  it('runs by itself after the first night and then on Sundays, and writes nothing in between', async () => {
+    await using swarm = await DrilledSwarm.start()
+    const { manager } = swarm
+    const awaitNext = async (hoursMax: number): Promise<Date> => {
+      for (let hours = 0; !manager.store.view().get('backupDrill', 'shop')?.run; hours++) {
+        assert.ok(hours <= hoursMax, 'a drill starts')
+        await swarm.setClock(hourMs)
+      }
+      return new Date((await swarm.finish()).timeMs)
+    }
+    assert.equal((await awaitNext(27)).getUTCHours(), 5)
+    await swarm.assertClean()
+    const { index } = manager.store.view()
+    await manager.pass(hourMs, hourMs / 4)
+    assert.equal(manager.store.view().index, index)
+    assert.equal((await awaitNext(7 * 24)).getUTCDay(), 0)
+  })
+
+  for (const why of ['it is turned off', 'schedules are held'])
+    it(`does not run by itself while ${why}`, async () => {
+      const isHeld = why === 'schedules are held'
+      await using swarm = await DrilledSwarm.start(isHeld ? {} : { db: { labels: { 'skep.backup.test': 'off' } } })
+      await swarm.manager.store.update((tx) => setScheduleHold(tx, isHeld, 0))
+      await swarm.setClock(8 * 24 * hourMs)
+      assert.deepEqual(swarm.manager.store.view().list('backupDrill'), [])
+    })
+})
