@@ -1,4 +1,4 @@
-import { drillActor } from '#model/backups/backup-drill.js'
+import type { Actor } from '#model/access/actor.js'
 import { encodeDrill } from '#model/backups/backup-drill-json.js'
 import type { ApiDeps } from '../backends.js'
 import type { Exchange } from '../exchange.js'
@@ -9,12 +9,12 @@ export function drillRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
   const request = async (exchange: Exchange): Promise<void> => {
     exchange.json(200, encodeDrill(await swarm.control().requestDrill(exchange.param('name'), exchange.actor)))
   }
-  // The caller's right to the original covers these figures. The restore may have ended a moment ago.
-  const readProgress = async (copy: string): Promise<{ DoneBytes: number; TotalBytes: number }> => {
+  // Only admins may read the copy's restore, and it may have ended a moment ago.
+  const readProgress = async (copy: string, actor: Actor): Promise<{ DoneBytes: number; TotalBytes: number }> => {
     const { parts = [] } =
       (await swarm
         .control()
-        .getRestore(copy, drillActor)
+        .getRestore(copy, actor)
         .catch(() => undefined)) ?? {}
     return {
       DoneBytes: parts.reduce((sum, { stagedBytes }) => sum + stagedBytes, 0),
@@ -23,7 +23,7 @@ export function drillRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
   }
   const inspect = async (exchange: Exchange): Promise<void> => {
     const drill = encodeDrill(await swarm.control().getDrill(exchange.param('name')))
-    if (drill.Run?.Phase === 'restoring') Object.assign(drill.Run, await readProgress(drill.Run.Copy))
+    if (drill.Run?.Phase === 'restoring') Object.assign(drill.Run, await readProgress(drill.Run.Copy, exchange.actor))
     exchange.json(200, drill)
   }
   const path = '/skep/v1/stacks/:name/backup-test'
