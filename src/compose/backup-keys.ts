@@ -20,7 +20,7 @@ import { free, type Shape } from './shapes.js'
 import type { ComposeFile, Service } from './specification.js'
 
 const keys = ['schedule', 'test', 'paths']
-const anyType = ['object', 'array', 'string', 'number', 'boolean', 'null']
+const anyType = ['object', 'array', 'string', 'number', 'boolean', 'null'] as const
 
 const isMapping = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)

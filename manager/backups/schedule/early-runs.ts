@@ -44,7 +44,9 @@ function findNeed(
   { last }: StackBackupRecord,
 ): { cause: string; delayMs: number } | undefined {
   const unsaved = included.filter((one) => !findSavedGroup(last, one) && !findSkipReason(last, one))
-  const cause = [fingerprint, ...new Set(unsaved.map(({ source, nodeId }) => `${nodeId}/${source.name}`))].join()
+  // Data that cannot be saved must not be frozen again after each deployment.
+  const version = unsaved.length > 0 && stack !== wholeSwarm ? '' : fingerprint
+  const cause = [version, ...new Set(unsaved.map(({ source, nodeId }) => `${nodeId}/${source.name}`))].join()
   if (!last || unsaved.length > 0) return { cause, delayMs: newDataDelayMs }
   if (last.fingerprint === fingerprint) return undefined
   if (stack === wholeSwarm) return { cause, delayMs: newDataDelayMs }

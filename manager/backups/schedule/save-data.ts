@@ -147,12 +147,19 @@ function checkSavable(tx: ReadTx, { nodeId, mounts }: Group): void {
 /** The commands for single volumes, and a failover, find the snapshot through these records. */
 function recordVolumes(run: Run, part: SavedGroup, { Stamp }: VolumeBackup, pauseMs: number): Promise<void> {
   const { snapshotId: id, timeMs, nodeId } = part
-  const made = { repository: run.access.repository, secret: placeSecretName, id, timeMs, pauseMs, ...stampField(Stamp) }
+  // The volumes of one name on several nodes share a record, and hosts from one image would mix up their stamps.
+  const isOnlyHere = (volume: string): boolean =>
+    run.survey.included.every((one) => one.source.name !== volume || one.nodeId === nodeId)
+  const made = { repository: run.access.repository, secret: placeSecretName, id, timeMs, pauseMs }
   return run.deps.store.update((tx) => {
     run.signal.throwIfAborted()
     for (const { name: volume, path, series } of part.sources)
       if (path === undefined)
-        addRecordedBackup(tx, { nodeId, volume, last: { ...made, series } }, run.deps.clock.nowMs())
+        addRecordedBackup(
+          tx,
+          { nodeId, volume, last: { ...made, series, ...(isOnlyHere(volume) && stampField(Stamp)) } },
+          run.deps.clock.nowMs(),
+        )
   })
 }
 

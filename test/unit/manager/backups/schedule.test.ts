@@ -10,6 +10,7 @@ import { wholeSwarm } from '#model/backups/stack-backup-record.js'
 import type { SavedGroup } from '#model/backups/stack-backup.js'
 import { hasRepositoryFault, repositoryError } from '#model/data/repository-faults.js'
 import type { StackLifetime } from '#model/stacks/stack-lifetime.js'
+import { eventsOf } from '#manager/history/events.js'
 import { bind, ScheduleFixture, volume } from './schedule-fixture.js'
 
 const dayMinutes = 24 * 60
@@ -87,11 +88,13 @@ describe('the backups of stacks', function () {
       mode: { kind: 'replicatedJob', maxConcurrent: 1, totalCompletions: 1 },
     })
     await swarm.deploy('alone', [volume('own')])
-    await swarm.backUpNow()
+    // The job never ends, and so neither does the deployment.
+    await swarm.pass(25)
     assert.deepEqual(namesOf(swarm.lastOf('shop').data), ['data', 'dumps', 'each', 'each', 'each', 'slot1', 'slot2'])
     assert.deepEqual(namesOf(swarm.recordOf(wholeSwarm).last?.data ?? []), ['own'])
     const saves = countSaves('own')
     await swarm.backUpNow('shop')
+    await swarm.pass(16)
     assert.equal(countSaves('own'), saves)
   })
 
@@ -130,7 +133,7 @@ describe('the backups of stacks', function () {
   })
 
   it('leave out stacks that opt out or have a lifetime', async () => {
-    await swarm.deploy('cache_db', [volume('cached')], { labels: { 'skep.backup': 'False' } })
+    await swarm.deploy('cache_db', [volume('cached')], { labels: { 'skep.backup': 'off' } })
     const expiresAtMs = swarm.manager.clock.nowMs() + 3_600_000
     const lifetime: StackLifetime = {
       durationMs: 3_600_000,
@@ -194,13 +197,18 @@ describe('the backups of stacks', function () {
     await swarm.deploy('wiki_db', [volume('pages')], { node: 'n2' })
     await swarm.backUpNow()
     const { last } = swarm.recordOf('shop')
+    const results = new Set<string | undefined>()
+    swarm.manager.store.watch((change) => {
+      for (const { id, action, attributes } of eventsOf(change, 0))
+        if (id === 'shop' && action === 'backup') results.add(attributes['result'])
+      return false
+    })
     await swarm.setState('n1', 'down')
     await swarm.pass(dayMinutes + 120)
     const { schedule } = swarm.recordOf('shop')
     assert.match(schedule.error, /cannot save data on .*: the node is down/)
     assert.deepEqual([schedule.isOverdue, swarm.recordOf('shop').last, countSaves('pages')], [true, last, 2])
-    const events = swarm.view.list('event').filter(({ event }) => event.action === 'backup' && event.id === 'shop')
-    assert.deepEqual([...new Set(events.map(({ event }) => event.attributes['result']))], ['done', 'failed', 'overdue'])
+    assert.deepEqual([...results], ['failed', 'overdue'])
     await swarm.setState('n1', 'ready')
     await swarm.pass(3)
     assert.equal(swarm.recordOf('shop').schedule.error, '')
