@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { programsFolder } from '../../lab/lab-paths.js'
-import { converged, printLogs, startSwarm } from '../../lab/swarm.js'
+import { converged, printLogs, startSwarm, type TaskJson } from '../../lab/swarm.js'
 import { createCheapRepository } from '../../support/data/backup-tools.js'
 import { eventually } from '../../support/eventually.js'
 import { busyboxArchive } from '../../support/images/busybox-image.js'
@@ -65,7 +65,8 @@ describe('the sealed copy of a backup', function () {
   let host: LabHost
   let files: string
 
-  const skep = (...words: string[]): Promise<string> => host.runSkepOk(words, patiently)
+  const onHost = (...words: string[]): string[] => ['-H', `unix://${host.socketPath}`, ...words]
+  const skep = (...words: string[]): Promise<string> => host.runSkepOk(onHost(...words), patiently)
   const runIn = (service: string, line: string): Promise<string> => skep('service', 'exec', service, 'sh', '-c', line)
 
   async function assertNothingIsLeft(): Promise<void> {
@@ -126,7 +127,6 @@ describe('the sealed copy of a backup', function () {
     using outside = new PacketCapture(lab.outside.netns)
     using onNode = new PacketCapture(host.netns)
     const output = await skep('backup', 'test', 'shop')
-    console.log(output) //DEBUG
     assert.match(output, /app runs without the log driver syslog, published ports\./)
     assert.match(output, /agent runs without the network host\./)
     assert.match(output, /of shop, from .*, was restored and works/)
@@ -145,20 +145,13 @@ describe('the sealed copy of a backup', function () {
   })
 
   it('is reached by exec, logs and port-forward', async () => {
-    console.log(await skep('backup', 'restore', 'shop', '--as', 'trial', '--yes')) //DEBUG
+    await skep('backup', 'restore', 'shop', '--as', 'trial', '--yes')
     await eventually('the database is ready', async () => {
       const { stdout, stderr } = await host.trySkep('service', 'logs', 'trial_db')
       return `${stdout}${stderr}`.includes('ready to accept connections')
     })
     assert.equal(await runIn('trial_app', 'ls /files'), 'original')
-    const words = [
-      join(programsFolder, 'skep'),
-      '-H',
-      `unix://${host.socketPath}`,
-      'port-forward',
-      'trial_db',
-      '6543:5432',
-    ]
+    const words = [join(programsFolder, 'skep'), ...onHost('port-forward', 'trial_db', '6543:5432')]
     const forwarder = host.spawn(process.execPath, words, { stdio: 'ignore' })
     const closed = once(forwarder, 'close')
     try {
@@ -178,8 +171,13 @@ describe('the sealed copy of a backup', function () {
     // The server that runs does not read this file again, and never writes it.
     await runIn('shop_db', 'echo damaged >/data/postgres/PG_VERSION')
     await skep('backup', 'now', 'shop')
-    const { code, stderr } = await host.runSkep(['backup', 'test', 'shop'], patiently)
-    console.log(stderr, (await host.trySkep('status')).stdout) //DEBUG
+    let hasEnded = false
+    const tested = host.runSkep(onHost('backup', 'test', 'shop'), patiently).finally(() => (hasEnded = true))
+    const countFailed = async (): Promise<number> =>
+      (await host.getJson<TaskJson[]>('/tasks')).filter(({ Status }) => Status.State === 'failed').length
+    await eventually('the copy keeps crashing', async () => hasEnded || (await countFailed()) >= 3, patiently)
+    assert.doesNotMatch((await host.trySkep('doctor')).stdout, /skep-backup-test/)
+    const { code, stderr } = await tested
     assert.match(stderr, /has failed its test\. db exited with code 1\.[^]*is not a valid data directory/)
     assert.equal(code, 1)
     await assertNothingIsLeft()
