@@ -68,7 +68,7 @@ async function deployStack(lab: Lab): Promise<string> {
     ['stack', 'deploy', '--detach=false', '--resolve-image', 'never', '-c', at('compose.yml'), 'shop'],
     ['backup', 'setup', at('repository'), '--recovery-file', at('recovery')],
   ])
-    await host.runSkepOk(args, patient)
+    await runSkep(host, args)
   return join(host.dataRoot, 'volumes/shop_data/_data')
 }
 
@@ -100,7 +100,7 @@ async function measureSkep(host: LabHost, args: string[]): Promise<{ ms: number;
   const pids = [host.daemon?.pid ?? -1]
   beginPeak(pids)
   const beforeMb = peakMemory(pids)
-  const ms = await measureMs(() => host.runSkepOk(args, patient))
+  const ms = await measureMs(() => runSkep(host, args))
   return { ms, growthMb: peakMemory(pids) - beforeMb }
 }
 
@@ -109,4 +109,8 @@ async function measureMs(work: () => Promise<unknown>): Promise<number> {
   const startMs = performance.now()
   await work()
   return performance.now() - startMs
+}
+
+function runSkep(host: LabHost, args: string[]): Promise<string> {
+  return host.runSkepOk(['-H', `unix://${host.socketPath}`, ...args], patient)
 }

@@ -83,6 +83,12 @@ export function cloneContent(sourceFd: number, targetFd: number): Promise<boolea
   )
 }
 
+const sendfile = 'ssize_t sendfile(int target, int source, void *offset, size_t count)'
+
+/** Both copy from one file's position to another's, and return the number of bytes (sendfile(2)). */
+export const sendContent = syscall<[number, number, null, number]>(sendfile)
+export const sendContentInPool = asyncSyscall<[number, number, null, number]>(sendfile)
+
 const renameat2 = syscall<[number, string, number, string, number]>(
   'int renameat2(int oldfd, const char *oldpath, int newfd, const char *newpath, unsigned int flags)',
 )

@@ -21,6 +21,7 @@ import { planChanges, type BlockChange, type Change } from './changes.js'
 import { HeldTree, openFile } from './held-tree.js'
 import { ListingError, type Entry, type Listing } from './listing.js'
 import { TwoPassTracker } from './two-pass-tracker.js'
+import { copyWholeFile } from './whole-file.js'
 
 /**
  * Captures moments in a copy on this host, of which each pass writes only the changed blocks. Where files can share
@@ -122,7 +123,8 @@ export class LocalCopy implements Capturer {
     try {
       using copy = new HeldTree(this.folder)
       const reader = new BlockReader(signal)
-      const compare = (file: SuspectFile): AsyncIterable<BlockChange> => this.compare(file, copy, reader, isExact)
+      const compare = (file: SuspectFile): AsyncIterable<BlockChange> =>
+        this.compare(file, copy, reader, isExact, signal)
       if (this.tracker) return await this.apply(this.tracker.findChanges({ ...pass, compare }))
     } catch (thrown) {
       if (signal.aborted || thrown instanceof NoRoomError) throw thrown
@@ -144,6 +146,7 @@ export class LocalCopy implements Capturer {
     copy: HeldTree,
     reader: BlockReader,
     isExact: boolean,
+    signal: AbortSignal,
   ): AsyncGenerator<BlockChange> {
     // The exact pass will read a busy file anyway. It should only not have much to write.
     if (!isExact && !entry.isSettled && old && entry.size <= old.size * 1.1) return
@@ -152,7 +155,9 @@ export class LocalCopy implements Capturer {
       if (!old && (await cloneContent(fd, file.fd))) return
       if (isExact && entry.size > chunkBytes && (await this.stageFile(path, fd, entry))) return
     }
-    yield* reader.compare(fd, 0, entry.size, old ? reader.fileBaseline(file.fd) : emptyBaseline)
+    // Only a series has to know which blocks were written.
+    if (this.once && !old && (await copyWholeFile(fd, file.fd, entry.size, signal))) return
+    yield* reader.compare(fd, 0, entry.size, old || this.once ? reader.fileBaseline(file.fd) : emptyBaseline)
   }
 
   /** False if the file cannot be reflinked: on btrfs, one with `chattr +C`. */
