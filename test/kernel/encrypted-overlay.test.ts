@@ -9,8 +9,10 @@ import { openSocket } from '#engine/kernel/socket.js'
 import type { TableRow } from '#agent/network/tables/cluster-tables.js'
 import { tunnelAddressOf } from '#engine/network/drivers/wireguard/keys.js'
 import { interfaceName } from '#engine/network/drivers/wireguard/tunnel.js'
+import { UapiConnection } from '#engine/network/drivers/wireguard/uapi-connection.js'
 import { socketPathOf } from '#engine/network/drivers/wireguard/userspace.js'
 import type { Network } from '#model/network.js'
+import { systemClock } from '#sys/system-clock.js'
 import { EncryptedNode, encryptedNetwork, type EncryptedNodeSettings } from '../support/networks/encrypted-node.js'
 import { eventually } from '../support/eventually.js'
 import { NetworkHost } from '../support/networks/network-host.js'
@@ -232,13 +234,14 @@ describe('encrypted overlay networks in the kernel', function () {
     const [one, two] = await begin({ rotationMs: 10_000 })
     const [a, b] = [await one.container('s0', secret, '10.0.1.3'), await two.container('s1', secret, '10.0.1.4')]
     const first = new Set([...one.keys, ...two.keys])
+    const oldIndexes = nodes.map(interfaceIndexes)
     const datagrams = flow(a, b, '10.0.1.4')
     await datagrams.begin()
     const old = (node: EncryptedNode): boolean => node.keys.some((key) => first.has(key))
     await eventually('both have other keys', () => !old(one) && !old(two), { timeoutMs: 40_000 })
     await eventually(
       'the interfaces of the old keys are gone',
-      () => [one, two].every((node) => interfaces(node).length === 1),
+      () => nodes.every((node, n) => !interfaceIndexes(node).some((index) => oldIndexes[n]?.includes(index))),
       { timeoutMs: 20_000 },
     )
     await datagrams.atLeast(100)
@@ -262,6 +265,32 @@ describe('encrypted overlay networks in the kernel', function () {
     await datagrams.more(20)
     assert.deepEqual([nodes.flatMap((node) => node.keys), nodes.map(process)], [keys, processes])
     assert.deepEqual((await datagrams.end()).lost, [])
+  })
+
+  it('leave the handshake of a new key to one end, also after a restart', async () => {
+    const [one, two] = await begin()
+    const [a, b] = [await one.container('s0', secret, '10.0.1.3'), await two.container('s1', secret, '10.0.1.4')]
+    await flow(a, b, '10.0.1.4').exchange(word)
+    await forwarding
+    stopped = true
+    const [lowest, highest] = [`${'+'.repeat(42)}A=`, `${'z'.repeat(42)}A=`]
+    // The first daemon finds no such peers on the interface, and the second finds what the first has set.
+    for (let restarts = 0; restarts < 2; restarts++) {
+      one.stop()
+      await one.start(forwardToNodes, ['s0'])
+      const table = rows()
+      const offered = table.find(({ peer }) => peer?.nodeId === two.id)?.peer?.encryption?.keys
+      offered?.push(...[lowest, highest].map((publicKey) => ({ publicKey, port: 51_821 })))
+      await one.apply('complete', table)
+      const device = await UapiConnection.open(socketPathOf(interfaceName(one.tunnelDir, 'a')), systemClock)
+      servers.push(device)
+      const { peers } = await device.read()
+      // WireGuard starts a handshake as soon as a peer gets keepalives.
+      assert.deepEqual(
+        [lowest, highest].map((key) => peers.find(({ publicKey }) => publicKey === key)?.keepaliveSeconds),
+        [0, 25],
+      )
+    }
   })
 
   it('have no ways left to keys that went while no daemon was there', async () => {
@@ -352,13 +381,13 @@ describe('encrypted overlay networks in the kernel', function () {
     )
   })
 
-  /** The interfaces of a node's tunnels. */
-  function interfaces(node: EncryptedNode): string[] {
+  /** The indexes of a node's WireGuard interfaces. A later key reuses the name of an interface, but not its index. */
+  function interfaceIndexes(node: EncryptedNode): number[] {
     using netns = Netns.open(join(node.tunnelDir, 'netns'))
     using links = netns.run(() => Links.open())
     return links
       .list()
-      .map(({ name }) => name)
-      .filter((name) => name !== 'lo')
+      .filter(({ name }) => name !== 'lo')
+      .map(({ index }) => index)
   }
 })

@@ -7,6 +7,7 @@ import type { Peer } from './device.js'
 import {
   choosePaths,
   findDependents,
+  findUrgentKeys,
   isUnderWay,
   nextStep,
   type EncryptedNode,
@@ -18,6 +19,7 @@ import type { Tunnels } from './host-tunnels.js'
 import { interfaceMtuOf, type OpenTunnel } from './tunnel.js'
 import { KeyStore, type StoredKey } from './key-store.js'
 import { newKeyPair, tunnelAddressOf } from './keys.js'
+import { QuietPeers } from './quiet-peers.js'
 import type { TunnelSpace } from './tunnel-space.js'
 import { usableNodes } from './usable-nodes.js'
 
@@ -44,7 +46,6 @@ export interface EncryptionListener {
 /** How often a failed encryption set-up is retried while a network needs it. */
 const retryMs = 5_000
 const handoverCheckPeriodMs = 500
-const handshakeDelayMs = 200
 /** Reject-After-Time of WireGuard's paper, section 6.1. With keepalives, a tunnel that works has a new handshake before. */
 const handshakeGoodForSeconds = 180
 const defaultIdleMs = 30_000
@@ -75,6 +76,9 @@ export class Encryption implements Disposable {
   private readonly routed = new Map<string, OpenTunnel>()
   private handshakes: Handshakes = () => 0
   private readonly ages: HandshakeAges
+  private readonly quietPeers: QuietPeers
+  /** Tunnels that have no peers yet, although other nodes may still send to them in sessions of a lost interface. */
+  private readonly recreated = new WeakSet<OpenTunnel>()
   private readonly users = new Set<string>()
   private readonly awaitingAnnouncement = new Set<() => void>()
   private listener: EncryptionListener | undefined
@@ -95,7 +99,7 @@ export class Encryption implements Disposable {
 
   constructor(private readonly deps: EncryptionDeps) {
     this.ages = new HandshakeAges(deps.clock)
-
+    this.quietPeers = new QuietPeers(deps.clock)
     this.store = KeyStore.open(deps.keyFile, deps.log)
   }
 
@@ -253,7 +257,11 @@ export class Encryption implements Disposable {
     if (this.tunnels.length > 0 && this.tunnels.length === this.store.keys.length) return
     if (this.store.keys.length === 0) await this.store.save([this.newKey([])])
     try {
-      for (const key of this.store.keys) await this.openTunnel(key)
+      for (const key of this.store.keys) {
+        if (this.tunnels.some((one) => one.key.publicKey === key.publicKey)) continue
+        const tunnel = await this.openTunnel(key)
+        if (!tunnel.isAdopted) this.recreated.add(tunnel)
+      }
     } catch (thrown) {
       if (this.tunnels.length === 0) await this.tearDown()
       throw thrown
@@ -265,9 +273,8 @@ export class Encryption implements Disposable {
     await this.reconcileTunnels()
   }
 
-  private async openTunnel(stored: StoredKey): Promise<void> {
+  private async openTunnel(stored: StoredKey): Promise<OpenTunnel> {
     const { tunnels, log } = this.deps
-    if (this.tunnels.some(({ key }) => key.publicKey === stored.publicKey)) return
     let key = stored
     if (!tunnels.hasRoomFor(key)) {
       // Another program took the port while the interface did not exist.
@@ -285,6 +292,7 @@ export class Encryption implements Disposable {
       this.tunnels = this.tunnels.filter((one) => one !== tunnel)
       this.scheduleCheck(0)
     })
+    return tunnel
   }
 
   private newKey(present: readonly StoredKey[]): StoredKey {
@@ -303,6 +311,7 @@ export class Encryption implements Disposable {
     const had = tunnels.length > 0
     this.tunnels = []
     this.ticker?.cancel()
+    this.handshakeTimer?.cancel()
     for (const tunnel of tunnels) tunnel.close()
     await this.deps.tunnels.end()
     this.routed.clear()
@@ -329,21 +338,33 @@ export class Encryption implements Disposable {
         await this.updatePaths()
         const kept = [...peers, ...this.leavingPeers()]
         for (const tunnel of this.tunnels) await tunnel.keepOnly(kept)
+        this.updateQuietPeers()
       }
       this.scheduleNextStep()
-      if (this.tunnels.some(({ isQuiet }) => isQuiet)) this.scheduleHandshakes()
+      this.scheduleHandshakes()
     } catch (err) {
       this.deps.log.error('cannot update the paths of encrypted networks', { err })
       this.scheduleCheck(retryMs)
     }
   }
 
-  /** Peers that should start the handshake may not have known this node yet. */
+  private updateQuietPeers(): void {
+    const names = this.tunnels.map(({ key }) => key.publicKey)
+    const urgent = findUrgentKeys(names, this.nodes, this.handshakes)
+    for (const tunnel of this.tunnels) {
+      const isRecreated = this.recreated.delete(tunnel)
+      this.quietPeers.update(tunnel, (peerKey) => isRecreated || urgent.has(peerKey))
+    }
+  }
+
   private scheduleHandshakes(): void {
     this.handshakeTimer?.cancel()
-    this.handshakeTimer = this.deps.clock.setTimer(handshakeDelayMs, () => {
+    const delayMs = this.quietPeers.nextDelayMs(this.tunnels)
+    if (delayMs === undefined || this.closed) return
+    this.handshakeTimer = this.deps.clock.setTimer(delayMs, () => {
       this.exclusively(async () => {
-        for (const tunnel of this.tunnels) await tunnel.startHandshakes()
+        for (const tunnel of this.tunnels) await this.quietPeers.startDue(tunnel)
+        this.scheduleHandshakes()
       }).catch((thrown: unknown) => this.deps.log.debug(`cannot start the WireGuard handshake: ${messageOf(thrown)}`))
     })
   }

@@ -47,8 +47,9 @@ export function choosePaths(
       if (tunnel !== undefined) tunnelByKey.set(publicKey, tunnel)
     }
     const names = offered.map(({ publicKey }) => publicKey)
+    // A newer tunnel counts more than a newer key: the older tunnel may be withdrawn, and the node then soon refuses it.
     const key =
-      names.findLast((one) => tunnels.some((tunnel) => handshakes(tunnel, one) > 0)) ??
+      tunnels.flatMap((tunnel) => names.filter((one) => handshakes(tunnel, one) > 0)).at(-1) ??
       keepIfAmong(before.keys.get(nodeId), names) ??
       names[0]
     if (key !== undefined && tunnelByKey.has(key)) keys.set(nodeId, key)
@@ -63,6 +64,18 @@ export function isUnderWay(tunnels: readonly string[], nodes: readonly Encrypted
       paths.keys.get(nodeId) !== keys.at(-1)?.publicKey ||
       keys.some(({ publicKey }) => paths.tunnels.get(publicKey) !== tunnels.at(-1)),
   )
+}
+
+/** The keys of the nodes whose packets have no other path while they wait for a handshake. */
+export function findUrgentKeys(
+  tunnels: readonly string[],
+  nodes: readonly EncryptedNode[],
+  handshakes: Handshakes,
+): Set<string> {
+  const hasOtherPath = ({ keys }: EncryptedNode): boolean =>
+    (tunnels.length > 1 || keys.length > 1) &&
+    keys.some(({ publicKey }) => tunnels.some((tunnel) => handshakes(tunnel, publicKey) > 0))
+  return new Set(nodes.flatMap((node) => (hasOtherPath(node) ? [] : node.keys.map(({ publicKey }) => publicKey))))
 }
 
 /** WireGuard ends a session after 180 seconds without a handshake. */

@@ -28,15 +28,17 @@ export interface OpenTunnel {
   readonly address: string
   /** Resolves when the interface ends on its own. Undefined if that cannot happen. */
   readonly ended: Promise<void> | undefined
-  /** Whether there are peers that should start the handshake. */
-  readonly isQuiet: boolean
+  /** Whether the interface existed before, and so has kept its sessions. */
+  readonly isAdopted: boolean
+  /** The public keys of the peers that should start the handshake. */
+  readonly quietPeers: readonly string[]
   read(): Promise<DeviceState>
   /** Adds peers, and updates those that moved. Others stay. */
   add(wanted: readonly Peer[]): Promise<void>
   /** Removes all other peers. */
   keepOnly(wanted: readonly Peer[]): Promise<void>
-  /** Starts the handshake with peers that should have started it. */
-  startHandshakes(): Promise<void>
+  /** Starts the handshake with these quiet peers, unless they have done so, and sends them keepalives from now on. */
+  startHandshakes(peerKeys: readonly string[]): Promise<void>
   /** Closes sockets. The interface and its flows continue. */
   close(): void
 }
@@ -97,6 +99,7 @@ export class Tunnel implements OpenTunnel {
     readonly name: string,
     private readonly device: TunnelDevice,
     readonly ended: Promise<void> | undefined,
+    readonly isAdopted = false,
   ) {
     this.address = tunnelAddressOf(key.publicKey)
   }
@@ -140,12 +143,12 @@ export class Tunnel implements OpenTunnel {
     await this.syncPeers(wanted, false)
   }
 
-  get isQuiet(): boolean {
-    return [...(this.peers?.values() ?? [])].some(({ quiet }) => quiet)
+  get quietPeers(): string[] {
+    return [...(this.peers?.values() ?? [])].flatMap(({ publicKey, quiet }) => (quiet ? [publicKey] : []))
   }
 
-  async startHandshakes(): Promise<void> {
-    const quiet = [...(this.peers?.values() ?? [])].flatMap(({ quiet: left, ...peer }) => (left ? [peer] : []))
+  async startHandshakes(peerKeys: readonly string[]): Promise<void> {
+    const quiet = peerKeys.flatMap((key) => this.peers?.get(key) ?? []).map((peer) => ({ ...peer, quiet: false }))
     if (quiet.length === 0) return
     await this.device.configure({ set: quiet })
     for (const peer of quiet) this.peers?.set(peer.publicKey, peer)
@@ -160,9 +163,12 @@ export class Tunnel implements OpenTunnel {
     try {
       if (peers) await this.change(peers, wanted, keepStale)
       else {
-        const change = peerChanges(await this.device.read(), wanted, keepStale)
+        const state = await this.device.read()
+        const started = new Set(state.peers.filter((one) => one.keepaliveSeconds > 0).map((one) => one.publicKey))
+        const next = wanted.map((peer) => (started.has(peer.publicKey) ? peer : this.asNewPeer(peer)))
+        const change = peerChanges(state, next, keepStale)
         if (!isEmpty(change)) await this.device.configure(change)
-        this.peers = new Map(wanted.map((peer) => [peer.publicKey, peer]))
+        this.peers = new Map(next.map((peer) => [peer.publicKey, peer]))
         // Other peers are found when they should be removed.
         if (keepStale) this.peers = undefined
       }
@@ -178,13 +184,17 @@ export class Tunnel implements OpenTunnel {
     const set = wanted.flatMap((peer) => {
       const before = peers.get(peer.publicKey)
       if (before) return before.address === peer.address && before.port === peer.port ? [] : [peer]
-      // If both ends start at once, each answers the other and waits. So one of them is always first.
-      return [{ ...peer, quiet: this.key.publicKey > peer.publicKey }]
+      return [this.asNewPeer(peer)]
     })
     if (removed.length + set.length === 0) return
     await this.device.configure({ removed, set })
     for (const publicKey of removed) peers.delete(publicKey)
     for (const peer of set) peers.set(peer.publicKey, peer)
+  }
+
+  /** The end with the lower key starts the handshake. `QuietPeers` says why only one may. */
+  private asNewPeer(peer: Peer): Peer {
+    return { ...peer, quiet: this.key.publicKey > peer.publicKey }
   }
 
   private static async adopt(key: StoredKey, name: string, deps: TunnelDeps): Promise<Tunnel | undefined> {
@@ -197,7 +207,7 @@ export class Tunnel implements OpenTunnel {
     const state = await device.read().catch(() => undefined)
     if (state?.publicKey === key.publicKey && state.port === key.port) {
       deps.space.bringUp(name, tunnelAddressOf(key.publicKey))
-      return new Tunnel(key, name, device, userspace?.closed)
+      return new Tunnel(key, name, device, userspace?.closed, true)
     }
     device.close()
     return undefined

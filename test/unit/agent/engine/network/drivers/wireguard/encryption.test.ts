@@ -22,7 +22,9 @@ class WiredTunnel implements OpenTunnel {
   readonly peers = new Map<string, Peer>()
   readonly ended: Promise<void>
   end: () => void = () => undefined
-  isQuiet = false
+  isAdopted = false
+  /** The public keys of the peers with which this end has started a handshake. */
+  readonly started = new Set<string>()
 
   constructor(
     readonly key: StoredKey,
@@ -60,7 +62,12 @@ class WiredTunnel implements OpenTunnel {
     for (const name of this.peers.keys())
       if (!wanted.some(({ publicKey }) => publicKey === name)) this.peers.delete(name)
   }
-  async startHandshakes(): Promise<void> {}
+  get quietPeers(): string[] {
+    return [...this.peers.keys()].filter((key) => !this.started.has(key))
+  }
+  async startHandshakes(peerKeys: readonly string[]): Promise<void> {
+    for (const key of peerKeys) this.started.add(key)
+  }
   close(): void {}
 }
 
@@ -89,6 +96,7 @@ class WiredTunnels implements Tunnels {
     if (this.failure) throw this.failure
     this.opened++
     const tunnel = this.wire.tunnels.get(key.publicKey) ?? new WiredTunnel(key, this.wire)
+    tunnel.isAdopted = this.own.has(tunnel)
     this.wire.tunnels.set(key.publicKey, tunnel)
     this.own.add(tunnel)
     return tunnel
@@ -293,6 +301,48 @@ describe('the encryption of a node', () => {
     await distributeKeys()
     await passTime(600, 100)
     assert.equal(one?.encryption.announcement?.keys.length, 2)
+  })
+
+  describe('with a peer that should start the handshake', () => {
+    const offerSecondKey = (member: Member): string => {
+      const { publicKey } = newKeyPair()
+      member.cutOff = true
+      member.announced = [...member.announced, { publicKey, port: 51_821 }]
+      return publicKey
+    }
+    const quietPeersAfter = async (ms: number, { tunnels }: Member): Promise<string[]> => {
+      await distributeKeys()
+      await clock.advance(ms)
+      await settle()
+      return [...tunnels.own].flatMap(({ quietPeers }) => quietPeers)
+    }
+
+    it('waits only a moment if there is no other path', async () => {
+      const [one] = await startTwo()
+      assert.equal((await quietPeersAfter(100, one)).length, 1)
+      assert.deepEqual(await quietPeersAfter(100, one), [])
+    })
+
+    it('waits 30 s while an older key carries the traffic, however often the tables change', async () => {
+      const [one, two] = await startTwo()
+      const key = offerSecondKey(two)
+      assert.deepEqual(await quietPeersAfter(29_000, one), [key])
+      assert.deepEqual(await quietPeersAfter(1_000, one), [])
+    })
+
+    for (const isLost of [false, true]) {
+      it(`waits ${isLost ? 'only a moment after a restart that lost' : 'on after a restart that kept'} the sessions`, async () => {
+        const [one, two] = await startTwo()
+        const key = offerSecondKey(two)
+        await quietPeersAfter(200, one)
+        one.encryption[Symbol.dispose]()
+        if (isLost) await one.tunnels.end()
+        const again = create('n1', one.tunnels)
+        members[0] = again
+        await again.encryption.use(1_440)
+        assert.deepEqual(await quietPeersAfter(200, again), isLost ? [] : [key])
+      })
+    }
   })
 
   it('does not set existing routes again', async () => {

@@ -64,6 +64,11 @@ describe('the handover between keys', () => {
     )
   })
 
+  it('does not go back to the old tunnel for the new key of another node', () => {
+    const paths = choosePaths(['A', 'B'], [node('n1', 'x', 'y')], seen('A-x', 'B-x', 'A-y'), none)
+    assert.deepEqual([paths.keys.get('n1'), paths.tunnels.get('x')], ['x', 'B'])
+  })
+
   it('finds the nodes that would be cut off without the old key', () => {
     const nodes = [node('n1', 'x'), node('n2', 'z'), node('n3', 'w')]
     // The last handshake with n3 is older than a session can be.
