@@ -3,7 +3,7 @@ import { messageOf, unavailable } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { Sequencer } from '#base/sequencer.js'
 import type { NodeEncryption } from '#model/networks/network-table.js'
-import type { Peer } from './device.js'
+import type { Peer, PeerState } from './device.js'
 import {
   choosePaths,
   findDependents,
@@ -87,6 +87,7 @@ export class Encryption implements Disposable {
   private closed = false
   private withdrawn = false
   private settledAtMs: number | undefined
+  private oldestReceivedBytes = 0
   private readonly keyTimes = new WeakMap<OpenTunnel, number>()
   /** Whether the managers have sent the other nodes. */
   private informed = false
@@ -430,11 +431,23 @@ export class Encryption implements Disposable {
   private async readHandshakes(): Promise<void> {
     const seen = new Map<string, number>()
     for (const tunnel of this.tunnels) {
-      for (const { publicKey, lastHandshakeSeconds } of (await tunnel.read()).peers)
+      const { peers } = await tunnel.read()
+      if (tunnel === this.tunnels[0]) this.extendGraceIfUsed(peers)
+      for (const { publicKey, lastHandshakeSeconds } of peers)
         seen.set(`${tunnel.key.publicKey} ${publicKey}`, lastHandshakeSeconds)
     }
     this.ages.update(seen)
     this.handshakes = (tunnel, peerKey) => seen.get(`${tunnel} ${peerKey}`) ?? 0
+  }
+
+  /**
+   * A withdrawn key stays while packets arrive for it. WireGuard makes the handshake with the new key on its own, also on
+   * a node whose daemon is not there to move the traffic.
+   */
+  private extendGraceIfUsed(peers: readonly PeerState[]): void {
+    const receivedBytes = peers.reduce((sum, peer) => sum + peer.receivedBytes, 0)
+    if (this.withdrawn && receivedBytes > this.oldestReceivedBytes) this.settledAtMs = undefined
+    this.oldestReceivedBytes = receivedBytes
   }
 
   /** Checks again when a change is possible. */

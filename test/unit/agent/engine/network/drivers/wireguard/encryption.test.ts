@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { DeviceState, Peer } from '#engine/network/drivers/wireguard/device.js'
@@ -23,6 +23,7 @@ class WiredTunnel implements OpenTunnel {
   readonly ended: Promise<void>
   end: () => void = () => undefined
   isAdopted = false
+  receivedBytes = 0
   /** The public keys of the peers with which this end has started a handshake. */
   readonly started = new Set<string>()
 
@@ -50,7 +51,7 @@ class WiredTunnel implements OpenTunnel {
         allowedIps: [allowedIp],
         keepaliveSeconds: 25,
         lastHandshakeSeconds,
-        receivedBytes: 0,
+        receivedBytes: this.receivedBytes,
       }
     })
     return { publicKey: this.key.publicKey, port: this.key.port, peers }
@@ -231,6 +232,27 @@ describe('the encryption of a node', () => {
     await passTime(150_000, 2_000)
     assert(!one.encryption.announcement?.keys.some(({ publicKey }) => publicKey === first?.publicKey))
   }).timeout(20_000)
+
+  it('keeps the old key while packets arrive for it, as from a node whose daemon ended before it switched', async () => {
+    const [one] = await startTwo()
+    const [old] = one.tunnels.own
+    assert(old)
+    await clock.advance(hourMs)
+    await eventually('the old key is withdrawn', async () => {
+      await passTime(10_000, 10_000)
+      return one.announced[0]?.publicKey !== old.key.publicKey
+    })
+    for (let round = 0; round < 10; round++) {
+      old.receivedBytes += 100
+      await passTime(10_000, 10_000)
+    }
+    assert(one.tunnels.own.has(old), 'the old interface still exists')
+    await eventually('the old interface is removed', async () => {
+      await passTime(10_000, 10_000)
+      return !one.tunnels.own.has(old)
+    })
+    await eventually('the old key is deleted', () => !readFileSync(one.keyFile, 'utf8').includes(old.key.privateKey))
+  })
 
   it('continues with the same keys after a restart, even during a key change', async () => {
     const [one] = await startTwo()
