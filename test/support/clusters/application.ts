@@ -43,7 +43,11 @@ export class Application implements Disposable {
     const netns = this.findNamespace()
     const [host = '', port] = target.split(':')
     let connection = this.connections.get(target)
-    const timer = setTimeout(() => connection?.[Symbol.dispose](), this.options.timeoutMs)
+    let isLate = false
+    const timer = setTimeout(() => {
+      isLate = true
+      connection?.[Symbol.dispose]()
+    }, this.options.timeoutMs)
     try {
       if (connection?.isOpen) return await exchange(connection, false)
       const address = isIP(host) ? host : await lookUp((connection = open(netns, '127.0.0.11', 53)), host)
@@ -52,7 +56,8 @@ export class Application implements Disposable {
       return await exchange(connection, true)
     } catch (cause) {
       connection?.[Symbol.dispose]()
-      throw new Error(`${target}: ${messageOf(cause)}`, { cause })
+      const reason = isLate ? `timed out after ${this.options.timeoutMs} ms` : messageOf(cause)
+      throw new Error(`${target}: ${reason}`, { cause })
     } finally {
       clearTimeout(timer)
     }

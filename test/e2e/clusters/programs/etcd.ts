@@ -35,12 +35,14 @@ async function readFrom(application: Application, member: string): Promise<numbe
 
 /** A client with one connection would wait for a sync of the disks after each entry. */
 const ballastConnections = 20
+/** The client's timeout applies to each round. For all entries together, it would demand a rate of a busy machine. */
+const ballastRounds = 10
 
 /** Writes enough entries that a snapshot drops those that the member has missed, and then compacts the keys' history. */
 async function writeBallast(application: Application, member: string): Promise<void> {
   const body = JSON.stringify({ key: btoa('-ballast') })
   const request = `POST /v3/kv/put HTTP/1.1\r\nHost: etcd\r\nContent-Length: ${body.length}\r\n`
-  const each = (catchUpEntries + 2 * snapshotCount) / ballastConnections
+  const each = (catchUpEntries + 2 * snapshotCount) / ballastConnections / ballastRounds
   const write = async (): Promise<void> => {
     using own = application.clone()
     const responses = await own.talk(`${member}:2379`, (connection) => {
@@ -49,7 +51,8 @@ async function writeBallast(application: Application, member: string): Promise<v
     })
     assert.equal(responses.match(/HTTP\/1.1 200/g)?.length, each, responses.slice(-500))
   }
-  await Promise.all(Array.from({ length: ballastConnections }, write))
+  for (let round = 0; round < ballastRounds; round++)
+    await Promise.all(Array.from({ length: ballastConnections }, write))
   await call(application, member, 'compaction', { revision: catchUpEntries })
 }
 
