@@ -229,6 +229,8 @@ describe('the MTU of the path between hosts', function () {
     assert.equal(await clouds.listNarrow(), '')
     clouds.drop('udp dport 51820 meta length > 1500')
     await clouds.set(9000)
+    // A new MTU restarts wireguard-go, and a tunnel without a session says nothing about sizes.
+    await clouds.exchange('secret', 10)
     assert.equal(await clouds.listNarrow(), 'wireguard 1500')
   })
 
