@@ -104,6 +104,9 @@ export const actionNames: Readonly<Record<string, string>> = {
 
 /** The routes whose action in the audit log is not a command that a user could have typed. */
 export const commandNames: Readonly<Record<string, string>> = {
+  'POST /skep/v1/backups/place/recovery-file': 'backup setup',
+  'POST /skep/v1/backups/place/test': 'backup setup',
+  'GET /skep/v1/backups/runs': 'backup now',
   'POST /skep/v1/stacks/:name/files': 'deploy',
   'POST /skep/v1/stacks/:name/files/missing': 'deploy',
   'POST /session': 'build',
