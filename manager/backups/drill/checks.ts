@@ -1,6 +1,6 @@
 import { humanSize } from '#base/byte-size.js'
 import type { DrillRun } from '#model/backups/backup-drill.js'
-import { isDatabaseDirectory, mayHoldState } from '#model/data/data-writer.js'
+import { mayHoldState } from '#model/data/data-writer.js'
 import { lastingSourceOf, localVolumeMounts } from '#model/data/local-volumes.js'
 import { ask, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
@@ -16,7 +16,7 @@ import { failed, type Ending } from './ending.js'
 const checkMaxMinutes = 30
 /** A program that uses its restored data does not change their size by this factor while it starts. */
 const sizeFactorMax = 10
-/** A new PostgreSQL, MySQL or MongoDB is larger. Below this size, empty directories and SQLite's log distort the figures. */
+/** A new PostgreSQL, MySQL or MongoDB is larger. Below this size, file systems and SQLite's log distort the figures. */
 const noticedBytesMin = 24 * 1024 * 1024
 
 /** Examines a copy whose services are up. Returns the first failure. Rejects if a node cannot be asked. */
@@ -73,7 +73,7 @@ function compareSizes(saved: readonly number[], bytes: number, target: string): 
   const dwarfs = (large: number, small: number): boolean => large >= noticedBytesMin && large > small * sizeFactorMax
   const describe = (savedBytes: number): string =>
     `The backup has ${humanSize(savedBytes, 3)} of ${target}, and the copy now has ${humanSize(bytes, 3)}.`
-  if (dwarfs(bytes, most) || (most === 0 && isDatabaseDirectory(target))) return `has started empty. ${describe(most)}`
+  if (dwarfs(bytes, most)) return `has started empty. ${describe(most)}`
   return dwarfs(least, bytes) ? `has discarded its data. ${describe(least)}` : undefined
 }
 

@@ -11,6 +11,8 @@ import { chooseNewestMembers } from '../rules/newest-members.js'
 import { failed, type Ending } from './ending.js'
 
 const notesMax = 50
+/** The size of a source includes its directories, such as a mount point. */
+const emptyBytesMax = 64 * 1024
 
 /** What a drill has to remember of a backup. */
 export function surveyBackup(description: StackDescription, copy: string): Pick<DrillRun, 'notes' | 'volumes'> {
@@ -21,7 +23,9 @@ export function surveyBackup(description: StackDescription, copy: string): Pick<
       .filter(isSkippedByDrills)
       .map(({ name }) => `${shortName(stack, name)} is not tested, because its x-backup-check is off.`),
     ...leftOut.filter(({ reason }) => reason !== 'system').map((one) => describeLeftOut(stack, one)),
-    ...sealObjects(renamed.objects, { stack: copy, original: stack, isDrill: true }).changes,
+    ...sealObjects(renamed.objects, { stack: copy, original: stack, isDrill: true }).changes.map(
+      (change) => `${change}.`,
+    ),
   ]
   if (notes.length > notesMax)
     notes.splice(notesMax, Infinity, `There are ${notes.length - notesMax} more differences.`)
@@ -42,7 +46,8 @@ export function findMissingData({ stack, objects, data, leftOut }: StackDescript
     if (['opted-out', 'cache', 'read-only'].includes(reason) || !isDatabaseDirectory(target)) return false
     // The image's own directory stays empty if the database is told to use another one.
     const hasData = data.some(
-      ({ users, sources }) => users.some((user) => user.service === service) && sources.some(({ bytes }) => bytes > 0),
+      ({ users, sources }) =>
+        users.some((user) => user.service === service) && sources.some(({ bytes }) => bytes > emptyBytesMax),
     )
     return reason !== 'unnamed' || !hasData
   })

@@ -8,7 +8,7 @@ import type { StackSeal } from '#model/stacks/stack-seal.js'
 import { sealNetwork } from '../../../stacks/rules/seal/network.js'
 import { sealService } from '../../../stacks/rules/seal/service.js'
 
-/** Seals the objects that `renameStack` has returned. `changes` has a sentence for each service that loses something. */
+/** Seals the objects that `renameStack` has returned. `changes` has a note for each service that loses something. */
 export function sealObjects(
   objects: StackObjects,
   seal: StackSeal & { stack: string },
@@ -35,7 +35,7 @@ export function sealObjects(
   return {
     objects: { ...objects, services, networks: [...networks.values()].filter(({ name }) => used.has(name)) },
     changes: sealed.flatMap(({ spec, losses }) =>
-      losses.length === 0 ? [] : `${shortName(stack, spec.name)} runs without ${losses.join(', ')}.`,
+      losses.length === 0 ? [] : `${shortName(stack, spec.name)} runs without ${losses.join(', ')}`,
     ),
   }
 }

@@ -6,4 +6,4 @@ import { restore } from './restore.js'
 import { setup } from './setup.js'
 import { test } from './test.js'
 
-export const backup = noun('backup', 'Back up, test and restore whole stacks', [setup, now, ls, cp, restore])
+export const backup = noun('backup', 'Back up, test and restore whole stacks', [setup, now, ls, cp, restore, test])
