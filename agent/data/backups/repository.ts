@@ -183,12 +183,12 @@ export class ResticRepository {
   }
 
   /** As `checkExists` and then `attempt`. It saves a start of restic, because it checks only if the command fails or is slow. */
-  async attemptFirst(args: readonly string[], options: RunOptions = {}): Promise<ResticEnd> {
+  async attemptFirst(args: readonly string[], options: RunOptions = {}, hasAnswered = () => false): Promise<ResticEnd> {
     const over = new AbortController()
     using signal = anySignal(options.signal ?? this.call.signal, over.signal)
     const probe = delay(this.deps.clock, probeAfterMs, signal)
-      .then(() => this.checkExists(signal))
-      .catch((thrown: unknown) => over.abort(thrown))
+      .then(() => (hasAnswered() ? undefined : this.checkExists(signal)))
+      .catch((thrown: unknown) => hasAnswered() || over.abort(thrown))
     try {
       const end = await this.attempt(args, { ...options, signal, stopAt: finalAnswerPattern })
       if (end.code !== 0) await this.checkExists(signal)
@@ -207,7 +207,11 @@ export class ResticRepository {
     const output = new PassThrough()
     const abandoned = new AbortController()
     using signal = anySignal(this.call.signal, abandoned.signal)
-    const running = this.attemptFirst(['dump', '--quiet', '--no-lock', ...args], { signal, output })
+    const running = this.attemptFirst(
+      ['dump', '--quiet', '--no-lock', ...args],
+      { signal, output },
+      () => output.readableDidRead,
+    )
     const settled = running.catch(() => undefined).then(() => void output.end())
     try {
       yield* output
