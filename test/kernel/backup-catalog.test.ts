@@ -1,10 +1,15 @@
 import { strict as assert } from 'node:assert'
+import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { once } from 'node:events'
+import { cpSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { loadImages, saveImages, type ImageJobDeps } from '#agent/data/backups/catalog/image-jobs.js'
 import { snapshotFlags } from '#agent/data/backups/catalog/inventory.js'
+import { catalogOpener } from '#agent/data/backups/catalog/restic-catalog.js'
 import { must } from '#base/assert.js'
 import { nullLogger } from '#base/log.js'
 import { tarOf } from '#base/tar/writer.js'
@@ -19,7 +24,9 @@ import type { SavedImage, StackBackup } from '#model/backups/stack-backup.js'
 import { shippedConfigOf } from '#model/images/shipped-image.js'
 import { findNamedImage } from '#node/named-image.js'
 import { digestOf } from '#sys/digest.js'
+import { ManualClock } from '../support/clocks/manual-clock.js'
 import { MemoryKeyValue } from '../support/cluster/memory-key-value.js'
+import { s3Credentials } from '../support/data/backup-tools.js'
 import { itIsACatalog, noonOf, sampleDescription } from '../support/data/catalog-contract.js'
 import { CatalogHost } from '../support/data/catalog-host.js'
 import { legacyArchive } from '../support/images/image-archive.js'
@@ -87,8 +94,8 @@ describe('the catalog in a repository of restic', function () {
     for (const day of [0.1, 1, 2, 3]) await saveStack(day, reused)
     const { length } = host.listSnapshots()
 
-    const once = join(host.folder, 'once')
-    host.beforeRestic(`[ $1 != forget ] || ! mkdir ${once} || exit 0`)
+    const marker = join(host.folder, 'once')
+    host.beforeRestic(`[ $1 != forget ] || ! mkdir ${marker} || exit 0`)
     await host.open().checkAndExpire([])
     assert.equal(host.listSnapshots().length, length)
 
@@ -96,6 +103,38 @@ describe('the catalog in a repository of restic', function () {
     await host.open().checkAndExpire([])
     const left = host.listSnapshots().map(({ id }) => id)
     assert.deepEqual([left.length, left.includes(expired), measureMb()], [length - 3, false, 0])
+  })
+
+  it('reads a full repository, says that it is full, and frees space with little room', async () => {
+    const { repository } = host.place
+    execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=3m', 'tmpfs', repository])
+    using _mounted = { [Symbol.dispose]: () => void execFileSync('umount', [repository]) }
+    cpSync(template.place.repository, repository, { recursive: true })
+    const { id } = await saveStack(0, host.saveData(host.writeTree({ 'data/file': randomBytes(2e6) })))
+    for (const day of [0.1, 1, 2, 3]) await saveStack(day)
+    const filler = join(repository, 'filler')
+    assert.throws(() => writeFileSync(filler, Buffer.alloc(3e6)), /ENOSPC/)
+    assert.equal((await host.open().readStack(id)).stack, 'shop')
+    await assert.rejects(saveStack(4), { kind: 'exhausted' })
+    truncateSync(filler, statSync(filler).size - 30_000)
+    await host.open().checkAndExpire([], { isFull: true })
+    assert.deepEqual([(await host.open().list()).stacks.length, measureMb()], [4, 0])
+  })
+
+  it('gives up on a server that does not answer', async () => {
+    const [clock, server] = [new ManualClock(), createServer()]
+    using _server = { [Symbol.dispose]: () => server.close().closeAllConnections() }
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    const repository = `s3:http://127.0.0.1:${(server.address() as AddressInfo).port}/bucket`
+    const catalog = catalogOpener({ ...host.deps, clock })(
+      { ...host.place, repository, credentials: s3Credentials },
+      call.signal,
+    )
+    const failed = assert.rejects(catalog.list(), /does not answer: check its address/)
+    await once(server, 'request')
+    await Promise.all([once(server, 'request'), clock.advance(10_000)])
+    await clock.advance(70_000)
+    await failed
   })
 
   it('removes nothing from a damaged repository', async () => {

@@ -15,6 +15,7 @@ import {
 } from 'node:fs'
 import { createServer, type AddressInfo } from 'node:net'
 import { delimiter, join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
 import { backupSeriesLabel, type BackupCall } from '#model/data/volume-backup.js'
 import { BackupHost } from '../../support/data/backup-host.js'
@@ -25,6 +26,8 @@ import {
   s3Credentials,
   s3ServerArguments,
 } from '../../support/data/backup-tools.js'
+import { sampleDescription } from '../../support/data/catalog-contract.js'
+import { CatalogHost } from '../../support/data/catalog-host.js'
 import { eventually } from '../../support/eventually.js'
 import { ManualClock } from '../../support/clocks/manual-clock.js'
 
@@ -91,6 +94,15 @@ for (const version of ["the machine's", 'a current'])
       const findPort = (): string | undefined => /127\.0\.0\.1:(\d+)/.exec(output)?.[1]
       await eventually('rclone listens', () => findPort() !== undefined, { timeoutMs: 60_000 })
       return findPort() ?? ''
+    }
+
+    /** Keeps a stack's backup in the repository that has this backup of the volumes. */
+    async function assertCatalogWorks({ repository, credentials }: BackupCall, { ID }: { ID: string }): Promise<void> {
+      using manager = new CatalogHost(restic)
+      const catalog = manager.open({ repository, credentials })
+      const { id } = await catalog.saveStack(sampleDescription())
+      assert.deepEqual(await catalog.readStack(id), sampleDescription())
+      assert.equal(await text(catalog.readFiles(ID, '/data/file')), 'first data')
     }
 
     it("restores all of a task's volumes as they were at a time, and keeps the present data", async () => {
@@ -244,7 +256,7 @@ for (const version of ["the machine's", 'a current'])
       }
       await assertRefused(s3Credentials.replace('test-key-secret', 'wrong'))
       assert.deepEqual(readdirSync(join(root, 's3')), [])
-      await host.backups.backUp(call)
+      await assertCatalogWorks(call, await host.backups.backUp(call))
       const other = await startHost('two', 'ours')
       await other.backups.restore({ ...call, takesOver: true })
       assert.deepEqual(
@@ -290,7 +302,7 @@ for (const version of ["the machine's", 'a current'])
         host.backups.backUp(withHostKey('client.pub')),
         /cannot open the repository .* SSH_KNOWN_HOSTS/,
       )
-      await host.backups.backUp(withHostKey('server.pub'))
+      await assertCatalogWorks(withHostKey('server.pub'), await host.backups.backUp(withHostKey('server.pub')))
       await host.write('data', 'present')
       await host.backups.restore(withHostKey('server.pub'))
       assert.equal(host.read('data'), 'first data')
