@@ -6,6 +6,7 @@ import { clusterOf } from '#model/services/service-cluster.js'
 import { renameStack } from '../rules/copy/rename-stack.js'
 import { sealObjects } from '../rules/copy/seal-objects.js'
 import { chooseNewestMembers, type MemberChoice } from '../rules/newest-members.js'
+import { listUnsavedReplicas, withUnsavedMembers } from './unsaved-volumes.js'
 
 /** A group of the backup, with the names that its data and services have in the restored stack. */
 export interface DataGroup {
@@ -24,7 +25,8 @@ export interface Contents {
 export const placeNameOf = ({ to }: RestoreTarget): string => to.path ?? to.name
 
 /** What the restored stack consists of. It does not depend on the swarm, so every leader gets the same. */
-export function listContents(order: RestoreOrder, description: StackDescription, isSealed: boolean): Contents {
+export function listContents(order: RestoreOrder, backup: StackDescription, isSealed: boolean): Contents {
+  const description = withUnsavedMembers(backup)
   const { stack, original, isDrill, recovery } = order
   const copy = stack === original ? undefined : renameStack(description, stack)
   const named = copy?.objects ?? description.objects
@@ -51,7 +53,10 @@ export function listContents(order: RestoreOrder, description: StackDescription,
     const lateUsers = late.filter(({ service }) => !isAwaitedByMember(objects, service))
     return { saved, targets, users: rename(saved.users), lateUsers }
   })
-  return { objects, groups, notes: [...changes, ...choices.map(describeChoice)] }
+  const ofUnsaved = listUnsavedReplicas(description)
+    .flatMap(({ sources }) => sources.filter(({ name }) => !backup.leftOut.some(({ source }) => source === name)))
+    .map(({ name }) => `${name} is not in the backup, and ${copy ? 'its copy starts empty' : 'stays as it is'}`)
+  return { objects, groups, notes: [...changes, ...ofUnsaved, ...choices.map(describeChoice)] }
 }
 
 /** Such a member cannot wait for the others, because they wait for it. */

@@ -82,11 +82,13 @@ export class DataPlacer {
     const ready = this.before.list('node').filter(({ status }) => status.state === NodeState.ready)
     const node = group.slots.length > 0 ? this.placer.chooseNode(group, exclude) : (ready.find(fits) ?? 'none is free')
     if (typeof node !== 'string') return this.assign(unit, node)
-    const what = `${unit.names.join(', ')} of ${unit.groups[0]?.saved.nodeName}`
+    const what = unit.names.join(', ')
     // A global service has data for each host, so a smaller swarm has no use for some of it.
     const isOfHost = group.slots.every(({ service, slot }) => slot === 0 && !clusterOf(service.spec))
     if (!isOfHost || !ready.every(exclude)) throw noRoom(`no node can take ${what}: ${node}`)
-    this.notes.push(`${what} is not restored, because each node has its own data of that name`)
+    this.notes.push(
+      `${what} of ${unit.groups[0]?.saved.nodeName} is not restored, because each node has its own data of that name`,
+    )
   }
 
   /** A node with data that the tasks keep, because the restore does not replace it. */
@@ -101,7 +103,8 @@ export class DataPlacer {
         const node = this.before.get('node', home.nodeId)
         if (node && keepsItsFiles(node)) return { node, name }
         if (recovery?.keptSources.includes(name)) throw conflict(`${name} is on ${home.nodeName}, which is down`)
-        this.notes.push(`${name} starts empty, because the backup lacks it and ${home.nodeName} is lost`)
+        // A recovery makes such a task wait, because nobody has agreed to a plan.
+        if (!recovery) this.notes.push(`${name} starts empty, because the backup lacks it and ${home.nodeName} is lost`)
       }
     }
     return undefined

@@ -53,7 +53,7 @@ export async function planRestore(
   const written = await deps.store
     .fork()
     .update((tx) => writeRestore(tx, deps, { ...restoration, parts }), changeBytesMax)
-  const ofMoves = parts.flatMap((part) => describeMoves(before, stack, part))
+  const ofMoves = order.recovery ? [] : parts.flatMap((part) => describeMoves(before, stack, part))
   return {
     ...restoration,
     parts,

@@ -68,7 +68,9 @@ describe('skep backup restore', function () {
   it('outlives a killed daemon, and says how to go back', async () => {
     // This container holds up the swap, so the daemon dies in the middle of the restore.
     await host.skep('run', '-d', '--name', 'reader', '-v', `${pathOf('files')}:/files:ro`, 'busybox', 'sleep', '3600')
-    const restoring = host.runSkep(['backup', 'restore', 'shop', '--yes'], { timeoutMs: 240_000 })
+    const restoring = host.runSkep(['-H', `unix://${host.socketPath}`, 'backup', 'restore', 'shop', '--yes'], {
+      timeoutMs: 240_000,
+    })
     await eventually(
       'the swap waits',
       async () => /in use by container reader/.test(await host.skep('service', 'ps', '--no-trunc', 'shop_db')),

@@ -330,7 +330,11 @@ describe('the restore of a stack', () => {
   })
 
   describe('with a cluster', () => {
-    async function restoreCluster(check: string, roles: NonNullable<SavedGroup['role']>[]): Promise<World> {
+    async function restoreCluster(
+      check: string,
+      roles: NonNullable<SavedGroup['role']>[],
+      stack = 'copy',
+    ): Promise<World> {
       const world = await World.create(3)
       const parts = withTask(
         {},
@@ -339,8 +343,11 @@ describe('the restore of a stack', () => {
       )
       await world.deploy([specOf('shop_db', 'db', ['shop_db-{{.Task.Slot}}'], parts)])
       world.write('member#')
-      await world.backUp(({ slot }) => ({ role: roles[slot - 1] ?? 'away', timeMs: slot }))
-      await world.start({ stack: 'copy' })
+      await world.backUp(({ slot }) => {
+        const role = roles[slot - 1]
+        return role ? { role, timeMs: slot } : { sources: [], users: [] }
+      })
+      await world.start({ stack })
       await world.manager.pass(10_000, 1_000)
       return world
     }
@@ -356,6 +363,12 @@ describe('the restore of a stack', () => {
         assert.deepEqual(world.listStarts(), ['copy_db db empty', 'copy_db db empty', `copy_db db member${winner}`])
         assert.equal(new Set(world.record('copy').parts.map(({ nodeId }) => nodeId)).size, 3)
       })
+
+    it('empties a member that the backup lacks, whose present data could win', async () => {
+      await using world = await restoreCluster('primary=true,test=true', ['member', 'primary'], 'shop')
+      await world.manager.pass(50_000, 5_000)
+      assert.deepEqual([...world.starts.values()], ['shop_db db member2', 'shop_db db empty', 'shop_db db empty'])
+    })
 
     it('gives each member its data if there is no primary', async () => {
       await using world = await restoreCluster('test=true', ['member', 'member', 'away'])
