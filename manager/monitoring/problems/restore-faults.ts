@@ -12,10 +12,10 @@ const obstacleMaxMs = 60_000
 const switchMaxMs = 10 * 60_000
 
 export function stuckRestoreFaults(tx: ReadTx, nowMs: number): Fault[] {
-  return tx.list('stackRestore').flatMap(({ stack, phase, error, isDrill, changedAtMs, parts }): Fault[] => {
+  return tx.list('stackRestore').flatMap(({ stack, phase, error, isDrill, isMixed, changedAtMs, parts }): Fault[] => {
     const limitMs = error !== '' ? obstacleMaxMs : isSwitching(phase) ? switchMaxMs : Infinity
-    if (isDrill || hasRestoreEnded(phase) || nowMs - changedAtMs < limitMs) return []
-    const effect = isSwitching(phase) ? ', and its services are stopped' : ''
+    if (isDrill || (hasRestoreEnded(phase) ? !isMixed : nowMs - changedAtMs < limitMs)) return []
+    const effect = isMixed ? ', and its services are stopped' : ''
     const wait = phase === 'stopping' ? 'Its old tasks have not ended.' : 'Its nodes have not put the data in place.'
     return [
       {
@@ -23,6 +23,7 @@ export function stuckRestoreFaults(tx: ReadTx, nowMs: number): Fault[] {
         subject: stackSubject(stack),
         level: 'problem',
         message: `The restore of stack ${stack} is stuck${effect}. ${error === '' ? wait : asSentence(error)}`,
+        ...(hasRestoreEnded(phase) && { remedy: 'Fix the cause, then restore the stack again.' }),
         nodeId: parts.find(({ nodeId }) => isDeadHost(tx.get('node', nodeId)))?.nodeId ?? '',
       },
     ]
@@ -48,7 +49,8 @@ export function backupTestFaults(tx: ReadTx): Fault[] {
         code: 'backup-untested',
         subject,
         level: 'warning',
-        message: `There was no room to test the backup of stack ${stack}. ${asSentence(postponed.message)}`,
+        message: `The backup of stack ${stack} could not be tested. ${asSentence(postponed.message)}`,
+        ...(postponed.outcome !== 'no-room' && { remedy: 'Wait for the next test.' }),
       })
     return faults
   })

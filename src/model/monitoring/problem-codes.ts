@@ -286,13 +286,13 @@ export const problemCodes = {
   'backup-untested': {
     section: 'services',
     check: 'backup test',
-    meaning: "There was no room to test a stack's backup.",
+    meaning: "There was no room to test a stack's backup, or the test was interrupted.",
     remedy: 'Make room on a node, or turn the tests off with x-backup in the Compose file.',
   },
   'restore-stuck': {
     section: 'services',
     check: 'restore',
-    meaning: 'The restore of a stack does not advance.',
+    meaning: 'The restore of a stack does not advance, or has broken off with its services stopped.',
     remedy: 'Fix the cause. The restore then continues by itself.',
   },
   'standby-late': {

@@ -201,6 +201,7 @@ describe('the state of backups', () => {
       assert.equal(await isStuck(2, { phase: 'swapping', error: 'n1 is down' }), true)
       assert.equal(await isStuck(11, { phase: 'swapping' }), true)
       assert.equal(await isStuck(11, { phase: 'done' }), false)
+      assert.equal(await isStuck(0, { phase: 'failed', isMixed: true }), true)
     })
   })
 })
