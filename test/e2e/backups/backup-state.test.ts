@@ -62,7 +62,7 @@ describe('what skep says about the backups of a stack', function () {
   })
 
   it('reports a failed test', async () => {
-    await readRefusal(host, 'backup', 'test', 'shop')
+    assert.match(await readRefusal(host, 'backup', 'test', 'shop'), /check/)
     assert.match(await readStatus(), /last test: FAILED .*PROBLEM The backup of stack shop failed its test/)
     await host.skep('service', 'exec', 'shop_db', 'touch', '/data/row')
   })
