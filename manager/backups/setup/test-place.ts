@@ -8,6 +8,7 @@ import { stackBackupsSince } from '#model/backups/stack-backup.js'
 import { nodeName, type Node } from '#model/node.js'
 import { ask, canAnswer, type AskDeps } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
+import { holdsSchedules, scheduleHoldRemedy, scheduleHoldText } from '../../activities/rules/schedule-hold.js'
 import type { ReadTx } from '../../store/store.js'
 import { runBackupJob } from '../rules/node-jobs.js'
 import { checkOwnPlace, findBackupPlace } from '../rules/place.js'
@@ -67,11 +68,12 @@ export async function testPlace(
   const untested = view.list('node').flatMap((node) => (nodes.includes(node) ? [] : nodeName(node)))
   const warnings = [
     holders.length > 0 &&
-      `the repository is on the own disk of ${listSome(holders)}, so the backups are lost with that host. Use s3:, sftp: or a network share`,
+      `the repository is on a local disk of ${listSome(holders)}, so the backups are lost with that host. Use s3:, sftp: or a network share`,
     untested.length > 0 &&
       `the repository was not tested from ${listSome(untested)}. Data there gets a backup once its node is up and runs skep ${stackBackupsSince}`,
     ...results.map(({ fault }) => fault),
     describeChange(view, place, repositoryId),
+    holdsSchedules(view) && `${scheduleHoldText}: ${scheduleHoldRemedy}`,
   ]
   const tested = results.filter(({ fault }) => fault === undefined).map(({ node }) => nodeName(node))
   const former = findBackupPlace(view)?.repository ?? repository

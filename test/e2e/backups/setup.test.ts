@@ -63,7 +63,6 @@ volumes:
     const refusal = await readRefusal(manager, 'backup', 'now')
     const add = [...argumentsFor(), ...withPassword('correct horse')]
     const output = await followAdvice(manager, refusal, 'records.ts: backup setup', { add })
-    console.log(output)
     assert.match(output, /Backed up shop as \w+, with .*shop_data/)
     assert.match(output, /Backed up shop as \w+, with .*\/uploads/)
     assert.match(output, /Left out shop_cache of shop_db, because its backups are turned off/)
@@ -93,11 +92,9 @@ volumes:
   it('says that the repository is gone, and goes on in a new one', async () => {
     renameSync(pathOf('repository'), pathOf('lost'))
     const refusal = await readRefusal(manager, 'backup', 'now', 'shop')
-    console.log(refusal)
     assert.match(refusal, /The backup of shop has failed. The repository \S+ is gone/)
     await createCheapRepository(pathOf('repository'))
     const output = await followAdvice(manager, refusal, 'back-up.ts: backup setup', { add: argumentsFor() })
-    console.log(output)
     assert.match(output, /Backed up shop as/)
   })
 })

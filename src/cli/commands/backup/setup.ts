@@ -3,6 +3,7 @@ import { flag } from '#base/flags.js'
 import { listSome } from '#base/list-some.js'
 import { asSentence } from '#base/sentence.js'
 import type { BackupPlace } from '#model/backups/backup-place.js'
+import type { PlaceTestJson } from '#model/backups/backup-runs.js'
 import { findPassword, parseRepository } from '#model/data/backup-repository.js'
 import { readTextFile } from '#sys/read-text.js'
 import { backUpNow } from './now.js'
@@ -50,7 +51,7 @@ export const setup = verb({
       throw new StatusError(kindOf(thrown), `${asSentence(messageOf(thrown))}\n${rest}.`)
     })
     print(`The repository works from ${listSome(test.Nodes)}.`)
-    if (isReplaced && former.repository === test.FormerRepository) {
+    if (isReplaced && opensOtherBackups(former, place, test)) {
       const keptPath = `${path}.until-${new Date(context.clock.nowMs()).toISOString().replace(/[-:]|\.\d+/g, '')}`
       await writeRecoveryFile(keptPath, former)
       print(`Kept the recovery file of ${former.repository} as ${keptPath}.`)
@@ -63,9 +64,15 @@ export const setup = verb({
     print(`Wrote ${path}. It opens all backups and secrets: keep it private, and away from the swarm's hosts.`)
     for (const warning of test.Warnings) context.stderr.write(escapeInLines(`WARNING: ${warning}\n`))
     await backUpNow(context, [])
-    print('The swarm and its stacks are backed up each night at 03:00 UTC, unless "x-backup" says otherwise.')
+    print('Backups are scheduled for each night at 03:00 UTC, unless "x-backup" says otherwise.')
   },
 })
+
+/** Whether the file that is replaced may be the only key to another repository. */
+function opensOtherBackups(former: BackupPlace, place: BackupPlace, { FormerRepository }: PlaceTestJson): boolean {
+  if (former.repository === place.repository) return false
+  return former.repository === FormerRepository || findPassword(former.credentials) !== findPassword(place.credentials)
+}
 
 /** Undefined unless it is a recovery file. `writeRecoveryFile` refuses to replace any other. */
 function findFormerPlace(path: string): BackupPlace | undefined {

@@ -57,7 +57,7 @@ describe('the setup of backups', () => {
     await swarm.setState('n3', 'down')
     const warnings = async (...given: Parameters<typeof test>): Promise<string> =>
       (await test(...given)).Warnings.join('\n')
-    assert.match(await warnings(place), /^.*own disk of \S*n1, .*\n.*not tested from \S*n3.*$/)
+    assert.match(await warnings(place), /^.*local disk of \S*n1, .*\n.*not tested from \S*n3.*$/)
     assert.match(
       await warnings({ ...place, credentials: 'RESTIC_PASSWORD=new' }),
       /earlier recovery files stop working/,
