@@ -48,7 +48,7 @@ interface StoredDescription extends Omit<StackDescription, 'objects'> {
 
 /** The key depends on the swarm's id, so that the records of one swarm never pass for those of another. */
 export function deriveRecordKey({ key, clusterId }: Pick<BackupPlace, 'key' | 'clusterId'>): Uint8Array {
-  return new Uint8Array(hkdfSync('sha256', Buffer.from(key, 'base64'), clusterId, 'skep backup records', aesKeyBytes))
+  return new Uint8Array(hkdfSync('sha256', Buffer.from(key, 'base64'), clusterId, 'skep-backup-records', aesKeyBytes))
 }
 
 export function encodeSummary(key: Uint8Array, record: CatalogRecord): string[] {
