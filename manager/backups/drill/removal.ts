@@ -33,8 +33,7 @@ export function beginRemoval(tx: WriteTx, stack: string, copy: string, ending: E
     outcome: ending.outcome,
     timeMs: nowMs,
     durationMs: Math.max(0, nowMs - startedAtMs),
-    // The copy is gone by the time that somebody reads this.
-    message: ending.message.replaceAll(`${copy}_`, '').slice(0, textLengthMax),
+    message: ending.message.slice(0, textLengthMax),
     output: (ending.output ?? '').slice(-textLengthMax),
   }
   const nodeIds = new Set([...listUsedNodeIds(tx, copy), ...listLocations(tx, copy).map(({ nodeId }) => nodeId)])

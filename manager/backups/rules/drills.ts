@@ -38,7 +38,7 @@ export function requestDrill(tx: WriteTx, stack: string, ids: IdSource, nowMs: n
 }
 
 function checkHasBackup(tx: ReadTx, stack: string): void {
-  if (!findBackupPlace(tx)) throw conflict('this swarm has no place for backups. See "skep backup setup --help"')
+  if (!findBackupPlace(tx)) throw notFound('this swarm has no place for backups. See "skep backup setup --help"')
   if (tx.get('stackBackup', stack)?.last) return
   if (listSavedServices(tx, stack).length === 0) throw notFound(`stack ${stack} not found`)
   if (backupPolicyOf(tx, stack).offBy) throw conflict(`stack ${stack} has nothing to test, because its backups are off`)

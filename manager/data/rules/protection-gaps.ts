@@ -10,6 +10,7 @@ import { volumeOfMount } from './backup-plans.js'
 import { backupRecordsOf } from './promotion-hint.js'
 import { holdersMax } from './volume-homes.js'
 import type { ReadTx } from '../../store/store.js'
+import { findSetting } from '#model/settings/settings.js'
 
 /** Protection that a user expects, and that nothing provides. One that runs and fails has a status of its own. */
 export interface ProtectionGap {
@@ -68,10 +69,12 @@ function findNeverBegun(tx: ReadTx, service: Service, nowMs: number): Protection
   const { name: serviceName, labels, task } = service.spec
   const mounts = localVolumeMounts(task)
   if (mounts.length === 0 || nowMs - service.meta.updatedAtMs < beginWithinMs) return []
+  // The settings for the backups of its stack belong on a service, although their labels begin as a volume's do.
+  const stray = Object.fromEntries(Object.entries(labels).filter(([key]) => findSetting(key)?.on !== 'service'))
   return protections.flatMap((protection) => {
     const { label, name, isAskedBy } = protection
     const asking = mounts.filter(({ volume }) => isAskedBy(volume?.labels ?? {}))
-    const isMisplaced = asking.length === 0 && [labels, task.container?.labels ?? {}].some(isAskedBy)
+    const isMisplaced = asking.length === 0 && [stray, task.container?.labels ?? {}].some(isAskedBy)
     if (asking.length === 0 && !isMisplaced) return []
     const remedy = isMisplaced
       ? `Move the label ${label} from the service to its volume.`

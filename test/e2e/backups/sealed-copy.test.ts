@@ -176,7 +176,7 @@ describe('the sealed copy of a backup', function () {
     const countFailed = async (): Promise<number> =>
       (await host.getJson<TaskJson[]>('/tasks')).filter(({ Status }) => Status.State === 'failed').length
     await eventually('the copy keeps crashing', async () => hasEnded || (await countFailed()) >= 3, patiently)
-    assert.doesNotMatch((await host.trySkep('doctor')).stdout, /skep-backup-test/)
+    assert.doesNotMatch((await host.trySkep('doctor')).stdout, /skep-backup-test|have never begun/)
     const { code, stderr } = await tested
     assert.match(stderr, /has failed its test\. db exited with code 1\.[^]*is not a valid data directory/)
     assert.equal(code, 1)

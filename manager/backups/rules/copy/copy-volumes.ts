@@ -1,4 +1,5 @@
 import { conflict } from '#base/errors.js'
+import { singleFileName } from '#model/backups/directory-name.js'
 import type { LeftOutReason, SavedSource, StackDescription } from '#model/backups/stack-backup.js'
 import type { MountSpec } from '#model/containers/container-spec.js'
 import { withoutBackupLabels } from '#model/data/backup-labels.js'
@@ -20,7 +21,7 @@ export interface CopyVolume {
 const nameLengthMax = 160
 
 /** A directory that the backup lacks for one of these reasons holds data, so the copy gets an empty volume for it. */
-const emptiedReasons: readonly LeftOutReason[] = ['opted-out', 'too-large', 'remote', 'cache', 'unused']
+const emptiedReasons = new Set<LeftOutReason>(['opted-out', 'too-large', 'remote', 'cache', 'unused'])
 
 /** Turns the volumes and bound directories of a backup into volumes of a copy. */
 export class CopyVolumes {
@@ -82,7 +83,7 @@ export class CopyVolumes {
     // A volume with `o=bind` is saved under its own name.
     if (mount.type === 'volume' && this.findSources(mount.source).length > 0) return undefined
     const [saved] = this.findSources(path)
-    if (saved) return toVolume(path, saved.isFile ? 'file' : (mount.volume?.subpath ?? ''), true)
+    if (saved) return toVolume(path, saved.isFile ? singleFileName : (mount.volume?.subpath ?? ''), true)
     for (const { path: directory } of this.sources) {
       const part = directory === undefined ? undefined : partOfMount(directory, mount)
       if (directory === undefined || part === undefined) continue
@@ -96,7 +97,7 @@ export class CopyVolumes {
       (one) =>
         one.service === service.name &&
         cleanPath(one.target) === cleanPath(mount.target) &&
-        emptiedReasons.includes(one.reason),
+        emptiedReasons.has(one.reason),
     )
     return isEmptied ? toVolume(path, '', false) : undefined
   }
