@@ -5,7 +5,7 @@ import type { StackBackup } from '#model/backups/stack-backup.js'
 import type { RecoveredStack } from '#model/backups/swarm-recovery.js'
 import type { LastBackup } from '#model/data/backup-record.js'
 import { listUnmarkedData } from '../../data/restore/unmarked-data.js'
-import { listStacksWithServices } from '../../stacks/rules/members.js'
+import { listStacksWithServices, stackOf } from '../../stacks/rules/members.js'
 import type { WriteTx } from '../../store/store.js'
 
 /** The recovery file, and the backups of stacks that its repository has. The oldest is first. */
@@ -28,15 +28,21 @@ export function beginRecovery(
     '',
     ...listStacksWithServices(tx),
     ...backups.filter(({ timeMs }) => timeMs > stateTimeMs).map(({ stack }) => stack),
-    ...(cluster.recovery?.stacks ?? [])
-      .filter(({ phase }) => phase !== 'back' && phase !== 'failed')
-      .map(({ name }) => name),
+    ...(cluster.recovery?.stacks ?? []).filter(({ phase }) => phase !== 'back').map(({ name }) => name),
   ])
   const stacks = [...names].sort().map((name): RecoveredStack => {
     const { id: backupId = '', timeMs: backupTimeMs = 0 } = byStack.get(name)?.at(-1) ?? {}
     return { name, backupId, backupTimeMs, phase: 'waiting', keptSources: [], returnedIds: [], error: '', notes: [] }
   })
-  const lostData = [...(cluster.recovery?.lostData ?? []), ...listUnmarkedData(tx)]
+  // The restore of a stack rewrites the locations of all volumes of a task, even of one that its backup lacks.
+  const located = tx
+    .list('volumeLocation')
+    .flatMap(({ kind, serviceId, serviceName, volume, nodeId, nodeName }) =>
+      kind !== 'mounted' && byStack.has(stackOf(tx.get('service', serviceId)) ?? '')
+        ? { serviceName, source: volume, nodeId, nodeName }
+        : [],
+    )
+  const lostData = [...(cluster.recovery?.lostData ?? []), ...listUnmarkedData(tx), ...located]
   tx.update('cluster', { ...cluster, recovery: { nodeId, startedAtMs: nowMs, stateTimeMs, stacks, lostData } })
 }
 

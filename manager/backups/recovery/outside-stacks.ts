@@ -1,8 +1,7 @@
-import { rfc3339 } from '#base/clock.js'
 import { wholeSwarm } from '#model/backups/stack-backup-record.js'
 import type { SavedGroup, SavedSource } from '#model/backups/stack-backup.js'
 import type { RepositoryAccess } from '#model/data/volume-backup.js'
-import { storeRecovery } from './transitions.js'
+import { describeTime } from '#model/monitoring/problem-text.js'
 import type { CopiesDeps } from '../../data/copies/list-copies.js'
 import { moveDirectoryHome } from '../../data/locations/confirm-directory.js'
 import { mountsSource } from '../../data/restore/unmarked-data.js'
@@ -10,7 +9,7 @@ import { directoryRecordsOf } from '../../data/rules/directory-homes.js'
 import { resolve } from '../../store/resolve.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { runBackupJob } from '../rules/node-jobs.js'
-import { findRecovery } from '../rules/recovery.js'
+import { findRecovery, releaseLostData } from '../rules/recovery.js'
 
 const placeOf = ({ name, path }: SavedSource): string => path ?? name
 const isUser = ({ users }: SavedGroup, name: string): boolean => users.some(({ service }) => service === name)
@@ -26,7 +25,8 @@ export async function restoreDataOutsideStacks(
   signal: AbortSignal,
 ): Promise<string[]> {
   const { store } = deps
-  const groups = store.view().get('stackBackup', wholeSwarm)?.last?.data ?? []
+  const record = store.view().get('stackBackup', wholeSwarm)
+  const groups = (record?.pending ?? record?.last)?.data ?? []
   const notes: string[] = []
   for (const group of groups.toSorted((a, b) => b.timeMs - a.timeMs)) {
     const { snapshotId, timeMs } = group
@@ -43,7 +43,9 @@ export async function restoreDataOutsideStacks(
     await runBackupJob(deps, nodeId, 'swap', { restoreId }, { signal })
     await runBackupJob(deps, nodeId, 'discard', { restoreId }, { signal })
     await store.update((tx) => recordRestored(tx, group, sources.map(placeOf), nodeId))
-    notes.push(`The data of ${sources.map(placeOf).join(', ')} is from ${group.nodeName}, as of ${rfc3339(timeMs)}.`)
+    notes.push(
+      `The data of ${sources.map(placeOf).join(', ')} is from ${group.nodeName}, as of ${describeTime(timeMs)}.`,
+    )
   }
   return notes
 }
@@ -64,7 +66,5 @@ function recordRestored(tx: WriteTx, group: SavedGroup, places: readonly string[
   const node = resolve(tx, 'node', nodeId)
   for (const home of places.flatMap((place) => directoryRecordsOf(tx, place)))
     if (home.role === 'home' && isUser(group, home.serviceName)) moveDirectoryHome(tx, home, node)
-  const recovery = findRecovery(tx)
-  if (recovery)
-    storeRecovery(tx, { ...recovery, lostData: recovery.lostData.filter(({ source }) => !places.includes(source)) })
+  for (const place of places) releaseLostData(tx, place)
 }

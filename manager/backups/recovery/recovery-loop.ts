@@ -3,6 +3,7 @@ import { backoffMs } from '#base/backoff.js'
 import { messageOf } from '#base/errors.js'
 import { asSentence } from '#base/sentence.js'
 import type { OpenCatalog } from '#model/backups/backup-catalog.js'
+import type { StackDescription } from '#model/backups/stack-backup.js'
 import type { RecoveredStack } from '#model/backups/swarm-recovery.js'
 import { NodeState } from '#model/node.js'
 import type { AskDeps } from '#model/questions/question.js'
@@ -92,7 +93,14 @@ class RecoveryLoop implements LoopHandler {
       const { data, timeMs } = description
       // Data that has survived on its nodes matches the newest code that is known.
       const hasSurvived = data.length > 0 && data.every(({ nodeId }) => returnedIds.includes(nodeId))
-      if (!hasSurvived || timeMs > recovery.stateTimeMs) return { phase: 'compared', error: '', returnedIds, ...kept }
+      if (!hasSurvived || timeMs > recovery.stateTimeMs)
+        return {
+          phase: 'compared',
+          error: '',
+          returnedIds,
+          ...kept,
+          notes: [...kept.notes, ...describeGaps(description)],
+        }
       notes.push(...kept.notes)
     } else if (stack.name !== '') notes.push("It has no backup, so its services are as the swarm's state had them.")
     const access = { repository: place.repository, credentials: place.credentials }
@@ -118,6 +126,13 @@ class RecoveryLoop implements LoopHandler {
   private record({ stack }: Job, change: Partial<RecoveredStack>): Promise<void> {
     return this.deps.store.update((tx) => endWaiting(tx, stack.name, change, this.deps.clock.nowMs()))
   }
+}
+
+/** The other reasons to leave a mount out mean that it has no data of the stack. */
+function describeGaps({ leftOut }: StackDescription): string[] {
+  return leftOut
+    .filter(({ reason }) => ['opted-out', 'unnamed', 'too-large', 'not-permitted'].includes(reason))
+    .map(({ service, target }) => `The backup does not have ${target} of ${service}.`)
 }
 
 /** Start it while leading. */

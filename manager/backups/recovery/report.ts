@@ -1,13 +1,17 @@
 import { notFound } from '#base/errors.js'
 import { asSentence } from '#base/sentence.js'
 import type { RecoveredStack, RecoveryReport, StackRecoveryReport } from '#model/backups/swarm-recovery.js'
+import { buildFor } from '#model/images/pinned-image.js'
 import { failureOfStatus } from '#model/monitoring/failure-of.js'
 import { describeFailure, describeRemedy } from '#model/monitoring/failure-text.js'
 import { isUnschedulable, withoutOutput } from '#model/monitoring/failure.js'
+import { NodeState } from '#model/node.js'
 import type { Service } from '#model/service.js'
+import { matches, parseConstraints } from '#model/services/constraint.js'
 import { isFailure, TaskState } from '#model/task-state.js'
 import { holdsSchedules } from '../../activities/rules/schedule-hold.js'
 import { listLostGroups } from '../../data/restore/lost-volumes.js'
+import { sealOf } from '../../stacks/rules/seal.js'
 import type { ReadTx } from '../../store/store.js'
 import { adviseRestore, findRecovery, isRecoveryPaused, listServicesOf } from '../rules/recovery.js'
 
@@ -18,6 +22,7 @@ interface Wait {
   isStarting: boolean
 }
 
+/** Sealed copies are left out, because they have no backups and serve nobody. */
 export function reportRecovery(tx: ReadTx): RecoveryReport {
   const recovery = findRecovery(tx)
   if (!recovery) throw notFound('this swarm was not restored with a recovery file')
@@ -25,6 +30,7 @@ export function reportRecovery(tx: ReadTx): RecoveryReport {
     IsPaused: isRecoveryPaused(tx, recovery),
     AreSchedulesHeld: holdsSchedules(tx),
     Stacks: recovery.stacks
+      .filter(({ name }) => !sealOf(tx, name))
       .filter(({ name, backupId }) => backupId !== '' || listServicesOf(tx, name).length > 0)
       .map((stack) => {
         const parts = tx.get('stackRestore', stack.name)?.parts ?? []
@@ -46,8 +52,9 @@ export function reportRecovery(tx: ReadTx): RecoveryReport {
 function judgeStack(tx: ReadTx, stack: RecoveredStack): Pick<StackRecoveryReport, 'State' | 'Waits'> {
   const { name, phase, error, keptSources } = stack
   const restore = tx.get('stackRestore', name)
+  const unmet = describeUnmetNeeds(tx, name)
   if (phase === 'failed')
-    return { State: 'blocked', Waits: [`${asSentence(error)} ${asSentence(adviseRestore(stack))}`] }
+    return { State: 'blocked', Waits: [asSentence(error), ...unmet, asSentence(adviseRestore(stack))] }
   if (phase !== 'back') {
     const awaited = listLostGroups(tx).filter(({ volumes }) => volumes.some((volume) => keptSources.includes(volume)))
     const texts = [error, restore?.error ?? '', ...awaited.map(({ pending }) => `it ${pending.status}`)]
@@ -58,8 +65,25 @@ function judgeStack(tx: ReadTx, stack: RecoveredStack): Pick<StackRecoveryReport
   const isStuck = waits.some(({ needsPerson }) => needsPerson) && !waits.some(({ isStarting }) => isStarting)
   return {
     State: isStuck || restore?.phase === 'failed' ? 'blocked' : 'starting',
-    Waits: waits.map(({ text }) => text),
+    Waits: [...waits.map(({ text }) => text), ...unmet],
   }
+}
+
+/** What a new host lacks. The errors of tasks name neither the label of a constraint nor the platform of an image. */
+function describeUnmetNeeds(tx: ReadTx, stack: string): string[] {
+  const nodes = tx.list('node').filter(({ status }) => status.state !== NodeState.down)
+  return listServicesOf(tx, stack).flatMap(({ spec: { name, task } }) => {
+    const ofConstraints = parseConstraints(task.placement?.constraints ?? [])
+      .filter((one) => (one.label !== '' || one.key === 'node.role') && !nodes.some((node) => matches([one], node)))
+      .map(({ expression }) => `${name} needs a node with ${expression}.`)
+    const image = task.container?.fixedImage
+    if (!image || nodes.some(({ description }) => buildFor(image, description?.platform))) return ofConstraints
+    const platforms = image.builds.map(({ platform }) => platform).join(' and ')
+    return [
+      ...ofConstraints,
+      `The image of ${name} was built for ${platforms}. Add such a host, or deploy its project again.`,
+    ]
+  })
 }
 
 /** Undefined if the service has all its tasks. Jobs do not count, because nobody waits for their next run. */

@@ -4,9 +4,11 @@ import { asSentence } from '#base/sentence.js'
 import type { Actor } from '#model/access/actor.js'
 import { hasRestoreEnded, isPreparing, isSwitching, type StackRestore } from '#model/backups/stack-restore.js'
 import type { LostData, RecoveredStack, SwarmRecovery } from '#model/backups/swarm-recovery.js'
+import { boundPathOfMount } from '#model/data/bound-paths.js'
 import { keepsData } from '#model/data/task-data.js'
+import { volumeLocationId } from '#model/data/volume-location.js'
 import { NodeState, nodeName } from '#model/node.js'
-import { deepEqual } from '#model/schema/equality.js'
+import { isWanted } from '#model/task.js'
 import { listReturnedIds } from './newer-copies.js'
 import { listLostGroups } from '../../data/restore/lost-volumes.js'
 import { mountsSource } from '../../data/restore/unmarked-data.js'
@@ -14,7 +16,7 @@ import { tryWriteSpec } from '../../specs/write-spec.js'
 import { stackOf } from '../../stacks/rules/members.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { adaptHostConstraints } from '../rules/host-constraints.js'
-import { findHomeId, findRecovery, listServicesOf } from '../rules/recovery.js'
+import { findRecovery, listServicesOf, storeRecovery } from '../rules/recovery.js'
 import { cancelRestore, startRestore } from '../rules/restores.js'
 
 interface TransitionDeps {
@@ -29,7 +31,11 @@ export function advanceRecovery(tx: WriteTx, deps: TransitionDeps): void {
   const recovery = findRecovery(tx)
   if (!recovery) return
   const stacks = recovery.stacks.map((stack) => ({ ...stack, ...advanceStack(tx, deps, recovery, stack) }))
-  storeRecovery(tx, { ...recovery, stacks, lostData: recovery.lostData.filter((lost) => isStillLost(tx, lost)) })
+  storeRecovery(tx, {
+    ...recovery,
+    stacks,
+    lostData: recovery.lostData.filter((lost) => isStillLost(tx, stacks, lost)),
+  })
 }
 
 /** Stores what was found out about a waiting stack. Its tasks, or the loop for lost volumes, then need hosts that exist. */
@@ -47,13 +53,19 @@ function advanceStack(
   tx: WriteTx,
   { clock, ids }: TransitionDeps,
   recovery: SwarmRecovery,
-  { name, phase, backupId, keptSources, returnedIds }: RecoveredStack,
+  { name, phase, backupId, keptSources, returnedIds, notes }: RecoveredStack,
 ): Partial<RecoveredStack> {
   if (phase === 'back') return {}
   // It may also be a user's own restore. Those of the old swarm were removed from its state.
   const restore = tx.get('stackRestore', name)
   if (restore && hasPlacedData(restore))
-    return { phase: 'back', error: '', backupId: restore.backupId, backupTimeMs: restore.backupTimeMs }
+    return {
+      phase: 'back',
+      error: '',
+      backupId: restore.backupId,
+      backupTimeMs: restore.backupTimeMs,
+      notes: [...new Set([...notes, ...restore.notes.map(asSentence)])],
+    }
   if (phase === 'waiting' || phase === 'failed') return {}
   const isRunning = restore !== undefined && !hasRestoreEnded(restore.phase)
   const hasNodeReturned = listReturnedIds(tx, recovery).some((id) => !returnedIds.includes(id))
@@ -71,12 +83,27 @@ function hasPlacedData({ phase, revision, parts }: StackRestore): boolean {
   return revision > 0 && parts.every(({ state }) => state === 'swapped')
 }
 
-function isStillLost(tx: ReadTx, lost: LostData): boolean {
-  const service = tx.byName('service', lost.serviceName)
-  if (!service || !keepsData(service.spec) || !mountsSource(service, lost.source)) return false
-  if (tx.get('node', findHomeId(tx, lost) ?? lost.nodeId)?.status.state === NodeState.ready) return false
-  const restore = tx.get('stackRestore', stackOf(service) ?? '')
-  return !(restore && hasPlacedData(restore) && restore.parts.some(({ names }) => names.includes(lost.source)))
+function isStillLost(
+  tx: ReadTx,
+  stacks: readonly RecoveredStack[],
+  { serviceName, source, nodeId }: LostData,
+): boolean {
+  const service = tx.byName('service', serviceName)
+  if (!service || !keepsData(service.spec) || !mountsSource(service, source)) return false
+  const stack = stacks.find(({ name }) => name === (stackOf(service) ?? ''))
+  const restore = stack && tx.get('stackRestore', stack.name)
+  const parts = restore && hasPlacedData(restore) ? restore.parts : []
+  const mount = service.spec.task.container?.mounts.find((one) => one.source === source)
+  const place = (mount && boundPathOfMount(mount)) ?? source
+  if (parts.some(({ names }) => names.some((name) => name === source || `${place}/`.startsWith(`${name}/`))))
+    return false
+  // In these two cases, the loop for lost volumes makes the tasks wait.
+  const isMarked = tx.get('volumeLocation', volumeLocationId(source, serviceName))?.restore !== undefined
+  if (stack?.keptSources.includes(source) || (isMarked && stack?.phase === 'back')) return false
+  const isTiedElsewhere =
+    service.spec.mode.kind === 'replicated' &&
+    tx.tasksByService(service.id).some((task) => isWanted(task) && ![nodeId, ''].includes(task.nodeId))
+  return isTiedElsewhere || tx.get('node', nodeId)?.status.state !== NodeState.ready
 }
 
 function adaptConstraints(tx: WriteTx, { nodeId }: SwarmRecovery, stack: string, nowMs: number): string[] {
@@ -87,12 +114,7 @@ function adaptConstraints(tx: WriteTx, { nodeId }: SwarmRecovery, stack: string,
     if (changes.length === 0) return []
     const refusal = tryWriteSpec(tx, { cause: 'restore', service, spec }, { actor, nowMs })
     return refusal === undefined
-      ? changes.map(asSentence)
+      ? changes.map((change) => `${change}.`)
       : `${spec.name} still asks for a lost host. ${asSentence(refusal)}`
   })
-}
-
-export function storeRecovery(tx: WriteTx, recovery: SwarmRecovery): void {
-  const [cluster] = tx.list('cluster')
-  if (cluster && !deepEqual(cluster.recovery, recovery)) tx.update('cluster', { ...cluster, recovery })
 }

@@ -5,11 +5,11 @@ import { isHelperJob } from '#model/jobs/helper-job.js'
 import { oneOffServiceId } from '#model/jobs/one-off.js'
 import type { Failure } from '#model/monitoring/failure.js'
 import { Availability } from '#model/node.js'
+import { deepEqual } from '#model/schema/equality.js'
 import type { Service } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import type { Task } from '#model/task.js'
-import { directoryRecordsOf } from '../../data/rules/directory-homes.js'
-import type { ReadTx } from '../../store/store.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
 
 export const findRecovery = (tx: ReadTx): SwarmRecovery | undefined => tx.list('cluster')[0]?.recovery
 
@@ -49,7 +49,11 @@ export function waitForRecovery(tx: ReadTx, task: Task): Failure | undefined {
     ({ serviceName, source }) => serviceName === service.spec.name && dataOf(task).some((one) => one.source === source),
   )
   return (
-    lost && { kind: 'waiting', detail: `waits for ${lost.source}, which was not restored`, remedy: adviseFor(tx, lost) }
+    lost && {
+      kind: 'waiting',
+      detail: `waits for ${lost.source}, which was not restored`,
+      remedy: adviseFor(task, lost),
+    }
   )
 }
 
@@ -57,15 +61,21 @@ export function adviseRestore({ name }: RecoveredStack): string {
   return `Correct the cause and run "skep backup restore ${name}", which takes an earlier backup with --at`
 }
 
-/** The node on which the swarm expects the data, if it is a directory with a single writer. */
-export function findHomeId(tx: ReadTx, { source, serviceName }: LostData): string | undefined {
-  return directoryRecordsOf(tx, source, serviceName).find(({ role }) => role === 'home')?.nodeId
+/** A task that has its node already is tied to its other data, so the old node's return would not help it. */
+function adviseFor({ nodeId }: Task, { source, nodeName }: LostData): string {
+  const first = nodeId === '' ? `Bring ${nodeName} back. Or put` : 'Put'
+  return `${first} the data on a node, or do without it, and run "skep volume confirm ${joinWords([`NODE:${source}`])}"`
 }
 
-function adviseFor(tx: ReadTx, lost: LostData): string {
-  const way =
-    findHomeId(tx, lost) === undefined
-      ? `start without that data by "skep service update --volume-policy fresh ${lost.serviceName}"`
-      : `put the directory on a node and run "skep volume confirm ${joinWords([`NODE:${lost.source}`])}"`
-  return `Bring ${lost.nodeName} back, or ${way}`
+export function storeRecovery(tx: WriteTx, recovery: SwarmRecovery): void {
+  const [cluster] = tx.list('cluster')
+  if (cluster && !deepEqual(cluster.recovery, recovery)) tx.update('cluster', { ...cluster, recovery })
+}
+
+/** Ends the wait for a volume or path. Returns the names of the services that have waited. */
+export function releaseLostData(tx: WriteTx, source: string): string[] {
+  const recovery = findRecovery(tx)
+  if (!recovery) return []
+  storeRecovery(tx, { ...recovery, lostData: recovery.lostData.filter((lost) => lost.source !== source) })
+  return recovery.lostData.flatMap((lost) => (lost.source === source ? lost.serviceName : []))
 }

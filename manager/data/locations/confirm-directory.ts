@@ -3,7 +3,7 @@ import { directoryLocationPrefix, type DirectoryLocation, type DirectoryPlace } 
 import { slotCountOf } from '#model/data/local-volumes.js'
 import { Availability, nodeName, type Node } from '#model/node.js'
 import { isAsleep } from '#model/services/sleep.js'
-import { findRecovery } from '../../backups/rules/recovery.js'
+import { releaseLostData } from '../../backups/rules/recovery.js'
 import { matchesPlacement } from '../../orchestrator/rules/placement.js'
 import { resolveLiveNode } from '../../store/resolve.js'
 import type { WriteTx } from '../../store/store.js'
@@ -15,12 +15,14 @@ import { putDirectoryRecord } from './directory-recorder.js'
  * Takes a user's word that a node's directory has the data that counts. That applies to the services which have started
  * there away from their data, and to those whose host has joined again as that node. Others may bind the same path on
  * nodes of their own. A service that waits for a lost node, is on a drained one, or has no replicas, may go to any node: the
- * user has copied its data.
+ * user has copied its data. In a recovered swarm, it also ends the wait for any other data that was not restored.
  */
 export function confirmDirectory(tx: WriteTx, { node: reference, source }: DirectoryPlace): void {
   const node = resolveLiveNode(tx, reference)
   const records = directoryRecordsOf(tx, source).filter(({ serviceName }) => tx.byName('service', serviceName))
   const homes = records.filter(({ role }) => role === 'home')
+  const waiting = releaseLostData(tx, source)
+  if (homes.length === 0 && waiting.length > 0) return
   if (homes.length === 0)
     throw notFound(`no service is tied to a directory ${source}: take its path from "skep doctor"`)
   const hasStartedThere = (name: string): boolean =>
@@ -30,7 +32,7 @@ export function confirmDirectory(tx: WriteTx, { node: reference, source }: Direc
     if (!service || home.nodeId === node.id || !matchesPlacement(service.spec.task.placement, node)) return false
     return (
       waitsForLostHome(tx, service, home) ||
-      findRecovery(tx)?.lostData.some((lost) => lost.source === source && lost.serviceName === home.serviceName) ||
+      waiting.includes(home.serviceName) ||
       tx.get('node', home.nodeId)?.spec.availability === Availability.drain ||
       (slotCountOf(service.spec) === 0 && !isAsleep(service.spec))
     )

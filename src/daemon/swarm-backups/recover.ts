@@ -1,6 +1,6 @@
 import type { RecoveryBackend, SwarmRecoverOptions } from '#api/swarm/backups.js'
 import { must } from '#base/assert.js'
-import { rfc3339, type Clock } from '#base/clock.js'
+import type { Clock } from '#base/clock.js'
 import { conflict, invalid, kindOf, messageOf, notFound } from '#base/errors.js'
 import { asSentence } from '#base/sentence.js'
 import { reportRecovery } from '#manager/backups/recovery/report.js'
@@ -76,7 +76,7 @@ export async function findIntactState(
     try {
       const warnings = failures.map(
         (one) =>
-          `WARNING: The swarm's state of ${rfc3339(one.timeMs)} cannot be read, so an earlier one is used. ${asSentence(causeOf(one.thrown))}`,
+          `WARNING: The swarm's state of ${new Date(one.timeMs).toISOString()} cannot be read, so an earlier one is used. ${asSentence(causeOf(one.thrown))}`,
       )
       return { id, warnings, ...(await readManagers(catalog.readSwarm(id), key)) }
     } catch (thrown) {

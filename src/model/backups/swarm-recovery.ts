@@ -31,10 +31,7 @@ export interface RecoveredStack {
   notes: string[]
 }
 
-/**
- * Data for which nothing else would make a task wait: a bound directory, or a volume that has no single place in the swarm.
- * The entry goes when the data is back, or is given up.
- */
+/** A directory or volume that a service's tasks wait for. The entry goes when the data is back, or is given up. */
 export interface LostData {
   serviceName: string
   /** The volume's name or the host's path. */

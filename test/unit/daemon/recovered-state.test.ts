@@ -2,6 +2,7 @@ import { strict as assert } from 'node:assert'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { findIntactState } from '#daemon/swarm-backups/recover.js'
+import { wireChangeCodec } from '#manager/store/wire-codec.js'
 import { writeBackup } from '#manager/swarm-backup/backup-file.js'
 import { currentRelease } from '#model/release.js'
 import { createTestStore } from '#test/support/cluster/memory-cluster.js'
@@ -11,7 +12,7 @@ describe('the state from which a swarm is recovered', () => {
   const place = { repository: '/backups', credentials: '', clusterId: 'swarm', key: 'key' }
 
   async function saveState(release = currentRelease, key = place.key): Promise<Buffer> {
-    const { store } = createTestStore()
+    const { store } = createTestStore({ codec: wireChangeCodec })
     await store.update((tx) => tx.create('cluster', cluster()))
     const header = { release, clusterId: 'swarm', timeMs: 0, index: 1, isConfirmed: true }
     return buffer(writeBackup(header, store.snapshot(), key, 2))
