@@ -68,7 +68,7 @@ function isAwaitedByMember({ services }: StackObjects, name: string): boolean {
 function checkVolumeNames({ services }: StackObjects): void {
   const spec = services.find(({ task }) => task.container?.mounts.some(({ source }) => source.includes('.Service.ID')))
   if (spec)
-    throw invalid(`${spec.name} names a mount after its id, which a restore changes. Use "skep volume restore" instead`)
+    throw invalid(`${spec.name} names a mount after its id, which a restore changes. Restore its volumes one by one`)
 }
 
 function describeChoice({ cluster, newest: { service, slot, group } }: MemberChoice): string {

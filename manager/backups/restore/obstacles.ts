@@ -53,7 +53,7 @@ export function checkNoMoves(tx: ReadTx, groups: readonly DataGroup[]): void {
     .list('volumeMove')
     .find((one) => !hasEnded(one) && [...one.volumes, one.directory ?? ''].some((name) => names.includes(name)))
   const [volume] = move?.volumes ?? []
-  if (move) throw conflict(`volume ${volume} is being moved: wait, or run "skep volume move --cancel ${volume}"`)
+  if (move) throw conflict(`volume ${volume} is being moved. Wait until "skep volume moves" shows that it has arrived`)
 }
 
 /** Throws if a service outside the stack uses data that is replaced. Returns notes about those that a user has stopped. */

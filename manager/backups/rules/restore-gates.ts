@@ -1,5 +1,5 @@
 /* What a restore keeps others from doing. */
-import { isPreparing, type RestorePart } from '#model/backups/stack-restore.js'
+import { hasRestoreEnded, isPreparing, type RestorePart } from '#model/backups/stack-restore.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import type { Task } from '#model/task.js'
 import type { ReadTx } from '../../store/store.js'
@@ -43,5 +43,7 @@ export function explainClaim(tx: ReadTx, nodeId: string, names: readonly string[
 export function explainRestore(tx: ReadTx, stack: string, isUpkeep: boolean): string | undefined {
   const restore = tx.get('stackRestore', stack)
   if (!restore || !(restore.isMixed || (isPreparing(restore.phase) && !isUpkeep))) return undefined
+  if (hasRestoreEnded(restore.phase))
+    return `the restore of stack ${stack} has broken off, so its nodes may have data of different moments. Restore it again`
   return `stack ${stack} is being restored from a backup. Wait for that, or run the restore's command again to see how far it is`
 }

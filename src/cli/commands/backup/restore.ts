@@ -42,7 +42,7 @@ export const restore = verb({
     for (const name of [original, stack]) checkStackName(name)
     if (flags.as === original)
       throw invalid(`--as needs another name than ${original}. Leave it out to replace that stack`)
-    const place = await readGivenPlace(flags)
+    const place = readGivenPlace(flags)
     const at = flags.at === undefined ? '' : normalizeBackupChoice(flags.at, clock.nowMs())
     const plan = await api.restores.plan(stack, { From: original, At: at }, place)
     const statement = describePlan(plan, { stack, original }, clock.nowMs())

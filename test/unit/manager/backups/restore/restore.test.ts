@@ -178,7 +178,7 @@ describe('the restore of a stack', () => {
       await using world = (await breakOff())[0]
       world.beforeJob = (kind) => (kind === 'stage' ? Promise.reject(conflict('it is damaged')) : undefined)
       assert.match(await world.restore(), /^failed/)
-      await assert.rejects(world.deploy(shopOf(3)), /being restored/)
+      await assert.rejects(world.deploy(shopOf(3)), /has broken off/)
       world.beforeJob = () => undefined
       assert.deepEqual([await world.restore(), world.listStarts()], ['done', restored])
     })

@@ -85,7 +85,7 @@ export class World implements AsyncDisposable {
     }
     this.control = createRestoreControl(this.deps)
     this.loop = stackRestoreLoop(this.deps)
-    void this.loop.start()
+    this.loop.start()
   }
 
   static async create(nodes: number): Promise<World> {
@@ -206,7 +206,7 @@ export class World implements AsyncDisposable {
     this.manager.raft.lead()
     this.manager.start()
     this.loop = stackRestoreLoop(this.deps)
-    void this.loop.start()
+    this.loop.start()
     await this.manager.agent.poke()
   }
 

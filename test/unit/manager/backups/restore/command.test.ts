@@ -1,0 +1,59 @@
+import { strict as assert } from 'node:assert'
+import { serveManager } from '../../../../support/api/manager-daemon.js'
+import { ManualClock } from '../../../../support/clocks/manual-clock.js'
+import { runLine, type LineOptions } from '../../../cli/support/run-line.js'
+import { controlFixture } from '../../control/fixture.js'
+import { specOf, World } from './world.js'
+
+describe('the command that restores a stack', () => {
+  let world: World
+
+  async function run(line: string, options: LineOptions = {}): ReturnType<typeof runLine> {
+    await using daemon = await serveManager(
+      world.manager,
+      controlFixture(undefined, { restores: world.control }).control,
+    )
+    const clock = new ManualClock()
+    // The swarm's time passes between two polls, and no timeout ever comes.
+    clock.setTimer = (delayMs, callback) => {
+      if (delayMs < 1_000) void world.manager.pass(2_500, 2_500).then(callback)
+      return { cancel: () => undefined }
+    }
+    return await runLine(line, { ...options, clock, host: daemon.host })
+  }
+
+  const sending = (signal: NodeJS.Signals): LineOptions => ({
+    takeSignals(handler) {
+      queueMicrotask(() => handler(signal))
+      return { [Symbol.dispose]: () => undefined }
+    },
+  })
+
+  beforeEach(async () => {
+    world = await World.create(1)
+    await world.deploy([specOf('shop_db', 'db', ['shop_data'])])
+    world.write('monday')
+    await world.backUp()
+  })
+  afterEach(() => world[Symbol.asyncDispose]())
+
+  it('exits with 1 if the stack does not run, names the kept data, and takes an earlier backup with --at', async () => {
+    const { backupId } = await world.plan()
+    await world.manager.pass(5_000, 5_000)
+    world.write('damaged')
+    await world.backUp()
+    const { code, stdout, stderr } = await run('backup restore shop --yes')
+    assert.equal(code, 1)
+    assert.match(stdout, /--id shop_data.old --node n1/)
+    assert.match(stderr, /The restored stack shop does not run: db: /)
+    assert.equal((await run(`backup restore shop --yes --at ${backupId.slice(0, 12)}`)).code, 0)
+  })
+
+  it('leaves the restore running when it is killed, follows it again without asking, and cancels it on Ctrl-C', async () => {
+    world.beforeJob = (kind) => (kind === 'stage' ? new Promise(() => undefined) : undefined)
+    assert.match((await run('backup restore shop --yes', sending('SIGHUP'))).stderr, /The restore goes on/)
+    const { code, stdout, stderr } = await run('backup restore shop', sending('SIGINT'))
+    assert.match(stdout + stderr, /is being restored from .* already.*was cancelled. Nothing was changed/s)
+    assert.deepEqual([code, world.record().phase], [1, 'cancelled'])
+  })
+})
