@@ -137,7 +137,10 @@ class Drills implements LoopHandler {
     }
     const restored = findObstacle(view, copy, watch) ?? judgeRestore(view, copy, watch)
     if (restored !== 'deployed') return restored && endDrill(this.deps, drill, restored)
-    if (phase === 'restoring') return void (await store.update((tx) => updateRun(tx, drill, { phase: 'starting' })))
+    if (phase === 'restoring') {
+      await store.update((tx) => updateRun(tx, drill, { phase: 'starting' }))
+      return
+    }
     // A new leader sees the copy stay up for itself before it repeats the checks.
     const verdict = judgeCopy(view, copy, watch)
     if (verdict !== 'steady') return verdict && endDrill(this.deps, drill, verdict)

@@ -106,7 +106,7 @@ export class DrilledSwarm implements AsyncDisposable {
     const deps = { ...this.manager.deps, askNode: this.askNode, openCatalog: this.catalog.open, images }
     const loops = [stackRestoreLoop(deps), drillLoop(deps)]
     this.loops = loops
-    for (const loop of loops) void loop.start()
+    for (const loop of loops) loop.start()
     await this.manager.quiet()
   }
 
