@@ -2,10 +2,9 @@ import { invalid } from '#base/errors.js'
 import type { RestoreTarget } from '#model/backups/backup-jobs.js'
 import type { SavedGroup, StackDescription, StackObjects } from '#model/backups/stack-backup.js'
 import type { RestoreOrder, ServiceSlot } from '#model/backups/stack-restore.js'
-import { clusterOf } from '#model/services/service-cluster.js'
 import { renameStack } from '../rules/copy/rename-stack.js'
 import { sealObjects } from '../rules/copy/seal-objects.js'
-import { chooseNewestMembers, type MemberChoice } from '../rules/newest-members.js'
+import { chooseNewestMembers, findReplicaSet, listOlderMinorities, type MemberChoice } from '../rules/newest-members.js'
 import { listUnsavedReplicas, withUnsavedMembers } from './unsaved-volumes.js'
 
 /** A group of the backup, with the names that its data and services have in the restored stack. */
@@ -40,6 +39,7 @@ export function listContents(order: RestoreOrder, backup: StackDescription, isSe
       return spec ? { service: spec.name, slot } : []
     })
   const choices = chooseNewestMembers(description)
+  const older = listOlderMinorities(description)
   const groups = description.data.map((saved): DataGroup => {
     const emptied = choices.flatMap((choice) => choice.emptied).filter(({ group }) => group === saved)
     const sources = saved.sources.filter(({ name }) => !recovery?.keptSources.includes(name))
@@ -49,8 +49,10 @@ export function listContents(order: RestoreOrder, backup: StackDescription, isSe
       const volume = copy.volumes.get(name)
       return volume ? [{ ...from, to: { name: volume.name }, labels: volume.labels }] : []
     })
-    const late = targets.some(({ from }) => from === undefined) ? rename(emptied) : []
-    const lateUsers = late.filter(({ service }) => !isAwaitedByMember(objects, service))
+    const late = targets.some(({ from }) => from === undefined) ? emptied : []
+    const lateUsers = rename([...late, ...older.filter(({ group }) => group === saved)]).filter(
+      ({ service }) => !isAwaitedByMember(objects, service),
+    )
     return { saved, targets, users: rename(saved.users), lateUsers }
   })
   const ofUnsaved = listUnsavedReplicas(description)
@@ -61,7 +63,10 @@ export function listContents(order: RestoreOrder, backup: StackDescription, isSe
 
 /** Such a member cannot wait for the others, because they wait for it. */
 function isAwaitedByMember({ services }: StackObjects, name: string): boolean {
-  return services.some((spec) => clusterOf(spec) && spec.before?.dependsOn.some(({ service }) => service === name))
+  const [set] = services.filter((spec) => spec.name === name).map(findReplicaSet)
+  return services.some(
+    (spec) => findReplicaSet(spec) === set && spec.before?.dependsOn.some(({ service }) => service === name),
+  )
 }
 
 /** A restored service has a new id, and would start on an empty volume. */

@@ -89,7 +89,7 @@ class StackRestorer implements LoopHandler {
         const present = tx.get('stackRestore', id)
         if (present) tx.update('stackRestore', advanceRestore(tx, present, clock.nowMs()))
       })
-    if (hasLateUsers(restore)) return this.loop.wakeWithin(id, headStartMs / 10, this.markDue)
+    if (restore.revision > 0 && hasLateUsers(restore)) return this.loop.wakeWithin(id, headStartMs / 10, this.markDue)
     if (!hasRestoreEnded(phase) || isMixed || leftovers.length > 0) return
     const leftMs = Math.min(keptForMs, changedAtMs + keptForMs - clock.nowMs())
     if (leftMs > 0) return this.loop.wakeWithin(id, leftMs, this.markDue)

@@ -3,13 +3,14 @@ import { hasRestoreEnded, isPreparing, type RestorePart, type StackRestore } fro
 import { NodeState } from '#model/node.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { TaskState } from '#model/task-state.js'
-import { isPlaced } from '#model/task.js'
-import { listCandidates } from '../../orchestrator/rules/primary-peers.js'
+import { isPlaced, isWanted, type Task } from '#model/task.js'
 import { membersOf } from '../../stacks/rules/members.js'
 import type { ReadTx } from '../../store/store.js'
+import { findReplicaSet, hasPrimary } from '../rules/newest-members.js'
+import { waitForRestore } from '../rules/restore-gates.js'
 import { withOutcome } from '../rules/restores.js'
 
-/** Software that elects its primary by a majority needs the empty members, so they do not wait for ever. */
+/** Some software needs the late members before any member works, so they do not wait for ever. */
 export const headStartMs = 45_000
 
 /** Returns the record's next state, or the same object if it has to wait. */
@@ -25,7 +26,7 @@ export function advanceRestore(tx: ReadTx, restore: StackRestore, nowMs: number)
     const error = lost && `${lost.nodeName} is down. Bring it back, or run the restore again to use the other nodes`
     return error && error !== restore.error ? { ...restore, error } : restore
   }
-  const released = parts.map((part) => releaseLateUsers(tx, part, nowMs))
+  const released = parts.map((part) => releaseLateUsers(tx, stack, part, nowMs))
   if (released.some((part, at) => part !== parts[at])) return { ...restore, parts: released }
   if (phase !== 'starting') return restore
   const revision = tx.get('stack', stack)?.revisions.find(({ number }) => number === restore.revision)
@@ -49,15 +50,20 @@ function hasTasks(tx: ReadTx, stack: string): boolean {
     .some((task) => task.serviceAnnotations.labels[stackLabel] === stack && isPlaced(task) && !isLost(tx, task.nodeId))
 }
 
-/** An empty member that started first could found a new cluster, which the member with the data would then copy. */
-function releaseLateUsers(tx: ReadTx, part: RestorePart, nowMs: number): RestorePart {
+/** Empty or older members that started first could take the lead, and the newest member would then follow them. */
+function releaseLateUsers(tx: ReadTx, stack: string, part: RestorePart, nowMs: number): RestorePart {
   const lateUsers = part.lateUsers.filter(({ service: name }) => {
-    const service = tx.byName('service', name)
-    const running = listCandidates(tx, service?.id ?? '').filter(({ status }) => status.state === TaskState.running)
-    return (
-      service &&
-      !running.some(({ status }) => status.traffic?.passes || nowMs - (status.appliedAtMs ?? 0) >= headStartMs)
-    )
+    const spec = tx.byName('service', name)?.spec
+    if (!spec) return false
+    const first = membersOf(tx, stack, 'service')
+      .filter((service) => findReplicaSet(service.spec) === findReplicaSet(spec))
+      .flatMap(({ id }) => tx.tasksByService(id))
+      .filter((task) => isWanted(task) && waitForRestore(tx, task) === undefined)
+    // A member of Galera becomes healthy only when all are back.
+    const states: TaskState[] = hasPrimary(spec) ? [TaskState.running] : [TaskState.starting, TaskState.running]
+    const isAhead = ({ status }: Task): boolean =>
+      states.includes(status.state) && (status.traffic?.passes || nowMs - (status.appliedAtMs ?? 0) >= headStartMs)
+    return first.length === 0 || !first.every(isAhead)
   })
   return lateUsers.length === part.lateUsers.length ? part : { ...part, lateUsers }
 }

@@ -28,13 +28,7 @@ export interface MemberChoice {
  */
 export function chooseNewestMembers({ objects, data }: Pick<StackDescription, 'objects' | 'data'>): MemberChoice[] {
   const specs = new Map(objects.services.map((spec) => [spec.name, spec]))
-  const clusters = new Map<string, SavedMember[]>()
-  for (const group of data)
-    for (const user of group.users) {
-      const cluster = findPrimaryScope(specs.get(user.service))
-      if (cluster !== undefined) clusters.set(cluster, [...(clusters.get(cluster) ?? []), { ...user, group }])
-    }
-  return [...clusters].flatMap(([cluster, members]) => {
+  return [...groupMembers({ objects, data }, true)].flatMap(([cluster, members]) => {
     const byAge = members.toSorted((a, b) => b.group.timeMs - a.group.timeMs)
     const newest =
       byAge.find(({ group }) => group.role === 'primary') ?? byAge.find(({ group }) => group.role === 'member')
@@ -52,10 +46,37 @@ export function chooseNewestMembers({ objects, data }: Pick<StackDescription, 'o
   })
 }
 
-/** The name of the set of tasks that have one primary among them. */
-function findPrimaryScope(spec: ServiceSpec | undefined): string | undefined {
-  const cluster = spec && trafficCheckOf({ spec: spec.task })?.selectsPrimary ? clusterOf(spec) : undefined
-  return spec && cluster && (isOneMember(spec) ? cluster.name : spec.name)
+/**
+ * The members of clusters without a primary that have to start after the others. If three members of etcd start at once,
+ * the two older ones can elect a leader, and the newest one's entries are lost. So only a bare majority of the newest
+ * members starts at first. An election then needs the vote of each of them.
+ */
+export function listOlderMinorities(description: Pick<StackDescription, 'objects' | 'data'>): SavedMember[] {
+  const rank = ({ group }: SavedMember): number => (group.role === 'away' ? 0 : group.timeMs)
+  const keyOf = ({ service, slot, group }: SavedMember): string => `${service} ${slot || group.nodeId}`
+  return [...groupMembers(description, false).values()].flatMap((all) => {
+    const members = [...new Map(all.toSorted((a, b) => rank(b) - rank(a)).map((one) => [keyOf(one), one])).values()]
+    return members.slice(Math.floor(members.length / 2) + 1)
+  })
+}
+
+/** The name of the set of tasks that replicate each other. Undefined outside clusters. */
+export function findReplicaSet(spec: ServiceSpec): string | undefined {
+  const cluster = clusterOf(spec)
+  return cluster && (isOneMember(spec) ? cluster.name : spec.name)
+}
+
+export const hasPrimary = ({ task }: ServiceSpec): boolean => trafficCheckOf({ spec: task })?.selectsPrimary === true
+
+function groupMembers({ objects, data }: Pick<StackDescription, 'objects' | 'data'>, withPrimary: boolean) {
+  const clusters = new Map<string, SavedMember[]>()
+  for (const group of data)
+    for (const user of group.users) {
+      const spec = objects.services.find(({ name }) => name === user.service)
+      const cluster = spec && hasPrimary(spec) === withPrimary ? findReplicaSet(spec) : undefined
+      if (cluster !== undefined) clusters.set(cluster, [...(clusters.get(cluster) ?? []), { ...user, group }])
+    }
+  return clusters
 }
 
 /** The saved sources that the member writes. If it has some of its own slot, the rest are shared, and not its state. */

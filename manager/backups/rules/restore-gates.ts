@@ -19,7 +19,7 @@ export function waitForRestore(tx: ReadTx, task: Task): string | undefined {
       ({ service, slot }) => service === name && slot === task.slot && (slot > 0 || nodeId === task.nodeId),
     )
   return restore.revision > 0 && restore.parts.some(isLate)
-    ? 'waits until the member with the restored data runs'
+    ? 'waits until the members with the newest data run'
     : undefined
 }
 

@@ -72,7 +72,7 @@ export interface RestorePart {
   /** The names of its volumes, and the paths of its directories. */
   names: string[]
   users: ServiceSlot[]
-  /** The members of a cluster that start empty, until the member with the data has had its head start. */
+  /** The members of a cluster that are empty or older, until those with the newest data have had their head start. */
   lateUsers: ServiceSlot[]
 }
 

@@ -370,8 +370,10 @@ describe('the restore of a stack', () => {
       assert.deepEqual([...world.starts.values()], ['shop_db db member2', 'shop_db db empty', 'shop_db db empty'])
     })
 
-    it('gives each member its data if there is no primary', async () => {
-      await using world = await restoreCluster('test=true', ['member', 'member', 'away'])
+    it('gives each member its data if there is no primary, and lets no majority form without the newest', async () => {
+      await using world = await restoreCluster('test=true', ['member', 'member', 'member'])
+      assert.deepEqual(world.listStarts(), ['copy_db db member2', 'copy_db db member3'])
+      await world.manager.pass(50_000, 5_000)
       assert.deepEqual(
         world.listStarts(),
         [1, 2, 3].map((slot) => `copy_db db member${slot}`),
