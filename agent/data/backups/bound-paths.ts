@@ -2,12 +2,13 @@ import { lstat, readdir, readFile } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { conflict, invalid, kindOf, notFound } from '#base/errors.js'
 import type { Bucket } from '#base/key-value.js'
-import { isMounted, mountsBelow } from '#engine/kernel/mount.js'
+import { mountsBelow } from '#engine/kernel/mount.js'
 import type { BoundSource } from '#engine/volume/capture/bound-source.js'
+import { isTopOfDisk, restoreFolderPattern } from '#engine/volume/directory-swap.js'
+import type { VolumeFiles } from '#engine/volume/volume-files.js'
 import { belongsToHost } from '#model/backups/left-out.js'
 import { partWithin } from '#model/data/directory-move.js'
 import { cleanPath } from '#model/data/task-data.js'
-import type { HostPaths } from '../path-states.js'
 import { findUnmountedDisk } from './unmounted-disk.js'
 
 /** A path of the host that a container mounts, directly or through a volume with `o=bind`. */
@@ -19,7 +20,11 @@ export interface Bind {
 }
 
 export interface BoundPathsDeps {
-  files: HostPaths
+  files: Pick<VolumeFiles, 'inspectFolder'> & {
+    find(path: string): Promise<{ isFolder: boolean } | undefined>
+    findBelow(folder: string, path: string): Promise<{ path: string }>
+    isOnOwnDisk(path: string): Promise<boolean>
+  }
   listBinds(): Bind[]
   /** The daemon's own directories. */
   ownFolders: readonly string[]
@@ -45,9 +50,6 @@ export interface PathContext {
   paths: readonly string[]
   repository: string
 }
-
-/** The directories that restores make at the top of a file system. */
-export const restoreFolderPattern = /^\.skep-(restore|old)-[0-9a-f]{12}$/
 
 const isWithin = (outer: string, path: string): boolean => partWithin(outer, path) !== undefined
 
@@ -143,9 +145,4 @@ export class BoundPaths {
       return { realPath: join(realPath, basename(path)), present }
     }
   }
-}
-
-/** Whether the directory is a mount point or a subvolume of btrfs. No rename leads into or out of those. */
-export async function isTopOfDisk(folder: string): Promise<boolean> {
-  return folder === '/' || isMounted(folder) || (await lstat(folder)).dev !== (await lstat(dirname(folder))).dev
 }

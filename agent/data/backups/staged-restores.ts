@@ -19,7 +19,7 @@ import {
   undoMove,
   type StagedDirectory,
   type SwapPlan,
-} from './directory-swap.js'
+} from '#engine/volume/directory-swap.js'
 import type { Restorer } from './restorer.js'
 import { Stager, type StagedData, type StagerDeps } from './stager.js'
 
@@ -197,11 +197,9 @@ export class StagedRestores implements Disposable {
       const binds = await new BoundPaths(this.deps).findBinds(realPath)
       const user = binds.find(({ isRunning, isAbove }) => isRunning && !isAbove)
       if (user)
-        throw new StatusError(
-          'conflict',
-          `${realPath} is in use by container ${user.container}: stop it, and restore again`,
-          { errorCode: 'volume-in-use' },
-        )
+        throw new StatusError('conflict', `${realPath} is in use by container ${user.container}: stop that container`, {
+          errorCode: 'volume-in-use',
+        })
       paths.push(realPath, ...binds.map(({ path }) => path))
     }
     return paths

@@ -17,15 +17,8 @@ import { asksForBackups, mergeVolumeLabels } from '#model/data/backup-labels.js'
 import { nextSeries } from '#model/data/backup-lineage.js'
 import { backupSeriesLabel } from '#model/data/volume-backup.js'
 import { withLossesOf } from '#model/data/volume-loss.js'
-import {
-  BoundPaths,
-  isTopOfDisk,
-  type BoundPathsDeps,
-  type BoundPlace,
-  type PathContext,
-  type Refusal,
-} from './bound-paths.js'
-import { copyAttributes, exists, isFolder, type StagedDirectory } from './directory-swap.js'
+import { BoundPaths, type BoundPathsDeps, type BoundPlace, type PathContext, type Refusal } from './bound-paths.js'
+import { copyAttributes, exists, isFolder, isTopOfDisk, type StagedDirectory } from '#engine/volume/directory-swap.js'
 import { downloadSnapshot, type SnapshotPart } from './download.js'
 import { readManifest } from './manifest.js'
 import { ResticRepository, type RepositoryDeps } from './repository.js'

@@ -34,7 +34,7 @@ export const foreignMatches: Record<string, Places> = {
     'agent/data/backups/repository-checks.ts': 1,
     'agent/data/backups/repository.ts': 9,
     'agent/data/backups/restic.ts': 4,
-    'agent/data/backups/restorer.ts': 1,
+    'agent/data/backups/download.ts': 1,
     'agent/data/backups/snapshots.ts': 1,
     'agent/data/backups/catalog/inventory.ts': 1,
   },

@@ -1,22 +1,25 @@
 import { lstatSync, type Stats } from 'node:fs'
-import { mkdir, readdir, rename, rmdir } from 'node:fs/promises'
+import { lstat, mkdir, readdir, rename, rmdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { conflict, errnoOf } from '#base/errors.js'
-import { syncFileSystem } from '#engine/kernel/files.js'
-import { byteString, osPath, type ByteString } from '#engine/snapshot/paths.js'
-import { resolveInRoot } from '#engine/snapshot/resolve-in-root.js'
-import { setAttributes } from '#engine/volume/capture/apply-changes.js'
-import { readAttributes } from '#engine/volume/capture/listing.js'
+import { syncFileSystem } from '../kernel/files.js'
+import { isMounted } from '../kernel/mount.js'
+import { byteString, osPath, type ByteString } from '../snapshot/paths.js'
+import { resolveInRoot } from '../snapshot/resolve-in-root.js'
+import { setAttributes } from './capture/apply-changes.js'
+import { readAttributes } from './capture/listing.js'
 import { partWithin } from '#model/data/directory-move.js'
 import { syncFolder } from '#sys/atomic-file.js'
-import { isTopOfDisk, restoreFolderPattern } from './bound-paths.js'
+
+/** The directories that restores make at the top of a file system. */
+export const restoreFolderPattern = /^\.skep-(restore|old)-[0-9a-f]{12}$/
 
 /** A bound directory or file whose new content waits on the same file system. */
 export interface StagedDirectory {
   name: string
   realPath: string
   stagedPath: string
-  /** See `BoundPlace`. */
+  /** The paths below it that stay where they are, such as shares. */
   excluded: string[]
   /** Set if a volume with `o=bind` leads to it. */
   volume?: { device: string; labels: Record<string, string> }
@@ -115,4 +118,9 @@ function findEntry(path: string | Buffer): Stats | undefined {
     if (errnoOf(thrown) === 'ENOTDIR') return undefined
     throw thrown
   }
+}
+
+/** Whether the directory is a mount point or a subvolume of btrfs. No rename leads into or out of those. */
+export async function isTopOfDisk(folder: string): Promise<boolean> {
+  return folder === '/' || isMounted(folder) || (await lstat(folder)).dev !== (await lstat(dirname(folder))).dev
 }
