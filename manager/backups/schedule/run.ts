@@ -1,9 +1,13 @@
+import { delay } from '#base/clock.js'
+import { errorCodeOf, kindOf } from '#base/errors.js'
+import type { BackupJobKind, OrderOf, ResultOf } from '#model/backups/backup-jobs.js'
 import type { BackupCatalog, OpenCatalog } from '#model/backups/backup-catalog.js'
 import type { LastStackBackup, RunProgress } from '#model/backups/stack-backup-record.js'
-import type { RepositoryAccess } from '#model/data/volume-backup.js'
+import type { BackupProgress, RepositoryAccess } from '#model/data/volume-backup.js'
 import type { AskDeps } from '#model/questions/question.js'
 import type { LoopDeps } from '../../store/store-loop.js'
 import type { Survey } from './survey.js'
+import { runBackupJob } from '../rules/node-jobs.js'
 
 export interface StackBackupDeps extends LoopDeps, AskDeps {
   openCatalog: OpenCatalog
@@ -46,3 +50,25 @@ export const stepOf = (step: string, { doneBytes = 0, totalBytes = 0 } = {}): Ru
   doneBytes,
   totalBytes,
 })
+
+/** A daemon that stops has ended its session, and its term as the leader, within this time. */
+const restartWaitMs = 10_000
+
+/** Repeats the job once if its node was unavailable, so that the restart of a daemon fails no backup. */
+export async function runOnNode<Kind extends BackupJobKind>(
+  { deps, signal }: Run,
+  nodeId: string,
+  kind: Kind,
+  order: OrderOf<Kind>,
+  onProgress: (progress: BackupProgress) => void,
+): Promise<ResultOf<Kind>> {
+  const attempt = (): Promise<ResultOf<Kind>> => runBackupJob(deps, nodeId, kind, order, { signal, onProgress })
+  try {
+    return await attempt()
+  } catch (thrown) {
+    const code = errorCodeOf(thrown)
+    if (kindOf(thrown) !== 'unavailable' || code === 'repository-gone' || code === 'pause-limit') throw thrown
+  }
+  await delay(deps.clock, restartWaitMs, signal)
+  return attempt()
+}

@@ -14,10 +14,9 @@ import { NodeState } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
 import { cleanPath } from '#model/data/task-data.js'
 import { findOwnerToCheck, findRole, groupData, listUsers, type Group } from './groups.js'
-import { stepOf, type Run } from './run.js'
+import { runOnNode, stepOf, type Run } from './run.js'
 import { addRecordedBackup } from '../../data/rules/recorded-backups.js'
 import type { ReadTx } from '../../store/store.js'
-import { runBackupJob } from '../rules/node-jobs.js'
 import { findSavedGroup, findSkipReason } from '../rules/stack-data.js'
 import { backupOwnerOf } from '../rules/policy.js'
 import { awaitsRecovery } from '../rules/recovery.js'
@@ -82,7 +81,7 @@ function referToEarlier({ last, mayRefer }: Run, group: Group): GroupResult {
 }
 
 async function saveGroup(run: Run, group: Group): Promise<GroupResult> {
-  const { deps, access, survey, isScheduled, occasion, signal } = run
+  const { deps, access, survey, isScheduled, occasion } = run
   const { nodeId, nodeName, sources } = group
   checkSavable(deps.store.view(), group)
   const role = findRole(deps.store.view(), group)
@@ -91,7 +90,7 @@ async function saveGroup(run: Run, group: Group): Promise<GroupResult> {
   onProgress({})
   const stack = survey.stack === wholeSwarm ? '' : survey.stack
   const order = { ...access, stack, sources, isScheduled, occasion, owner: findOwnerToCheck(group) }
-  const result = await runBackupJob(deps, nodeId, 'save', order, { signal, onProgress })
+  const result = await runOnNode(run, nodeId, 'save', order, onProgress)
   const { backup } = result
   const { saved, skipped } = readSources(run, group, result)
   if (!backup || saved.length === 0) return { group, saved: [], skipped }

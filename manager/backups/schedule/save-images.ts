@@ -7,8 +7,7 @@ import type { SavedImage } from '#model/backups/stack-backup.js'
 import { isShippedImage } from '#model/images/shipped-image.js'
 import { canAnswer } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
-import { stepOf, type Run } from './run.js'
-import { runBackupJob } from '../rules/node-jobs.js'
+import { runOnNode, stepOf, type Run } from './run.js'
 import { backupPolicyOf } from '../rules/policy.js'
 import { listSavedImages, savedSpecOf } from '../rules/stack-objects.js'
 
@@ -40,13 +39,7 @@ export async function saveImages(
     const step = `saving ${describeImages(images)}`
     run.report(stepOf(step))
     try {
-      await runBackupJob(
-        deps,
-        nodeId,
-        'saveImages',
-        { ...access, images },
-        { signal, onProgress: (bytes) => run.report(stepOf(step, bytes)) },
-      )
+      await runOnNode(run, nodeId, 'saveImages', { ...access, images }, (bytes) => run.report(stepOf(step, bytes)))
       for (const { id } of images) stored.add(id)
     } catch (thrown) {
       signal.throwIfAborted()

@@ -711,7 +711,12 @@ export const anyCluster = record<Cluster>({
   managerReleaseFeature: text,
   apiCa: record<NonNullable<Cluster['apiCa']>>({ certPem: text, keyPem: text }),
   scheduleHold: record<NonNullable<Cluster['scheduleHold']>>({ isHeld: flag, changedAtMs: timeMs }),
-  backups: record<NonNullable<Cluster['backups']>>({ repository: text, key: text, createdMs: timeMs }),
+  backups: record<NonNullable<Cluster['backups']>>({
+    repository: text,
+    key: text,
+    createdMs: timeMs,
+    repositoryId: text,
+  }),
   recovery: record<SwarmRecovery>({
     nodeId: text,
     startedAtMs: timeMs,

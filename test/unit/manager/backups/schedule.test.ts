@@ -193,6 +193,15 @@ describe('the backups of stacks', function () {
     assert.deepEqual([swarm.recordOf('shop').served, swarm.recordOf(wholeSwarm).served], [1, 1])
   })
 
+  it("outlast the restart of a node's daemon", async () => {
+    swarm.faults.set('data', new StatusError('unavailable', 'the daemon is stopping'))
+    await swarm.control.requestBackups(['shop'])
+    await swarm.pass(0.1)
+    swarm.faults.clear()
+    await swarm.pass(0.2)
+    assert.deepEqual([countSaves('data'), swarm.recordOf('shop').schedule.error], [2, ''])
+  })
+
   it('fail without the data of a dead node, keep the last good one, and catch up when it returns', async () => {
     await swarm.deploy('wiki_db', [volume('pages')], { node: 'n2' })
     await swarm.backUpNow()
