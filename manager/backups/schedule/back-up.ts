@@ -82,7 +82,10 @@ function hasChanged({ deps, survey }: Run): boolean {
   return hasMoved || (findObstacle(view, now)?.kind ?? 'deployment') !== 'deployment'
 }
 
-function summarize({ survey, startedMs, last }: Run, results: GroupResult[]): Omit<LastStackBackup, 'id' | 'revision'> {
+function summarize(
+  { deps, survey, startedMs, last }: Run,
+  results: GroupResult[],
+): Omit<LastStackBackup, 'id' | 'revision'> {
   const data = results.flatMap(({ saved }) => saved)
   const skipped = results.flatMap((result) => result.skipped)
   const ofNodes = survey.included.flatMap((one) => {
@@ -91,7 +94,8 @@ function summarize({ survey, startedMs, last }: Run, results: GroupResult[]): Om
   })
   const heldIds = results.flatMap(({ fresh, saved }) => (saved.length > 0 ? ((fresh ?? last)?.heldIds ?? []) : []))
   return {
-    timeMs: Math.floor(startedMs),
+    // A restore to a time must get no later data. The clock of a node may be ahead.
+    timeMs: Math.floor(Math.min(deps.clock.nowMs(), Math.max(startedMs, ...data.map(({ timeMs }) => timeMs)))),
     bytes: data.flatMap(({ sources }) => sources).reduce((sum, { bytes }) => sum + bytes, 0),
     pauseMs: Math.max(0, ...results.map(({ fresh }) => fresh?.pauseMs ?? 0)),
     fingerprint: survey.fingerprint,

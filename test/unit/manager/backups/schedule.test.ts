@@ -202,6 +202,19 @@ describe('the backups of stacks', function () {
     assert.deepEqual([countSaves('data'), swarm.recordOf('shop').schedule.error], [2, ''])
   })
 
+  it('have the time of their latest data', async () => {
+    await swarm.deploy('shop_web', [volume('uploads')])
+    swarm.faults.set('data', 'hangs')
+    await swarm.backUpNow('shop')
+    swarm.faults.clear()
+    await swarm.pass(0.2)
+    const { timeMs, data } = swarm.lastOf('shop')
+    assert.deepEqual(
+      data.map((group) => group.timeMs === timeMs),
+      [false, true],
+    )
+  })
+
   it('fail without the data of a dead node, keep the last good one, and catch up when it returns', async () => {
     await swarm.deploy('wiki_db', [volume('pages')], { node: 'n2' })
     await swarm.backUpNow()
