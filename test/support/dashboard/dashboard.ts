@@ -9,12 +9,13 @@ import { startDashboard, type DashboardProcess } from './dashboard-process.js'
 /** Chromium without the browser's own user interface, which takes more CPU time than the pages. */
 const program = 'chromium-headless-shell'
 
-/** Headless Chromium that resolves no names, so that it reaches only 127.0.0.1, and the lab's host on which it runs. */
-export function launchBrowser(host?: LabHost): Promise<Browser> {
+/** Headless Chromium that reaches only 127.0.0.1, the lab's host on which it runs, and the addresses of the names in `sites`. */
+export function launchBrowser(host?: LabHost, sites: Record<string, string> = {}): Promise<Browser> {
   const candidates = (process.env['PATH'] ?? '').split(delimiter).map((directory) => join(directory, program))
   const executablePath = candidates.find((path) => existsSync(path))
   if (executablePath === undefined) throw new Error(`${program} is not installed: run scripts/setup.sh --long`)
-  const rules = '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1'
+  const known = Object.entries(sites).map(([name, address]) => `MAP ${name} ${address}, `)
+  const rules = `--host-resolver-rules=${known.join('')}MAP * ~NOTFOUND, EXCLUDE 127.0.0.1`
   if (!host) return chromium.launch({ executablePath, args: [rules] })
   const onHost = join(host.folder, 'chromium')
   writeFileSync(onHost, `#!/bin/sh\nexec nsenter --net='${host.netns}' '${executablePath}' "$@"\n`, { mode: 0o755 })

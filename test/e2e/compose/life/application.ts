@@ -99,6 +99,15 @@ export abstract class Application {
     this.hasFailedDeployment = true
   }
 
+  /** Notes that the stack was restored on a new host, to which the visitors go with their cookies. */
+  noteRecovery(): void {
+    using former = this.browser
+    this.openBrowser()
+    for (const [name, value] of former.cookies) this.browser.cookies.set(name, value)
+    this.previous = undefined
+    this.hasFailedDeployment = false
+  }
+
   servesNewest(): boolean {
     return this.serving === this.newest
   }

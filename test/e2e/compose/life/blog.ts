@@ -1,5 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { Page } from 'playwright-core'
+import { stretchByLoad } from '../../../support/eventually.js'
 import type { LabRequest } from '../../../support/http/lab-client.js'
 import { Application, type Upload, type Version } from './application.js'
 import type { Servers } from './servers.js'
@@ -43,6 +45,17 @@ export class Blog extends Application {
     await this.browser.expect(200, '/wp-admin/install.php?step=2', form(site))
     await this.browser.expect(302, '/wp-login.php', form({ log: account.user_name, pwd: password }))
     this.nonce = (await this.browser.expect(200, '/wp-admin/admin-ajax.php?action=rest-nonce')).body
+  }
+
+  /** Logs in with the form, and waits for the list of posts. */
+  async logIn(page: Page): Promise<void> {
+    page.setDefaultTimeout(stretchByLoad(90_000))
+    await page.goto(`${this.browser.origin}/wp-admin/edit.php`)
+    // The form moves the focus a moment after it has loaded, which would misdirect the typing.
+    await page.locator('#user_login:focus').fill('ada')
+    await page.locator('#user_pass').fill(password)
+    await page.locator('#wp-submit').click()
+    await page.locator('a.row-title', { hasText: 'write' }).first().waitFor()
   }
 
   /** A feed costs less than half as much as a page of the theme. */

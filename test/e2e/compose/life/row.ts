@@ -4,6 +4,7 @@ import type { LabNetwork } from '../../../lab/lab.js'
 import { printLogs } from '../../../lab/swarm.js'
 import { skipWithoutWallClock } from '../../../lab/wall-clock.js'
 import { removeClockFilesAfterSuite } from '../../../support/clocks/clock-files.js'
+import { backupToolOrSkip } from '../../../support/data/backup-tools.js'
 import {
   applicationImages,
   shopImages,
@@ -25,7 +26,7 @@ function chooseSteps(wanted: string, network: LabNetwork): StepName[] {
     // The order of the applications' steps is the same on every network.
     const row = shuffled(rng, namesIn(applicationSteps))
     for (const name of namesIn(networkSteps)) row.splice(rng.below(row.length + 1), 0, name)
-    return row
+    return network === 'ordinary' ? [...row, 'total-loss'] : row
   }
   const [chosen, names] = [wanted.split(',') as StepName[], namesIn(steps)]
   assert.ok(
@@ -58,7 +59,9 @@ export function defineRow(
     if (!isShort) skipWithoutGitea(this)
     const canAge = chosen.some((name) => name in ageSteps)
     if (canAge) skipWithoutWallClock(this)
-    servers = await Servers.create(network, { canAge })
+    const canBeLost = chosen.includes('total-loss')
+    if (canBeLost) backupToolOrSkip(this, 'rclone')
+    servers = await Servers.create(network, { canAge, canBeLost })
     life = new Life(servers, isShort)
     await servers.start(isShort ? shopImages : applicationImages)
   })

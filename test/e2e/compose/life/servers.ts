@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { randomUUID } from 'node:crypto'
 import { readdirSync, writeFileSync } from 'node:fs'
+import { readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { must } from '#base/assert.js'
 import { allWell, powerCut } from '../../../lab/faults.js'
@@ -22,7 +23,8 @@ exec unshare --mount sh -ec 'mount --bind projects ../projects; exec "$@"' sh "$
 
 /** An owner's servers: a first one, and a second one that may join. Both have skep's default settings. */
 export class Servers {
-  readonly first: LabHost
+  first: LabHost
+  private second: LabHost
   readonly laptop: Laptop
   /** The hosts that are in the swarm. */
   readonly hosts: LabHost[]
@@ -32,13 +34,18 @@ export class Servers {
 
   private constructor(readonly lab: Lab) {
     this.first = lab.host(1)
+    this.second = lab.host(2)
     this.hosts = [this.first]
     this.laptop = new Laptop(lab)
   }
 
-  static async create(network: LabNetwork, { canAge = false } = {}): Promise<Servers> {
+  static async create(network: LabNetwork, { canAge = false, canBeLost = false } = {}): Promise<Servers> {
     const servers = new Servers(
-      await Lab.create({ hosts: 2, network, daemon: ['sh', '-c', hideProjects, 'sh', ...rebootingDaemon] }),
+      await Lab.create({
+        hosts: canBeLost ? 4 : 2,
+        network,
+        daemon: ['sh', '-c', hideProjects, 'sh', ...rebootingDaemon],
+      }),
     )
     if (canAge) servers.passDays(0)
     return servers
@@ -55,13 +62,24 @@ export class Servers {
   }
 
   async addSecondHost(): Promise<void> {
-    const second = this.lab.host(2)
+    const { second } = this
     if (this.hosts.includes(second)) return
     await this.boot(second)
     const printed = await this.first.skep('swarm', 'join-token', 'worker')
     await second.skep(...must(/skep (swarm join .*)/.exec(printed)?.[1], 'a command is printed').split(' '))
     this.hosts.push(second)
     await allWell(this.first)
+  }
+
+  /** Destroys the hosts with their disks. The new first host has a daemon, and nothing else. */
+  async replaceAllHosts(): Promise<void> {
+    await Promise.all(this.hosts.map((host) => powerCut(this.lab, host)))
+    for (const { dataRoot } of this.hosts)
+      for (const name of await readdir(dataRoot)) await rm(join(dataRoot, name), { recursive: true })
+    this.first = this.lab.host(3)
+    this.second = this.lab.host(4)
+    this.hosts.splice(0, Infinity, this.first)
+    await this.boot(this.first)
   }
 
   get isAged(): boolean {

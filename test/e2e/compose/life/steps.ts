@@ -13,6 +13,7 @@ import { assertExit, assertWentBack, checkVersions } from './judge.js'
 import type { Life } from './life.js'
 import { networkSteps } from './network-steps.js'
 import { assertEffects, catchUp, shopSteps } from './shop-steps.js'
+import { loseEverything } from './total-loss.js'
 import type { FailedRequest } from './traffic.js'
 
 /** Each step works after any other, checks its own exit codes, and leaves all sites serving. */
@@ -28,7 +29,7 @@ export const applicationSteps = {
   'power-cut': cutPower,
 } satisfies Record<string, (life: Life) => Promise<void>>
 
-export const steps = { ...applicationSteps, ...networkSteps, ...ageSteps }
+export const steps = { ...applicationSteps, ...networkSteps, ...ageSteps, 'total-loss': loseEverything }
 
 export type StepName = keyof typeof steps
 

@@ -52,6 +52,15 @@ export class Traffic {
     return this.failures.splice(0)
   }
 
+  /** Call it before a backup begins. The result forgets all later writes, which a restore may lose. */
+  markBackup(): () => void {
+    const [rows, uploads] = [this.rows.length, this.uploads.length]
+    return () => {
+      this.rows.length = rows
+      this.uploads.length = uploads
+    }
+  }
+
   async stop(): Promise<void> {
     this.isStopped = true
     this.application.browser.disconnect()
