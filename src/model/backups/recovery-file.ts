@@ -29,7 +29,7 @@ SKEP_BACKUP_KEY=${place.key}
 
 /** Whether a text was meant as a recovery file, even if it is damaged. */
 export function resemblesRecoveryFile(text: string): boolean {
-  return /SKEP_(RECOVERY_FILE|BACKUP_KEY)=|# The recovery file/.test(text)
+  return /SKEP_(RECOVERY_FILE|BACKUP_KEY)=/.test(text)
 }
 
 /** Throws `invalid`, or `unsupported` for a later version. The errors have `name`, and nothing of the text. */

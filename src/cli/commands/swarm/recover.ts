@@ -102,7 +102,7 @@ async function fetchReport(context: Context, api: EngineApi): Promise<RecoveryRe
     return []
   }
   const onWait = (text: string): void => void context.stderr.write(`Waiting for the daemon: ${text}\n`)
-  const error = await waitUntil(context, silenceMaxMs, fetchOnce, { pollMs, onWait }).catch(errorText)
+  const error = await waitUntil(context, silenceMaxMs, fetchOnce, { pollMs, onWait }).then(() => '', errorText)
   context.signal.throwIfAborted()
   if (report) return report
   throw unavailable(`${error}\nThe recovery goes on while skepd runs. Repeat this command to follow it.`)
