@@ -72,7 +72,9 @@ export function* writeRestore(
   if (result.errors.length > 0) throw invalid(result.errors.join('\n'))
   if (result.revision === undefined) throw invalid(`stack ${stack} is too large for a history, which a restore needs`)
   updateStackRow(tx, stack, { hold, isProtected })
-  if (!order.isDrill) holdAfterRollback(tx, stack, `to backup ${order.backupId.slice(0, 8)}`, actor, nowMs)
+  // A recovered swarm follows nothing until it is resumed, and should then catch up.
+  if (!order.isDrill && !order.recovery)
+    holdAfterRollback(tx, stack, `to backup ${order.backupId.slice(0, 8)}`, actor, nowMs)
   const isHeld = !hold && tx.get('stackGrants', stack)?.hold !== undefined
   recordDirectories(tx, stack, parts)
   const notes = [
