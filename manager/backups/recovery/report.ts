@@ -5,12 +5,13 @@ import { buildFor } from '#model/images/pinned-image.js'
 import { failureOfStatus } from '#model/monitoring/failure-of.js'
 import { describeFailure, describeRemedy } from '#model/monitoring/failure-text.js'
 import { isUnschedulable, withoutOutput } from '#model/monitoring/failure.js'
-import { NodeState } from '#model/node.js'
+import { NodeState, type Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { matches, parseConstraints } from '#model/services/constraint.js'
 import { isFailure, TaskState } from '#model/task-state.js'
 import { holdsSchedules } from '../../activities/rules/schedule-hold.js'
 import { listLostGroups } from '../../data/restore/lost-volumes.js'
+import { listMissingAddresses } from '../../specs/rules/closed-ports.js'
 import { sealOf } from '../../stacks/rules/seal.js'
 import type { ReadTx } from '../../store/store.js'
 import { adviseRestore, findRecovery, isRecoveryPaused, listServicesOf } from '../rules/recovery.js'
@@ -29,6 +30,10 @@ export function reportRecovery(tx: ReadTx): RecoveryReport {
   return {
     IsPaused: isRecoveryPaused(tx, recovery),
     AreSchedulesHeld: holdsSchedules(tx),
+    LostAddresses: listMissingAddresses(
+      tx.list('service').flatMap(({ spec }) => spec.endpoint?.ports ?? []),
+      listLiveNodes(tx),
+    ),
     Stacks: recovery.stacks
       .filter(({ name }) => !sealOf(tx, name))
       .filter(({ name, backupId }) => backupId !== '' || listServicesOf(tx, name).length > 0)
@@ -48,6 +53,8 @@ export function reportRecovery(tx: ReadTx): RecoveryReport {
       }),
   }
 }
+
+const listLiveNodes = (tx: ReadTx): Node[] => tx.list('node').filter(({ status }) => status.state !== NodeState.down)
 
 function judgeStack(tx: ReadTx, stack: RecoveredStack): Pick<StackRecoveryReport, 'State' | 'Waits'> {
   const { name, phase, error, keptSources } = stack
@@ -71,7 +78,7 @@ function judgeStack(tx: ReadTx, stack: RecoveredStack): Pick<StackRecoveryReport
 
 /** What a new host lacks. The errors of tasks name neither the label of a constraint nor the platform of an image. */
 function describeUnmetNeeds(tx: ReadTx, stack: string): string[] {
-  const nodes = tx.list('node').filter(({ status }) => status.state !== NodeState.down)
+  const nodes = listLiveNodes(tx)
   return listServicesOf(tx, stack).flatMap(({ spec: { name, task } }) => {
     const ofConstraints = parseConstraints(task.placement?.constraints ?? [])
       .filter((one) => (one.label !== '' || one.key === 'node.role') && !nodes.some((node) => matches([one], node)))

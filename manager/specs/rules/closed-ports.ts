@@ -42,8 +42,7 @@ export function findClosedPorts(tx: ReadTx, { name, labels, endpoint }: ServiceS
       message: `The private port ${namePorts(ports)} of ${name} is closed on ${listSome(older.map(nodeName))}.`,
       remedy: `It needs skep ${privatePortsSince} there: upgrade ${older.length === 1 ? 'that node' : 'those nodes'}.`,
     })
-  const addresses = new Set(ports.flatMap(({ access }) => boundAddressOf(access) ?? []))
-  const missing = [...addresses].filter((one) => !isLoopback(one) && !nodes.some((node) => mayHave(node, one)))
+  const missing = listMissingAddresses(ports, nodes)
   if (missing.length > 0)
     found.push({
       kind: 'no-address',
@@ -51,6 +50,12 @@ export function findClosedPorts(tx: ReadTx, { name, labels, endpoint }: ServiceS
       remedy: 'Correct the address, or bring up the interface that has it. The port then opens by itself.',
     })
   return found
+}
+
+/** The addresses that the ports are bound to, and that none of the nodes has. */
+export function listMissingAddresses(ports: readonly PortConfig[], nodes: readonly Node[]): string[] {
+  const addresses = new Set(ports.flatMap(({ access }) => boundAddressOf(access) ?? []))
+  return [...addresses].filter((one) => !isLoopback(one) && !nodes.some((node) => mayHave(node, one)))
 }
 
 const listKnownNodes = (tx: ReadTx): Node[] => tx.list('node').filter(({ description }) => description !== undefined)

@@ -57,6 +57,8 @@ export interface RecoveryStart {
 export interface RecoveryReport {
   IsPaused: boolean
   AreSchedulesHeld: boolean
+  /** The addresses of lost hosts to which published ports are bound. */
+  LostAddresses: string[]
   Stacks: StackRecoveryReport[]
 }
 

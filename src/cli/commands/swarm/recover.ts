@@ -4,6 +4,7 @@ import type { EngineApi } from '#client/engine.js'
 import type { BackupPlace } from '#model/backups/backup-place.js'
 import type { RecoveryReport, RecoveryRequest } from '#model/backups/swarm-recovery.js'
 import type { Site } from '#model/monitoring/site.js'
+import { addressPrefix } from '#model/networks/port-access.js'
 import type { Context } from '../../context.js'
 import { errorText } from '../../errors.js'
 import { readUnlockKey } from '../../hosts/one-at-a-time.js'
@@ -70,9 +71,15 @@ async function followRecovery(context: Context, api: EngineApi): Promise<number>
     )
     return 0
   }
-  const sites = await waitForSites(context, api, report)
+  const sites = (await waitForSites(context, api, report)).map((site) => failIfAddressLost(site, report))
   context.stdout.write(escapeInLines(describeOutcome(report, sites, context.clock.nowMs())))
   return isRecovered(report, sites) ? 0 : 1
+}
+
+/** The check of a port that is bound to an address asks only its tasks. */
+function failIfAddressLost(site: Site, { LostAddresses }: RecoveryReport): Site {
+  if (!LostAddresses.some((address) => site.Address.startsWith(addressPrefix(address)))) return site
+  return { ...site, State: 'fails', Detail: 'no host has this address. Publish the port on another one' }
 }
 
 async function waitForStacks(context: Context, api: EngineApi): Promise<RecoveryReport> {

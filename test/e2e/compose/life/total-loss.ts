@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { execFileSync } from 'node:child_process'
-import { readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { joinAddress } from '#node/addresses.js'
 import { launchBrowser } from '../../../support/dashboard/dashboard.js'
@@ -14,6 +14,7 @@ import { eventually } from '../../../support/eventually.js'
 import { labApiPort } from '../../../support/hosts/lab-users.js'
 import { assertExit, checkRequests, checkRows, checkUploads, checkVersions } from './judge.js'
 import type { Life } from './life.js'
+import { networkSteps } from './network-steps.js'
 import type { Servers } from './servers.js'
 
 /** After one `backup setup`, all hosts and projects are destroyed. The recovery file alone must bring the sites back. */
@@ -32,6 +33,9 @@ export async function loseEverything(life: Life): Promise<void> {
 
   const certificates = listCertificates(life)
   const lostNames = servers.hosts.map(({ name }) => name)
+  // The step `private-ports` binds a port to an address that is lost with its host.
+  const hasTools = existsSync(join(laptop.projects, 'tools.yml'))
+  const lostPorts = hasTools ? [`${joinAddress(servers.first.address, 6382)}/tcp`] : []
   const projects = destroyProjects(laptop.projects)
   await servers.replaceAllHosts()
   for (const rewind of rewinds) rewind()
@@ -41,11 +45,12 @@ export async function loseEverything(life: Life): Promise<void> {
     { timeoutMs: 600_000 },
   )
   laptop.transcript.push(recovery.stdout)
-  assertExit(recovery, 0)
+  assert.deepEqual(recovery.stdout.match(/\S+(?= does not answer| \(NOT RUNNING)/g) ?? [], lostPorts)
+  assertExit(recovery, lostPorts.length > 0 ? 1 : 0)
   for (const application of applications) {
     application.noteRecovery()
     assert.ok(recovery.stdout.includes(`${application.browser.origin} answers`), recovery.stdout)
-    // The exit code 0 means that the sites serve, so the first request counts.
+    // The command says that the site answers, so the first request counts.
     await application.visit()
     await checkRows(application, life.trafficOf(application))
     await checkUploads(application, life.trafficOf(application))
@@ -65,6 +70,7 @@ export async function loseEverything(life: Life): Promise<void> {
   await laptop.skep('node', 'rm', '--force', ...lostNames)
   await laptop.skep('swarm', 'resume')
   execFileSync('tar', ['-xC', laptop.projects], { input: projects })
+  if (hasTools) await networkSteps['private-ports'](life)
   for (const application of applications) await life.trafficOf(application).takeFailures()
 }
 
