@@ -60,7 +60,7 @@ import type { GitHost } from './sources/git-host.js'
 import { sourceLoop } from './sources/source-loop.js'
 import { stackOutcomeLoop } from './stacks/outcome-loop.js'
 import type { LoopDeps } from './store/store-loop.js'
-import { takeBackup } from './swarm-backup/take-backup.js'
+import { randomKeyWorkFactor, takeBackup } from './swarm-backup/take-backup.js'
 import { externalSigner } from './trust/ca/external-ca.js'
 import { rootRenewalLoop } from './trust/ca/renewal-loop.js'
 import { rotationLoop } from './trust/ca/rotation-loop.js'
@@ -163,7 +163,7 @@ export function leaderLoops({
       stacks: deps.openCatalog && {
         openCatalog: deps.openCatalog,
         holdersOf: (id) => dispatcher.images.holdersOf(id),
-        takeSwarmBackup: (passphrase) => takeBackup({ ...deps, raft, identity }, passphrase),
+        takeSwarmBackup: (key) => takeBackup({ ...deps, raft, identity }, key, randomKeyWorkFactor),
       },
     }),
     imageCopiesLoop({ ...asking, images: dispatcher.images }),

@@ -13,6 +13,9 @@ interface BackupDeps {
   clock: Clock
 }
 
+/** Nobody can guess a random key, so scrypt need not take its usual 256 MiB for one. */
+export const randomKeyWorkFactor = 10
+
 const confirmationMs = 10_000
 
 /**
@@ -23,6 +26,7 @@ const confirmationMs = 10_000
 export async function* takeBackup(
   { store, raft, identity, clock }: BackupDeps,
   passphrase: string,
+  workFactor?: number,
 ): AsyncGenerator<Uint8Array> {
   const isConfirmed = await withTimeout(clock, confirmationMs, raft.confirmRead(), () => unavailable('no answer')).then(
     () => true,
@@ -39,5 +43,5 @@ export async function* takeBackup(
     isConfirmed,
     ...(!findOwnSigner(cluster) && { identity: identity.current() }),
   }
-  yield* writeBackup(header, snapshot, passphrase)
+  yield* writeBackup(header, snapshot, passphrase, workFactor)
 }
