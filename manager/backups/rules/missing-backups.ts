@@ -69,11 +69,13 @@ export function noteMissingBackups(before: ReadTx, after: ReadTx, stack: string,
     ...included.filter(({ source }) => missing.has(source.path ?? source.name)).map(({ mount }) => mount.source),
     ...leftOut.filter(({ reason }) => reason === 'unused').map(({ source }) => source),
   ])
-  const added = services
-    .flatMap(mountsOf)
-    .filter((mount) => unsaved.has(mount.source) && !known.has(mount.source))
-    .filter((mount) => mayHaveData(mount) && !hasOwnRepository(mount.volume?.labels))
-  const names = namesOfMissing(added.map(({ source }) => ({ name: source })))
+  const added = services.flatMap((service) =>
+    mountsOf(service)
+      .filter((mount) => unsaved.has(mount.source) && !known.has(mount.source))
+      .filter((mount) => mayHaveData(mount) && !hasOwnRepository(mount.volume?.labels))
+      .map(({ source }) => ({ name: source.includes('{{') ? `the data of ${service.spec.name}` : source })),
+  )
+  const names = namesOfMissing(added)
   return names.length === 0 ? [] : [`no backup protects ${listSome(names)}: run "skep backup setup"`]
 }
 

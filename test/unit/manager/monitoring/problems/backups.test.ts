@@ -84,6 +84,12 @@ describe('the state of backups', () => {
       assert.match(noteMissingBackups(before, view(), 'shop', false).join(), /^no backup protects uploads: /)
       assert.match(noteMissingBackups(before, view(), 'shop', true).join(), /protects \/srv\/db, rows, uploads: /)
     })
+
+    it('is a note without the template of a volume for each replica', async () => {
+      const before = view()
+      await deploy('shop_queue', ['queue-{{.Task.Slot}}'])
+      assert.match(noteMissingBackups(before, view(), 'shop', false).join(), /protects the data of shop_queue: /)
+    })
   })
 
   describe('after the setup', () => {
