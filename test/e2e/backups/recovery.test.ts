@@ -163,9 +163,11 @@ describe('a swarm of two hosts that comes back on a bare one, from its recovery 
     const host = lab.host(3)
     await followAdvice(host, outcome.stdout, 'recovery-text.ts: swarm resume')
     await host.skep('backup', 'now')
-    await host.skep('node', 'rm', 'h1', 'h2')
+    // It exits with 1, because the entries of the lost hosts are missing.
+    const { stdout: audit } = await host.trySkep('audit')
+    assert.match(audit, /swarm recover/)
     const { key } = parseRecoveryFile(readFileSync(pathOf('recovery'), 'utf8'))
-    const texts = [readFileSync(host.logPath, 'utf8'), await host.skep('audit'), ssh.commands, outcome.stdout].join()
+    const texts = [readFileSync(host.logPath, 'utf8'), audit, ssh.commands, outcome.stdout].join()
     assert.ok(!texts.includes(key) && !texts.includes('horse'))
   })
 })
