@@ -15,6 +15,7 @@ import { Readable, Writable } from 'node:stream'
 import { setTimeout as pause } from 'node:timers/promises'
 import tls from 'node:tls'
 import { compileFunction } from 'node:vm'
+import { defaultHost } from '#client/host.js'
 import { inNetns } from '#engine/kernel/netns.js'
 import { programsFolder } from './lab-paths.js'
 import { connectFrom } from './underlay.js'
@@ -112,6 +113,9 @@ class Command {
     const request = (options: http.RequestOptions): http.ClientRequest => {
       if (options.createConnection) return http.request(options)
       if (!options.socketPath) throw new Error(`"skep ${this.args.join(' ')}" uses plain TCP: add it to needsProcess`)
+      // The machine that runs the tests may have a daemon of its own.
+      if (`unix://${options.socketPath}` === defaultHost)
+        throw new Error(`"skep ${this.args.join(' ')}" would leave the lab: give it -H or a context`)
       return http.request(options).once('socket', (socket) => this.closeAtExit(socket))
     }
     const connect = (options: net.NetConnectOpts): net.Socket => this.closeAtExit(net.connect(options))
