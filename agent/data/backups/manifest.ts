@@ -15,6 +15,7 @@ const manifestShape = shape<{ volumes?: Partial<ManifestVolume>[] }>({
       inodes: count,
       path: text,
       isFile: flag,
+      optedOut: listOf(text),
     }),
   ),
 })

@@ -32,6 +32,8 @@ export interface ManifestVolume extends TreeSize {
   /** Set for a bound directory or file, also behind a volume. */
   path?: string
   isFile?: boolean
+  /** The paths inside the directory whose backups were off, such as `/cache`. A restore leaves them in place. */
+  optedOut?: string[]
 }
 
 /** The identity of the host that makes or requests a backup. */

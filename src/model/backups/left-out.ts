@@ -1,5 +1,6 @@
+import { partWithin } from '../data/directory-move.js'
 import { isSystemPath } from '../data/task-data.js'
-import type { LeftOutReason } from './stack-backup.js'
+import type { LeftOut, LeftOutReason } from './stack-backup.js'
 
 /** Each continues "left out, because". */
 export const leftOutReasons: Readonly<Record<LeftOutReason, string>> = {
@@ -10,9 +11,20 @@ export const leftOutReasons: Readonly<Record<LeftOutReason, string>> = {
   unnamed: 'each task gets a new one: mount a named volume there to keep it',
   cache: 'it is a cache, by its volume policy or its type',
   unused: 'no task has used it yet',
+  'scaled-away': 'its replica was scaled away',
   'too-large': 'it is too large for a local copy on its node',
   'not-permitted':
     'it belongs to another stack, or a symbolic link leads to it from a directory that a container writes',
+}
+
+/** Whether the snapshot of a bound directory lacks this path inside it. Both are paths of the host. */
+export function isCutOut(leftOut: readonly LeftOut[], directory: string, path: string): boolean {
+  return leftOut.some(
+    ({ source, reason }) =>
+      ['opted-out', 'remote', 'system'].includes(reason) &&
+      Boolean(partWithin(directory, source)) &&
+      partWithin(source, path) !== undefined,
+  )
 }
 
 const systemTrees =

@@ -83,9 +83,18 @@ export interface SavedImage {
 }
 
 export type LeftOutReason =
-  'opted-out' | 'system' | 'read-only' | 'remote' | 'unnamed' | 'cache' | 'unused' | 'too-large' | 'not-permitted'
+  | 'opted-out'
+  | 'system'
+  | 'read-only'
+  | 'remote'
+  | 'unnamed'
+  | 'cache'
+  | 'unused'
+  | 'scaled-away'
+  | 'too-large'
+  | 'not-permitted'
 
-/** A mount whose contents a backup does not have. */
+/** A mount, or a path inside a saved directory, whose contents a backup does not have. */
 export interface LeftOut {
   service: string
   /** The volume's name or the host's path. It is empty for a volume without a name. */
