@@ -45,6 +45,6 @@ describe('a guide, followed on a server with docker compose', function () {
     const host = pages.lab.host(1)
     await purgeDocker(swarms)
     await host.runOk('curl', ['--fail', '--insecure', 'https://blog.localhost'])
-    await host.skep('volume', 'backup', 'blog_data')
+    await host.skep('backup', 'now', 'blog')
   })
 })

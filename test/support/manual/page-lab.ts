@@ -28,7 +28,7 @@ const settleTimeoutAfterMismatchMs = 10_000
 const hostDirectories = ['/srv', '/mnt', '/var/backups']
 const hostPath = new RegExp(`(?<=^|[\\s='"<>])(${hostDirectories.join('|')})\\b`, 'g')
 /** The daemon writes to a backup's repository, so the read-only shell does not protect the machine from it. */
-const repositoryPath = /(?<=(--to|--from|skep\.backup\.\w+)[\s:='"]+)\/\S+/g
+const repositoryPath = /(?<=(--to|--from|backup setup|skep\.backup\.\w+)[\s:='"]+)\/\S+/g
 
 /** Gives the lab's `h2` the manual's name `host2`. Each daemon has a UTS namespace of its own. */
 const renameHost =
