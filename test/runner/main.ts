@@ -1,4 +1,5 @@
 // `npm test` after its set-up. See docs/internals/testing.md.
+import { spawnSync } from 'node:child_process'
 import { availableParallelism, totalmem } from 'node:os'
 import { join, relative } from 'node:path'
 import { downloadNode } from '../../scripts/download-node.mjs'
@@ -73,8 +74,9 @@ await pool.run(longestFirst(jobs))
 progress.end()
 
 const hasFailed = results.some(({ failures }) => failures.length > 0)
-// A killed process leaves its labs behind.
-if ((hasFailed || stop.signal.aborted) && process.getuid?.() === 0) await (await import('../lab/lab.js')).Lab.sweep()
+// The sweep has a process of its own, because Ctrl-C also ends the esbuild with which this one loads modules.
+if ((hasFailed || stop.signal.aborted) && process.getuid?.() === 0)
+  spawnSync(process.execPath, ['--import', 'tsx', 'test/runner/sweep-main.ts'], { cwd: root, stdio: 'inherit' })
 writeResults(results)
 if (records) {
   const existing = knownNames.flatMap(listJobs)
