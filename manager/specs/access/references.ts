@@ -56,11 +56,11 @@ function isOwnName(table: 'secret' | 'service', name: string, context: RuleConte
 }
 
 /** An image is pinned if it was built or loaded here. Nodes refuse other such images: see `Confinement`. */
-export function imageNeeds(image: string, { tx, stack }: RuleContext, isPinned = false): Need[] {
+export function imageNeeds(image: string, { tx, stack, imageOwners = [stack] }: RuleContext, isPinned = false): Need[] {
   const name = imageRepositoryOf(image)
   if (name === undefined) return [`${quoted(image)} is not the name of an image: only admins may use ids and templates`]
   if (isShippedImage(name)) return [`${quoted(image)} holds shipped files, which only their own stack may mount`]
-  const access = imageAccess(tx, [stack], image)
+  const access = imageAccess(tx, imageOwners, image)
   return access === 'foreign' || (access === 'open' && isPinned)
     ? [{ kind: 'image', value: name, isExact: mayBeImageId(name) }]
     : []
@@ -68,7 +68,8 @@ export function imageNeeds(image: string, { tx, stack }: RuleContext, isPinned =
 
 export const mountSource: Rule<MountSpec> = ({ type, source, readOnly, volume, image }, context) => {
   if (type === 'tmpfs' || (type === 'volume' && source === '')) return []
-  if (type === 'image' && isShippedBy(context.stack, source)) return []
+  const { imageOwners = [context.stack] } = context
+  if (type === 'image' && imageOwners.some((owner) => isShippedBy(owner, source))) return []
   if (type === 'image') return imageNeeds(source, context, image?.fixedImage !== undefined)
   const value = patternOfTemplate(source, context.name)
   if (value === undefined) return [describeTemplate(source)]

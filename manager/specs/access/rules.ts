@@ -12,6 +12,8 @@ export interface RuleContext {
   stack: string
   /** The name of the object that is checked. */
   name: string
+  /** The stacks whose images and shipped files it may use. By default, only its own. */
+  imageOwners?: readonly string[]
 }
 
 /** Says what a deployer needs for the value of a field. It is not asked about empty values. */

@@ -13,6 +13,7 @@ import { imageAccess, isGranted, ownerOfTask, seesNetwork } from './owners.js'
 import { hasStackPrefix } from './references.js'
 import { checkNeeds, contextOfWrite, deployerRights } from './refusal.js'
 import { portRule, serviceRule, taskRule } from './service-rules.js'
+import { sealOf } from '../../stacks/rules/seal.js'
 import type { ReadTx } from '../../store/store.js'
 
 /**
@@ -31,7 +32,15 @@ export function checkServiceAccess(
   // Only clients read this label, so a deployer may keep it, remove it and roll back to it.
   const { [ignoreKeysLabel]: _, ...labels } = spec.labels
   const checked = present ? { ...spec, labels } : spec
-  checkNeeds(context, 'service', [...ofName, ...serviceRule(withOpenPorts(checked, present?.spec), context)])
+  const imageOwners = listImageOwners(tx, actor, context.stack)
+  const needs = serviceRule(withOpenPorts(checked, present?.spec), { ...context, imageOwners })
+  checkNeeds(context, 'service', [...ofName, ...needs])
+}
+
+/** A sealed copy runs the builds and shipped files of its original, which a deployer of both stacks may use anyway. */
+function listImageOwners(tx: ReadTx, actor: Actor, stack: string): string[] {
+  const [rights, original] = [deployerRights(tx, actor), sealOf(tx, stack)?.original]
+  return rights && original !== undefined && coversStack(rights, original) ? [stack, original] : [stack]
 }
 
 /** Throws `forbidden` if a deployer has written the service, and its stack lacks the grant for a private port of `spec`. */
@@ -71,7 +80,7 @@ export function checkMayEnter(tx: ReadTx, actor: Actor, task: Task): void {
   const stack = ownerOfTask(tx, task)
   if (stack === undefined || !coversStack(rights, stack))
     throw new StatusError('forbidden', `the task does not belong to a stack that ${describeActor(actor)} may deploy`)
-  const context = { tx, stack, name: task.serviceAnnotations.name }
+  const context = { tx, stack, name: task.serviceAnnotations.name, imageOwners: listImageOwners(tx, actor, stack) }
   checkNeeds(context, 'service', taskRule(withoutSchedules(task.spec), context))
 }
 
@@ -89,6 +98,7 @@ export function confinementOf(
   const isAdmin = !deployerRights(tx, actor)
   const old = present?.confinement
   if (stack === undefined || (isAdmin && old?.stack !== stack)) return undefined
+  const owners = listImageOwners(tx, actor, stack)
   const storedSpecs = [present?.spec, present?.previousSpec].filter((one) => one !== undefined)
   const exempt = (
     namesOf: (spec: ServiceSpec) => string[],
@@ -109,7 +119,9 @@ export function confinementOf(
       exempt(
         imagesOf,
         old?.exemptImages,
-        (image) => isShippedBy(stack, image) || ['own', 'granted'].includes(imageAccess(tx, [stack], image)),
+        (image) =>
+          owners.some((owner) => isShippedBy(owner, image)) ||
+          ['own', 'granted'].includes(imageAccess(tx, owners, image)),
       ),
       old?.stack === stack ? old.exemptImages : [],
     ),

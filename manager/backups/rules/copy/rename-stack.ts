@@ -31,6 +31,15 @@ export function renameStack(description: StackDescription, copy: string): Rename
   return new Renaming(description, copy).run()
 }
 
+/** The copy's deployers can read all its secrets. So it gets none that was only lent to the original for its backups. */
+function listCopiedSecrets({ stack, objects: { services, secrets } }: StackDescription): StackObjects['secrets'] {
+  const used = services.flatMap(({ labels, task }) => [
+    ...(task.container?.secrets.map(({ name }) => name) ?? []),
+    ...httpRoutesOf(labels).flatMap(secretsOf),
+  ])
+  return secrets.filter(({ name, labels }) => labels[stackLabel] === stack || used.includes(name))
+}
+
 class Renaming {
   private readonly objects: StackObjects
   private readonly names: Record<Kind, Map<string, string>>
@@ -41,7 +50,8 @@ class Renaming {
     private readonly copy: string,
   ) {
     const { stack, objects } = description
-    this.objects = { ...objects, networks: objects.networks.filter((spec) => !isPredefinedNetwork({ spec })) }
+    const networks = objects.networks.filter((spec) => !isPredefinedNetwork({ spec }))
+    this.objects = { ...objects, networks, secrets: listCopiedSecrets(description) }
     const nameAll = (kind: Kind): Map<string, string> => {
       const old = this.objects[kind].map(({ name }) => name).sort()
       const names = new CopyNames(stack, copy, nameLengthMax, old)

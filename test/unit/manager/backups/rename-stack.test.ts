@@ -49,6 +49,12 @@ describe('the renaming of a stack for a copy', () => {
     assert.deepEqual(task.networks[0].aliases.slice(0, 4), ['web', 'shop_web', 'front', 'web.proxy'])
   })
 
+  it("withholds an admin's secret that only opens the repository of a volume", () => {
+    const secrets = [{ name: 's3', labels: {}, data: new Uint8Array(1) }]
+    const backup = describeShop({ services: [stackService('db')], secrets, external: ['s3'] })
+    assert.deepEqual(renameStack(backup, 'copy').objects.secrets, [])
+  })
+
   it("keeps the host names of a cluster's members", () => {
     const db = stackService('db', { container: { Hostname: '{{ .Service.Name }}-{{.Task.Slot}}' } })
     assert.deepEqual(renameStack(describeShop({ services: [db] }), 'copy').objects.services.flatMap(foreseeHostnames), [
