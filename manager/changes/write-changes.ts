@@ -118,7 +118,7 @@ export function* writeChanges(
     ...describeLeftBehind(tx.base, tx, request),
     // A plain `stack deploy` prints what Docker's does, unless it takes over a project.
     ...(isFile && (hasDefaults(tx, stack) || request.firstTasks?.length)
-      ? noteMissingBackups(tx.base, tx, stack, !hasDefaults(tx.base, stack))
+      ? noteMissingBackups(tx.base, tx, stack, !hasDefaults(tx.base, stack), origin.nowMs)
       : []),
   ]
   return { ...outcome, ...remarks, ...(notes.length > 0 && { notes }), ...(revision !== undefined && { revision }) }

@@ -39,7 +39,7 @@ export function summarizeBackups(tx: ReadTx, stack: string, services: Service[],
     State: State ?? (findBackupPlace(tx) ? 'waiting' : 'none'),
     ...(status?.LastTime !== undefined && { LastTime: status.LastTime }),
     ...(error !== undefined && { Error: error }),
-    Missing: namesOfMissing(listMissingBackups(tx, stack, services)),
+    Missing: namesOfMissing(listMissingBackups(tx, stack, services, nowMs)),
     ...(test && {
       Test: {
         Passed: test.outcome === 'passed',

@@ -1,6 +1,7 @@
 /** Finds the data that has no backup, although nobody has opted out. */
 import { listSome } from '#base/list-some.js'
 import { belongsToHost, leftOutReasons } from '#model/backups/left-out.js'
+import { dayMs } from '#model/backups/retention.js'
 import type { MountSpec } from '#model/containers/container-spec.js'
 import { hasOwnRepository } from '#model/data/backup-labels.js'
 import { boundPathOfMount } from '#model/data/bound-paths.js'
@@ -20,22 +21,40 @@ export interface MissingBackup {
   service: Service
   /** Set if the last backup had to leave it out. */
   reason?: 'too-large' | 'not-permitted' | undefined
+  /** Set if it has a backup, which is old and which no schedule renews. */
+  isOutdated?: boolean
 }
 
+/** For how long a backup counts if no schedule renews it. A schedule that fails is a problem of its own. */
+const unscheduledMaxMs = 7 * dayMs
+
+/** Nodes report a file and a share alike, as no directory on their disk. So the extension of its name has to tell a file. */
+const fileName = /[^/]\.[a-z]\w*$/i
+/** Such files are often bound without `:ro`, although no container keeps data in them. */
+const settingsFileName = /\.(conf|config|cnf|cfg|ini|ya?ml|toml|xml|env|sh|js|py|php|html|sql|pem|crt|key|log|socket)$/i
+
 /** `stack` may be `wholeSwarm`. It reads only the tasks of services with data, because it runs every few seconds. */
-export function listMissingBackups(tx: ReadTx, stack: string, services: readonly Service[]): MissingBackup[] {
+export function listMissingBackups(
+  tx: ReadTx,
+  stack: string,
+  services: readonly Service[],
+  nowMs: number,
+): MissingBackup[] {
   const withData = services.filter((service) => mountsOf(service).some(mayHaveData))
   const last = tx.get('stackBackup', stack)?.last
   return listStackData(tx, stack, withData).included.flatMap((data): MissingBackup[] => {
     const { source, service, nodeId } = data
     const missing = { name: source.path ?? source.name, service }
     const reason = findSkipReason(last, data)
-    const recorded = backupRecordsOf(tx, nodeId, source.name).flatMap(listRecordedBackups)
+    const records = backupRecordsOf(tx, nodeId, source.name)
+    const recorded = records.flatMap(listRecordedBackups)
     // An earlier backup does not make up for data that is now left out every night.
     if (reason === 'too-large' || reason === 'not-permitted')
       return hasOwnRepository(data.mount.volume?.labels) && recorded.length > 0 ? [] : [{ ...missing, reason }]
-    const isSaved = recorded.length > 0 || findSavedGroup(last, data) !== undefined
-    return reason || isSaved || !mayHaveData(data.mount) || isShareOrFile(tx, data) ? [] : [missing]
+    if (reason || findSavedGroup(last, data) || !mayHaveData(data.mount) || isShareOrSettings(tx, data)) return []
+    const isRenewed = records.some(({ schedule }) => schedule !== undefined)
+    if (recorded.some(({ timeMs }) => isRenewed || nowMs - timeMs < unscheduledMaxMs)) return []
+    return [{ ...missing, isOutdated: recorded.length > 0 }]
   })
 }
 
@@ -50,10 +69,16 @@ export function describeLeftOut(all: readonly MissingBackup[]): string | undefin
 }
 
 /** The note of a deployment. Without `isFirst`, it names only new data, so that it does not come with every deployment. */
-export function noteMissingBackups(before: ReadTx, after: ReadTx, stack: string, isFirst: boolean): string[] {
+export function noteMissingBackups(
+  before: ReadTx,
+  after: ReadTx,
+  stack: string,
+  isFirst: boolean,
+  nowMs: number,
+): string[] {
   const services = listSavedServices(after, stack)
   if (findBackupPlace(after)) {
-    const leftOut = describeLeftOut(listMissingBackups(after, stack, services))
+    const leftOut = describeLeftOut(listMissingBackups(after, stack, services, nowMs))
     return leftOut === undefined ? [] : [`backups leave out ${leftOut}`]
   }
   const known = new Set(
@@ -64,7 +89,7 @@ export function noteMissingBackups(before: ReadTx, after: ReadTx, stack: string,
           .map(({ source }) => source),
   )
   const { included, leftOut } = listStackData(after, stack, services)
-  const missing = new Set(namesOfMissing(listMissingBackups(after, stack, services)))
+  const missing = new Set(namesOfMissing(listMissingBackups(after, stack, services, nowMs)))
   const unsaved = new Set([
     ...included.filter(({ source }) => missing.has(source.path ?? source.name)).map(({ mount }) => mount.source),
     ...leftOut.filter(({ reason }) => reason === 'unused').map(({ source }) => source),
@@ -87,9 +112,10 @@ function mayHaveData({ type, source, target, readOnly }: MountSpec): boolean {
   return source !== '' && mayHoldState({ place: type === 'bind' ? cleanPath(source) : '', target })
 }
 
-/** Whether the node has examined the bound path, and has found no directory on its own disk. */
-function isShareOrFile(tx: ReadTx, { service, mount, nodeId }: IncludedData): boolean {
-  if (boundPathOfMount(mount) === undefined) return false
+/** Whether the node has examined the bound path, and it is neither a directory on its own disk nor a file with data. */
+function isShareOrSettings(tx: ReadTx, { service, mount, nodeId }: IncludedData): boolean {
+  const path = boundPathOfMount(mount)
+  if (path === undefined || (fileName.test(path) && !settingsFileName.test(path))) return false
   const examined = tx
     .tasksByNode(nodeId)
     .filter((task) => task.serviceId === service.id && task.status.container?.data)

@@ -27,7 +27,7 @@ export function* missingBackupFaults(tx: ReadTx, nowMs: number): Steps<Fault[]> 
 }
 
 function judgeSubject(tx: ReadTx, stack: string, subject: ProblemSubject, services: Service[], nowMs: number): Fault[] {
-  const missing = listMissingBackups(tx, stack, services)
+  const missing = listMissingBackups(tx, stack, services, nowMs)
   if (missing.length === 0) return []
   const fault = { code: 'backup-missing', subject, level: 'warning' } as const
   const optOut = stack === wholeSwarm ? 'the label skep.backup=off' : 'x-backup in the Compose file'
@@ -36,11 +36,12 @@ function judgeSubject(tx: ReadTx, stack: string, subject: ProblemSubject, servic
     const cure =
       missing.find(({ reason }) => reason)?.reason === 'too-large'
         ? "Make room in that node's data directory"
-        : 'Ask an admin to grant it to the stack'
+        : "Have an admin grant the volume, bind the link's target"
     const message = `The backups of ${subject.name} leave out ${leftOut}.`
     return [{ ...fault, message, remedy: `${cure}, or opt out with ${optOut}.` }]
   }
-  const message = `${subject.name} has no backup of ${listSome(namesOfMissing(missing))}`
+  const backup = missing.some(({ isOutdated }) => isOutdated) ? 'recent backup' : 'backup'
+  const message = `${subject.name} has no ${backup} of ${listSome(namesOfMissing(missing))}`
   if (!findBackupPlace(tx)) {
     const remedy = `Run "skep backup setup REPOSITORY --recovery-file FILE", or opt out with ${optOut}.`
     const isPassing = missing.every(({ service }) => nowMs - service.meta.createdAtMs < newServiceMs)

@@ -7,6 +7,7 @@ import { noteMissingBackups } from '#manager/backups/rules/missing-backups.js'
 import { listSavedServices } from '#manager/backups/rules/policy.js'
 import { startRestore } from '#manager/backups/rules/restores.js'
 import { listProtection } from '#manager/data/copies/list-protection.js'
+import { addRecordedBackup } from '#manager/data/rules/recorded-backups.js'
 import { missingBackupFaults } from '#manager/monitoring/problems/missing-backup-faults.js'
 import { backupTestFaults, stuckRestoreFaults } from '#manager/monitoring/problems/restore-faults.js'
 import { repositoryHostFaults, stackBackupFaults } from '#manager/monitoring/problems/stack-backup-faults.js'
@@ -69,6 +70,19 @@ describe('the state of backups', () => {
       assert.deepEqual([early?.isPassing, late?.isPassing, late?.level], [true, false, 'warning'])
     })
 
+    it('names a written file, unless it has settings', async () => {
+      await deploy('shop_web', ['/srv/db', '/srv/db.sqlite3', '/srv/nginx.conf'])
+      assert.deepEqual(summarize().Missing, ['/srv/db', '/srv/db.sqlite3', 'rows'])
+    })
+
+    it('counts a backup by hand for a week', async () => {
+      const timeMs = manager.clock.nowMs()
+      const last = { repository: '/backups', secret: '', series: 'a', id: 'b', timeMs }
+      await manager.store.update((tx) => addRecordedBackup(tx, { nodeId: 'n1', volume: 'rows', last }, timeMs))
+      assert.equal(await readMessages(6 * 24 * hourMs), 'shop has no backup of /srv/db.')
+      assert.equal(await readMessages(8 * 24 * hourMs), 'shop has no recent backup of /srv/db, rows.')
+    })
+
     it('names a service outside stacks, but no data that has opted out, and no sealed copy', async () => {
       await deploy('alone', ['own'])
       await deploy('blog_db', ['posts'], { 'skep.backup': 'off' })
@@ -79,16 +93,16 @@ describe('the state of backups', () => {
 
     it('is a note of only the deployment that brings the data', async () => {
       const before = view()
-      assert.deepEqual(noteMissingBackups(before, before, 'shop', false), [])
+      assert.deepEqual(noteMissingBackups(before, before, 'shop', false, 0), [])
       await deploy('shop_web', ['uploads'])
-      assert.match(noteMissingBackups(before, view(), 'shop', false).join(), /^no backup protects uploads: /)
-      assert.match(noteMissingBackups(before, view(), 'shop', true).join(), /protects \/srv\/db, rows, uploads: /)
+      assert.match(noteMissingBackups(before, view(), 'shop', false, 0).join(), /^no backup protects uploads: /)
+      assert.match(noteMissingBackups(before, view(), 'shop', true, 0).join(), /protects \/srv\/db, rows, uploads: /)
     })
 
     it('is a note without the template of a volume for each replica', async () => {
       const before = view()
       await deploy('shop_queue', ['queue-{{.Task.Slot}}'])
-      assert.match(noteMissingBackups(before, view(), 'shop', false).join(), /protects the data of shop_queue: /)
+      assert.match(noteMissingBackups(before, view(), 'shop', false, 0).join(), /protects the data of shop_queue: /)
     })
   })
 
@@ -137,7 +151,7 @@ describe('the state of backups', () => {
       assert.equal(await readMessages(), 'shop has no backup of /srv/db, rows yet.')
       await record('shop', {}, { skipped: [{ nodeId: 'n1', name: directory.name, reason: 'too-large' }] })
       assert.match(await readMessages(), /^The backups of shop leave out \/srv\/db, because it is too large/)
-      assert.match(noteMissingBackups(view(), view(), 'shop', false).join(), /leave out \/srv\/db/)
+      assert.match(noteMissingBackups(view(), view(), 'shop', false, 0).join(), /leave out \/srv\/db/)
       assert.deepEqual(summarize().Missing, ['/srv/db'])
     })
 
