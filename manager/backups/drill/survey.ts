@@ -18,14 +18,16 @@ const emptyBytesMax = 64 * 1024
 export function surveyBackup(description: StackDescription, copy: string): Pick<DrillRun, 'notes' | 'volumes'> {
   const { stack, objects, data, leftOut } = description
   const renamed = renameStack(description, copy)
+  const sealed = sealObjects(renamed.objects, { stack: copy, original: stack, isDrill: true })
   const notes = [
     ...objects.services
       .filter(isSkippedByDrills)
       .map(({ name }) => `${shortName(stack, name)} is not tested, because its x-backup-check is off.`),
+    ...sealed.objects.services
+      .filter(({ mode }) => mode.kind === 'replicated' && mode.replicas === 0)
+      .map(({ name }) => `${shortName(copy, name)} is not tested, because it was scaled to 0.`),
     ...leftOut.filter(({ reason }) => reason !== 'system').map((one) => describeLeftOut(stack, one)),
-    ...sealObjects(renamed.objects, { stack: copy, original: stack, isDrill: true }).changes.map(
-      (change) => `${change}.`,
-    ),
+    ...sealed.changes.map((change) => `${change}.`),
   ]
   if (notes.length > notesMax)
     notes.splice(notesMax, Infinity, `There are ${notes.length - notesMax} more differences.`)

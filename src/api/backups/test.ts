@@ -9,7 +9,7 @@ export function drillRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
   const request = async (exchange: Exchange): Promise<void> => {
     exchange.json(200, encodeDrill(await swarm.control().requestDrill(exchange.param('name'), exchange.actor)))
   }
-  // Only admins may read the copy's restore, and it may have ended a moment ago.
+  // The record of the copy's restore is gone if the test has ended a moment ago.
   const readProgress = async (copy: string, actor: Actor): Promise<{ DoneBytes: number; TotalBytes: number }> => {
     const { parts = [] } =
       (await swarm

@@ -55,6 +55,12 @@ describe('the test of a backup', () => {
     assert.deepEqual([outcome, notes], ['passed', ['db is not tested, because its x-backup-check is off.']])
   })
 
+  it('says that it has not started a service without replicas', async () => {
+    await using swarm = await DrilledSwarm.start({ db: { service: { Mode: { Replicated: { Replicas: 0 } } } } })
+    await swarm.reach('starting')
+    assert.deepEqual(swarm.row.run?.notes, ['db is not tested, because it was scaled to 0.'])
+  })
+
   it('fails with the output of a check that fails', async () => {
     await using swarm = await DrilledSwarm.start({ db: { labels: { 'skep.backup.check': 'verify' } } })
     swarm.checkResult = { exitCode: 3, output: 'no rows' }
