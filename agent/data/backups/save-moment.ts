@@ -6,6 +6,7 @@ import { backupSeriesLabel, type BackupRequest, type VolumeBackup } from '#model
 import { checkLinkTargets } from './link-targets.js'
 import type { ResticRepository } from './repository.js'
 import {
+  dataTagOf,
   manifestFile,
   manifestTag,
   originOf,
@@ -39,14 +40,14 @@ export async function saveMoment(
   { subject, partOf, paths, isScheduled = false, onProgress }: SaveRequest,
 ): Promise<{ backup: VolumeBackup; manifest: Manifest }> {
   const { volumes: sources, signal } = moment
-  const manifest: Manifest = { volumes: [] }
+  const identity = await deps.identity()
+  const manifest: Manifest = { engineId: identity.engineId, volumes: [] }
   for (const source of sources) {
     await checkLinkTargets(source, repository.resticVersion, deps.environment, signal)
     const bound = paths?.get(source.name)
     manifest.volumes.push({ ...(await describeSource(deps, moment, source.name, bound === undefined)), ...bound })
   }
   const volumes = manifest.volumes.filter(({ path }) => path === undefined)
-  const identity = await deps.identity()
   const stamp = await deps.volumes.stamps.issue(volumes.map(({ name }) => name))
   const backup: VolumeBackup = {
     ID: '',
@@ -77,7 +78,15 @@ export async function saveMoment(
   if (end.code === 3)
     throw internal(`some files cannot be read, so the backup does not count: ${end.messages}. Check the volume's disk`)
   if (end.code !== 0 || backup.ID === '') throw repository.explain(`back up ${subject}`, end)
-  const manifestFlags = ['--tag', manifestTag, '--stdin', '--stdin-filename', manifestFile]
+  const manifestFlags = [
+    '--tag',
+    manifestTag,
+    '--tag',
+    dataTagOf(backup.ID),
+    '--stdin',
+    '--stdin-filename',
+    manifestFile,
+  ]
   const lastSteps = await Promise.allSettled([
     repository.run('complete the backup', [...command, ...manifestFlags], { input: `${JSON.stringify(manifest)}\n` }),
     completeId(repository, backup),

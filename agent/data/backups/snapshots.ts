@@ -13,12 +13,16 @@ import { listUpTo } from './time-choice.js'
 
 export const manifestFile = 'skep-manifest.json'
 export const manifestTag = 'skep-manifest'
+/** The tag by which a manifest is found without a listing. restic 0.14 prints only this much of a new snapshot's id. */
+export const dataTagOf = (snapshotId: string): string => `data=${snapshotId.slice(0, 8)}`
 
 /** The clocks of hosts may differ by this much. */
 const clockSkewMaxMs = 10 * 60_000
 
 /** The description of a backup, which a restore needs beside the files. */
 export interface Manifest {
+  /** The host that has made the backup. Absent before 0.5.0. */
+  engineId?: string | undefined
   volumes: ManifestVolume[]
 }
 

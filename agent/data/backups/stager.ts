@@ -19,8 +19,9 @@ import { backupSeriesLabel } from '#model/data/volume-backup.js'
 import { withLossesOf } from '#model/data/volume-loss.js'
 import { BoundPaths, type BoundPathsDeps, type BoundPlace, type PathContext, type Refusal } from './bound-paths.js'
 import { copyAttributes, exists, isFolder, isTopOfDisk, type StagedDirectory } from '#engine/volume/directory-swap.js'
+import { checkSnapshotId } from './catalog/snapshot-files.js'
 import { downloadSnapshot, type SnapshotPart } from './download.js'
-import { readManifest } from './manifest.js'
+import { readManifestOf } from './manifest.js'
 import { ResticRepository, type RepositoryDeps } from './repository.js'
 import { checkPlain, type RestoreRecord } from './restorer.js'
 import { isComplete, listStored, type BackupIdentity, type ManifestVolume } from './snapshots.js'
@@ -154,15 +155,17 @@ export class Stager {
     call.onProgress?.({ phase: 'opening' })
     const repository = await ResticRepository.prepare(this.deps, { ...order, ...call })
     const identity = await this.deps.identity()
-    const stored = (await listStored(repository, names, identity)).find(
-      (one) => isComplete(one) && one.backup.ID === snapshotId,
-    )
-    if (!stored)
+    try {
+      const { volumes, engineId } = await readManifestOf(repository, checkSnapshotId(snapshotId), names)
+      return { repository, snapshotId, volumes, isMadeHere: engineId === identity.engineId }
+    } catch (thrown) {
+      if (kindOf(thrown) !== 'internal') throw thrown
+      const stored = await listStored(repository, names, identity)
+      if (stored.some((one) => isComplete(one) && one.backup.ID === snapshotId)) throw thrown
       throw notFound(
         `the repository has no snapshot ${snapshotId.slice(0, 8)} of ${names[0]}: restore another backup with --at`,
       )
-    const volumes = await readManifest(repository, stored, names)
-    return { repository, snapshotId, volumes, isMadeHere: stored.engineId === identity.engineId }
+    }
   }
 
   /** A volume that starts empty gets no series, so that its backups replace none of the former data. */

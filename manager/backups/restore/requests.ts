@@ -84,17 +84,20 @@ async function describePlan(deps: Deps, { at, ...request }: RestoreRequest, acto
   if (!openCatalog) throw new StatusError('unsupported', 'the leader cannot read backups')
   using limit = new TimeLimit(clock, planTimeoutMs, () => unavailable('the repository does not answer'))
   const catalog = openCatalog(choosePlace(store.view(), request), limit.signal)
-  const {
-    id: backupId,
-    timeMs,
-    revision,
-  } = chooseStackBackup(await catalog.list(), request.original, at, clock.nowMs())
+  // Each start of restic is slow, so the backup that will probably be chosen is read during the listing.
+  const likelyId = at === '' && !request.place ? store.view().get('stackBackup', request.original)?.last?.id : undefined
+  const [listing, likely] = await Promise.all([
+    catalog.list(),
+    likelyId === undefined ? undefined : catalog.readStack(likelyId).catch(() => undefined),
+  ])
+  const { id: backupId, timeMs, revision } = chooseStackBackup(listing, request.original, at, clock.nowMs())
   const running = findRunningRestore(store.view(), request.stack)
   if (running?.backupId === backupId && !isStuck(running))
     return { backupId, timeMs, revision, replaces: false, isRunning: true, parts: running.parts, notes: running.notes }
   if (running) checkReplaceable(running)
-  const planned = await planRestore(deps, { ...asked, backupId }, await catalog.readStack(backupId))
-  const { parts, description } = planned
+  const description = likely && likelyId === backupId ? likely : await catalog.readStack(backupId)
+  const planned = await planRestore(deps, { ...asked, backupId }, description)
+  const { parts } = planned
   const services = planned.objects.services.map((spec) => ({ id: '' as ServiceId, spec }))
   const ofWriters = [...(await findOutsideWriters(deps, services)).values()].flat()
   const used = description.data.filter((group) =>

@@ -183,7 +183,8 @@ export class RestoreSteps {
   }
 
   private readDescription(): Promise<StackDescription> {
-    return (this.description ??= this.deps.openCatalog(this.place, this.signal).readStack(this.restore.backupId))
+    const catalog = this.deps.openCatalog(this.place, this.signal)
+    return (this.description ??= catalog.readStack(this.restore.backupId, { mayReuse: true }))
   }
 
   private async update(change: (old: StackRestore) => Partial<StackRestore>): Promise<void> {

@@ -21,7 +21,8 @@ export interface BackupCatalog {
   list(): Promise<CatalogListing>
   /** Throws `conflict` unless the repository has all its snapshots and images. */
   saveStack(description: StackDescription): Promise<StackBackup>
-  readStack(id: string): Promise<StackDescription>
+  /** With `mayReuse`, a description that this host has just read is not fetched again. */
+  readStack(id: string, options?: { mayReuse?: boolean }): Promise<StackDescription>
   /** `file` is a backup of the swarm whose passphrase is the place's key. The images and snapshots are those of services outside stacks. */
   saveSwarm(
     file: AsyncIterable<Uint8Array>,

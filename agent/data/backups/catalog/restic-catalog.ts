@@ -2,6 +2,7 @@ import { mkdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { conflict, internal, kindOf, notFound } from '#base/errors.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
+import { RecentMap } from '#base/recent-map.js'
 import { shortId } from '#base/short-id.js'
 import { readAtMost } from '#base/streams.js'
 import type { BackupCatalog, CatalogListing, OpenCatalog, SavedSwarm } from '#model/backups/backup-catalog.js'
@@ -44,10 +45,13 @@ export type CatalogDeps = RepositoryDeps & CheckDeps
 
 /** Keeps a command far below the kernel's limit. */
 const idsPerCommandMax = 1_000
+const reusedFilesMax = 4
+const reusedBytesMax = 1024 * 1024
 
 export function catalogOpener(deps: CatalogDeps): OpenCatalog {
   const writes = new KeyedSequencer()
-  return (place, signal) => new ResticCatalog(deps, writes, place, signal)
+  const descriptions = new RecentMap<string, Uint8Array>(reusedFilesMax)
+  return (place, signal) => new ResticCatalog(deps, writes, descriptions, place, signal)
 }
 
 class ResticCatalog implements BackupCatalog {
@@ -58,6 +62,8 @@ class ResticCatalog implements BackupCatalog {
     private readonly deps: CatalogDeps,
     /** By repository. No part may expire between the check that a new record has it, and the writing of that record. */
     private readonly writes: KeyedSequencer,
+    /** The encrypted files that were read last. Their ids are their hashes, so they are never out of date. */
+    private readonly descriptions: RecentMap<string, Uint8Array>,
     private readonly place: BackupPlace,
     private readonly signal: AbortSignal,
   ) {
@@ -83,11 +89,11 @@ class ResticCatalog implements BackupCatalog {
     return toStackBackup(await this.saveRecord(summarizeStack(description), [file]))
   }
 
-  async readStack(id: string): Promise<StackDescription> {
-    return decodeDescription(
-      this.key,
-      await readAtMost(this.readRecord(id), descriptionBytesMax, () => alteredError(id)),
-    )
+  async readStack(id: string, { mayReuse = false } = {}): Promise<StackDescription> {
+    const known = mayReuse ? this.descriptions.get(id) : undefined
+    const file = known ?? (await readAtMost(this.readRecord(id), descriptionBytesMax, () => alteredError(id)))
+    if (file.length <= reusedBytesMax) this.descriptions.set(id, file)
+    return decodeDescription(this.key, file)
   }
 
   async saveSwarm(

@@ -17,7 +17,7 @@ import { waitUntil } from '../../wait-until.js'
 import { readGivenPlace, recoveryFileFlags } from './recovery-file.js'
 import { describeFailure, describeKept, describePlan, describeProgress } from './restore-text.js'
 
-const pollMs = 250
+const pollMs = 100
 /** A daemon may restart, or the managers may elect another leader. */
 const silenceMaxMs = 120_000
 const goesOn = 'The restore goes on. Run this command again to follow it.'
