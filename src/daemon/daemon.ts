@@ -96,6 +96,7 @@ import { findNamedImage } from '#node/named-image.js'
 import { openPortKeeper } from '#node/ports/open-port-keeper.js'
 import { hostPorts } from '#node/beside-docker/docker-swarm.js'
 import { SwarmNode } from '#node/swarm-node.js'
+import { isTaskContainer } from '#node/volume-users.js'
 import { findVolumeDriver } from '#node/volume-drivers.js'
 import { volumeKindOf } from '#node/volume-kinds.js'
 import { version } from '#sys/version.js'
@@ -278,6 +279,7 @@ export async function startDaemon(
       .set('probe', (order, call) => backups.probe(order, call))
       .set('save', (order, call) => backups.save(order, call))
       .set('stage', (order, call) => backups.staged.stage(order, call))
+      .set('checkUnused', (order) => backups.checkUnused(order, (name) => isTaskContainer(parts, name)))
       .set('swap', (order, call) => backups.staged.swap(order, call))
       .set('check', (order, { signal }) => runBackupCheck({ execs: parts.engine.execs, clock }, order, signal))
       .set('discard', (order) => backups.staged.discard(order))

@@ -36,6 +36,12 @@ export function listBinds({ engine, volumes }: Parts): Bind[] {
   )
 }
 
+export function isTaskContainer({ engine }: Parts, name: string): boolean {
+  return engine
+    .all()
+    .some(({ record }) => record.name === name && record.config.Labels?.[TaskLabel.taskId] !== undefined)
+}
+
 function findRunning(engine: Parts['engine'], isTask: IsTask, counts: (mount: MountRecord) => boolean): RunningUser[] {
   return engine.all().flatMap(({ isUp, status, record }) => {
     if (!record.mounts.some(counts) || !(isUp || status === 'restarting')) return []

@@ -31,6 +31,7 @@ import { saveMoment } from './save-moment.js'
 import { chooseBackup, isComplete, listStored, seriesOf, type ManifestVolume, type StoredBackup } from './snapshots.js'
 import { checkOfStack, selectStackBackups, type StackBackup } from './stack-backups.js'
 import { describeSaved, holdsRepository, sortSources } from './stack-sources.js'
+import { refuseStandaloneUsers } from './standalone-users.js'
 import { StagedRestores, type StagedRestoresDeps } from './staged-restores.js'
 
 export interface HostBackupsDeps extends StagedRestoresDeps, RestorerDeps, CheckDeps {
@@ -99,6 +100,14 @@ export class HostBackups implements VolumeBackups {
         ? { ...backup, RepositoryCreated: new Date(createdMs).toISOString() }
         : backup
     })
+  }
+
+  async checkUnused(
+    { names }: OrderOf<'checkUnused'>,
+    isTask: (container: string) => boolean,
+  ): Promise<ResultOf<'checkUnused'>> {
+    await refuseStandaloneUsers(this.deps, names, isTask)
+    return {}
   }
 
   async probe(order: OrderOf<'probe'>, call: JobCall): Promise<ResultOf<'probe'>> {

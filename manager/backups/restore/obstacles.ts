@@ -1,9 +1,10 @@
-import { conflict, StatusError } from '#base/errors.js'
+import { conflict, messageOf, StatusError, withMessage } from '#base/errors.js'
 import type { BackupPlace } from '#model/backups/backup-place.js'
-import type { RestoreOrder } from '#model/backups/stack-restore.js'
+import type { RestoreOrder, RestorePart } from '#model/backups/stack-restore.js'
 import { slotCountOf } from '#model/data/local-volumes.js'
 import { hasEnded } from '#model/data/volume-move.js'
 import { protectedError } from '#model/access/protection.js'
+import type { AskDeps } from '#model/questions/question.js'
 import { checkStackName } from '#model/stacks/stack.js'
 import { checkMayDeploy } from '../../specs/access/refusal.js'
 import { shownServiceName } from '../../specs/access/shown-names.js'
@@ -13,6 +14,7 @@ import { isProtected } from '../../stacks/rules/protection.js'
 import { sourceOf } from '../../stacks/rules/source.js'
 import type { ReadTx } from '../../store/store.js'
 import { rightsOf } from '../../users/rules/rights.js'
+import { runBackupJob } from '../rules/node-jobs.js'
 import { findBackupPlace } from '../rules/place.js'
 import { hasMixedData } from '../rules/restore-gates.js'
 import { placeNameOf, type DataGroup } from './contents.js'
@@ -78,4 +80,16 @@ export function checkOtherUsers(
       )
     })
   })
+}
+
+/** Throws if a container outside all services uses data that is replaced. Only its node knows of it. */
+export async function checkStandaloneUsers(
+  deps: AskDeps,
+  parts: readonly RestorePart[],
+  signal: AbortSignal,
+): Promise<void> {
+  for (const { nodeId, nodeName, names } of parts.filter(({ state }) => state !== 'swapped'))
+    await runBackupJob(deps, nodeId, 'checkUnused', { names }, { signal }).catch((thrown: unknown) => {
+      throw withMessage(thrown, `on ${nodeName}, ${messageOf(thrown)}`)
+    })
 }

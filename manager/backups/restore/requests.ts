@@ -19,7 +19,7 @@ import { checkManagersHave } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { cancelRestore, findRunningRestore, restoreFeature, startRestore, withOutcome } from '../rules/restores.js'
 import { findHome, isPath } from './homes.js'
-import { checkMayRestore, checkRights, choosePlace } from './obstacles.js'
+import { checkMayRestore, checkRights, checkStandaloneUsers, choosePlace } from './obstacles.js'
 import { planRestore, type PlannedRestore } from './plan.js'
 
 type Deps = ChangeDeps & { openCatalog?: OpenCatalog | undefined }
@@ -98,6 +98,7 @@ async function describePlan(deps: Deps, { at, ...request }: RestoreRequest, acto
   const description = likely && likelyId === backupId ? likely : await catalog.readStack(backupId)
   const planned = await planRestore(deps, { ...asked, backupId }, description)
   const { parts } = planned
+  await checkStandaloneUsers(deps, parts, limit.signal)
   const services = planned.objects.services.map((spec) => ({ id: '' as ServiceId, spec }))
   const ofWriters = [...(await findOutsideWriters(deps, services)).values()].flat()
   const used = description.data.filter((group) =>

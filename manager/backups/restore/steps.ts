@@ -17,7 +17,7 @@ import { rightsOf } from '../../users/rules/rights.js'
 import { runBackupJob } from '../rules/node-jobs.js'
 import { listContents } from './contents.js'
 import { isPath } from './homes.js'
-import { choosePlace } from './obstacles.js'
+import { checkStandaloneUsers, choosePlace } from './obstacles.js'
 import { planRestore } from './plan.js'
 import { writeRestore } from './write-restore.js'
 
@@ -46,6 +46,7 @@ export class RestoreSteps {
     }
     await this.loadImages(description.images)
     await this.stageAll()
+    if (!this.restore.isDrill) await checkStandaloneUsers(this.deps, this.restore.parts, this.signal)
     const planned = await planRestore(this.deps, this.restore, description, this.restore)
     await this.deps.store.update(
       (tx) => this.replaceServices(tx, { ...planned, parts: this.restore.parts }),

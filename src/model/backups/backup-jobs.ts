@@ -50,6 +50,8 @@ export interface BackupJobs {
     }
     result: Record<string, never>
   }
+  /** Throws `conflict` if a container that is no task runs with one of these volumes or absolute paths. */
+  checkUnused: { order: { names: string[] }; result: Record<string, never> }
   /** Puts all that was staged for a restore in place, or nothing. The former data is kept. */
   swap: { order: { restoreId: string }; result: { kept: { name: string; keptAs: string }[] } }
   /** Forgets a restore, and removes what it has staged. */

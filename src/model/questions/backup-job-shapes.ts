@@ -70,6 +70,7 @@ export const backupJobShapes: {
     }),
     result: empty,
   },
+  checkUnused: { order: complete<OrderOf<'checkUnused'>>({ names: listOf(text) }), result: empty },
   swap: {
     order: ofRestore,
     result: complete<ResultOf<'swap'>>({

@@ -22,8 +22,8 @@ describe('skep backup restore', function () {
   async function deploy(version: number, day: string): Promise<void> {
     const db = {
       image: 'busybox',
-      command: ['sleep', '3600'],
-      stop_signal: 'SIGKILL',
+      command: ['sh', '-c', 'trap "while [ -e /files/hold ]; do sleep 0.1; done; exit" TERM; sleep 3600 & wait'],
+      stop_grace_period: '5m',
       environment: { VERSION: String(version) },
       secrets: ['key'],
       volumes: ['data:/data', `${pathOf('files')}:/files`],
@@ -65,17 +65,34 @@ describe('skep backup restore', function () {
     assert.equal(await read(host), '2 key2 tuesday tuesday')
   })
 
+  it('is refused while a standalone container runs with its data', async () => {
+    for (const [name, source] of [
+      ['shell', 'shop_data'],
+      ['reader', pathOf('files')],
+    ] as const) {
+      await host.skep('run', '-d', '--name', name, '-v', `${source}:/files:ro`, 'busybox', 'sleep', '3600')
+      const { stderr } = await host.trySkep('backup', 'restore', 'shop', '--yes')
+      assert.ok(stderr.includes(`container ${name} uses ${source}`), stderr)
+      await host.skep('stop', '-t', '0', name)
+    }
+  })
+
   it('outlives a killed daemon, and says how to go back', async () => {
-    // This container holds up the swap, so the daemon dies in the middle of the restore.
-    await host.skep('run', '-d', '--name', 'reader', '-v', `${pathOf('files')}:/files:ro`, 'busybox', 'sleep', '3600')
+    const waitFor = (text: string): Promise<unknown> =>
+      eventually(
+        text,
+        async () => (await host.trySkep('service', 'ps', '--no-trunc', 'shop_db')).stdout.includes(text),
+        { timeoutMs: 90_000, everyMs: 500 },
+      )
+    writeFileSync(pathOf('files', 'hold'), '')
     const restoring = host.runSkep(['-H', `unix://${host.socketPath}`, 'backup', 'restore', 'shop', '--yes'], {
       timeoutMs: 240_000,
     })
-    await eventually(
-      'the swap waits',
-      async () => /in use by container reader/.test(await host.skep('service', 'ps', '--no-trunc', 'shop_db')),
-      { timeoutMs: 90_000, everyMs: 500 },
-    )
+    await waitFor('waits until the data of its stack is restored')
+    // This container comes too late to be refused. It holds up the swap, so the daemon dies in the middle of the restore.
+    await host.skep('start', 'reader')
+    rmSync(pathOf('files', 'hold'))
+    await waitFor('in use by container reader')
     await host.kill9()
     await host.restart()
     await host.skep('rm', '-f', 'reader')

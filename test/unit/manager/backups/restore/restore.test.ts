@@ -305,6 +305,15 @@ describe('the restore of a stack', () => {
       await assert.rejects(world.plan(), /protected/)
     })
 
+    it('if a standalone container takes its data, even during the download', async () => {
+      await using world = await backedUp(shopOf(1), 1)
+      const release = await startUpTo(world, 'stage')
+      world.beforeJob = (kind) => (kind === 'checkUnused' ? Promise.reject(conflict('it is in use')) : undefined)
+      release()
+      assert.deepEqual([await world.finish(), world.record().revision], ['failed: on n1, it is in use', 0])
+      await assert.rejects(world.plan(), /on n1, it is in use/)
+    })
+
     it('if no node fits', async () => {
       await using world = await backedUp(
         [specOf('shop_db', 'db', ['shop_data'], withTask({ Resources: { Reservations: { NanoCPUs: 3e9 } } }))],
