@@ -10,6 +10,7 @@ import { Readable } from 'node:stream'
 import { loadImages, saveImages, type ImageJobDeps } from '#agent/data/backups/catalog/image-jobs.js'
 import { snapshotFlags } from '#agent/data/backups/catalog/inventory.js'
 import { catalogOpener } from '#agent/data/backups/catalog/restic-catalog.js'
+import { chooseStackBackup } from '#model/backups/backup-choice.js'
 import { must } from '#base/assert.js'
 import { nullLogger } from '#base/log.js'
 import { tarOf } from '#base/tar/writer.js'
@@ -83,6 +84,14 @@ describe('the catalog in a repository of restic', function () {
       host.writeTree({ 'record/content': content }),
     )
     await assert.rejects(host.open().readStack(shop.id), /was changed after it was written/)
+  })
+
+  it("neither chooses a twin's backup, nor lets it push out the swarm's own", async () => {
+    const [original, twin] = [host.open({ recoveredAtMs: 0 }), host.open({ recoveredAtMs: noonOf(-1) })]
+    const own = await original.saveStack(sampleDescription())
+    for (const day of [0.1, 1, 2, 3]) await twin.saveStack(sampleDescription({ timeMs: noonOf(day) }))
+    await twin.checkAndExpire([])
+    assert.deepEqual(chooseStackBackup(await original.list(), 'shop', '', noonOf(4)), own)
   })
 
   it('removes only the data of expired backups, and only once their records are gone', async () => {

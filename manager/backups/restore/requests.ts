@@ -2,12 +2,13 @@ import { TimeLimit } from '#base/clock.js'
 import { conflict, invalid, notFound, StatusError, unavailable } from '#base/errors.js'
 import { shortId } from '#base/short-id.js'
 import { unknownActor, type Actor } from '#model/access/actor.js'
-import type { OpenCatalog } from '#model/backups/backup-catalog.js'
+import type { CatalogListing, OpenCatalog } from '#model/backups/backup-catalog.js'
 import { chooseStackBackup } from '#model/backups/backup-choice.js'
 import { leftOutReasons } from '#model/backups/left-out.js'
 import type { RestoreControl, RestorePlan, RestoreRequest } from '#model/backups/restore-requests.js'
 import { stackBackupsSince } from '#model/backups/stack-backup.js'
 import { isPreparing, type RestorePart, type StackRestore } from '#model/backups/stack-restore.js'
+import { describeAuthor } from '#model/backups/twin-swarms.js'
 import type { ServiceId } from '#model/ids.js'
 import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
@@ -111,7 +112,7 @@ async function describePlan(deps: Deps, { at, ...request }: RestoreRequest, acto
     replaces: await replacesSomething(deps, request.stack, parts, limit.signal),
     isRunning: false,
     parts,
-    notes: [...describeLeftOut(planned), ...planned.notes, ...ofWriters],
+    notes: [...describeTwin(listing, planned), ...describeLeftOut(planned), ...planned.notes, ...ofWriters],
   }
 }
 
@@ -137,4 +138,14 @@ function describeLeftOut({ order, description }: PlannedRestore): string[] {
     return `${source || `${target} of ${service}`} is not in the backup${stays}, because ${leftOutReasons[reason]}`
   })
   return [...new Set(sentences)]
+}
+
+function describeTwin({ stacks, twinIds = [] }: CatalogListing, { order, description }: PlannedRestore): string[] {
+  const found = stacks.filter(({ id, stack }) => stack === order.original && twinIds.includes(id))
+  const chosen = found.find(({ id }) => id === order.backupId)
+  if (chosen) return [`this backup was not made by this swarm, but by ${describeAuthor(chosen)}`]
+  const newer = found.findLast(({ timeMs }) => timeMs > description.timeMs)
+  return newer
+    ? [`${describeAuthor(newer)} has made a newer backup. To restore that, add --at ${shortId(newer.id)}`]
+    : []
 }

@@ -17,7 +17,13 @@ export function findBackupPlace(tx: ReadTx): BackupPlace | undefined {
   const secret = cluster?.backups && tx.byName('secret', placeSecretName)
   if (!cluster?.backups || !secret) return undefined
   const { repository, key } = cluster.backups
-  return { clusterId: cluster.id, repository, key, credentials: Buffer.from(secret.spec.data).toString() }
+  return {
+    clusterId: cluster.id,
+    repository,
+    key,
+    credentials: Buffer.from(secret.spec.data).toString(),
+    recoveredAtMs: cluster.recovery?.startedAtMs ?? 0,
+  }
 }
 
 /** Throws unless the swarm can take a place, or another one. */

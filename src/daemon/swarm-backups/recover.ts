@@ -3,20 +3,22 @@ import { must } from '#base/assert.js'
 import type { Clock } from '#base/clock.js'
 import { conflict, invalid, kindOf, messageOf, notFound } from '#base/errors.js'
 import { asSentence } from '#base/sentence.js'
+import { shortId } from '#base/short-id.js'
 import { reportRecovery } from '#manager/backups/recovery/report.js'
 import { readBackup } from '#manager/swarm-backup/backup-file.js'
 import { trustedRoots } from '#manager/trust/ca/trust.js'
 import type { BackupCatalog, OpenCatalog, SavedSwarm } from '#model/backups/backup-catalog.js'
 import type { BackupPlace } from '#model/backups/backup-place.js'
+import type { StackBackup } from '#model/backups/stack-backup.js'
 import type { RecoveryStart } from '#model/backups/swarm-recovery.js'
+import { describeAuthor, isOfTwin } from '#model/backups/twin-swarms.js'
 import { managerAt } from '#node/manager-at.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 
 /** If so many states cannot be read, the cause is not in the states. */
 const triedStatesMax = 10
 
-interface IntactState {
-  id: string
+interface IntactState extends SavedSwarm {
   rootsPem: string
   managerAddresses: string[]
   /** Sentences about the newer states that are damaged. */
@@ -51,14 +53,36 @@ async function recoverSwarm(
   if (own?.id === place.clusterId && own.recovery) return { NodeID: own.recovery.nodeId, Notes: [] }
   await node.checkRestorable()
   const catalog = openCatalog(place, options.signal)
-  const { swarms, stacks: backups } = await catalog.list()
+  const { swarms, stacks } = await catalog.list()
   const state = await findIntactState(catalog, swarms, place, options.signal)
   if (!isForced) await refuseLivingOriginal(state, place, clock)
+  const { backups, warnings } = sortOutTwins(stacks, state)
   const result = await node.restore(
     { ...options, file: catalog.readSwarm(state.id), passphrase: place.key },
     { place, backups },
   )
-  return { ...result, Notes: [...state.warnings, ...result.Notes] }
+  return { ...result, Notes: [...state.warnings, ...warnings, describeSearch(state, isForced), ...result.Notes] }
+}
+
+/** Drops the backups that a twin has made while the state's swarm still lived. */
+export function sortOutTwins(
+  stacks: readonly StackBackup[],
+  state: SavedSwarm,
+): { backups: StackBackup[]; warnings: string[] } {
+  const isForeign = (backup: StackBackup): boolean => isOfTwin(backup, state.recoveredAtMs ?? 0)
+  const backups = stacks.filter((backup) => !isForeign(backup) || backup.timeMs > state.timeMs)
+  const last = stacks.findLast(isForeign)
+  const origin = `The state is that of ${describeAuthor(state)}.`
+  if (!last) return { backups, warnings: state.recoveredAtMs ? [origin] : [] }
+  const warning = `WARNING: Two swarms have written to this repository. ${origin} Backups of ${describeAuthor(last)} are used only if they are newer than that. Its last one is ${shortId(last.id)} of stack ${last.stack}, from ${new Date(last.timeMs).toISOString()}.`
+  return { backups, warnings: [warning] }
+}
+
+function describeSearch({ managerAddresses }: IntactState, isForced: boolean): string {
+  const finding = isForced
+    ? 'Because of --force-new-cluster, skep has not looked for the original swarm.'
+    : `No manager of the original swarm answers this host at ${managerAddresses.join(', ')}. That does not rule out one behind a firewall or at another address, and its workers were not examined.`
+  return `${finding} Make sure that its hosts are off, or every service runs twice.`
 }
 
 export async function findIntactState(
@@ -72,17 +96,17 @@ export async function findIntactState(
       `${repository} has no backup of the recovery file's swarm: check its lines SKEP_REPOSITORY, SKEP_SWARM_ID and SKEP_BACKUP_KEY`,
     )
   const failures: { timeMs: number; thrown: unknown }[] = []
-  for (const { id, timeMs } of swarms.toReversed().slice(0, triedStatesMax)) {
+  for (const saved of swarms.toReversed().slice(0, triedStatesMax)) {
     try {
       const warnings = failures.map(
         (one) =>
           `WARNING: The swarm's state of ${new Date(one.timeMs).toISOString()} cannot be read, so an earlier one is used. ${asSentence(causeOf(one.thrown))}`,
       )
-      return { id, warnings, ...(await readManagers(catalog.readSwarm(id), key)) }
+      return { ...saved, warnings, ...(await readManagers(catalog.readSwarm(saved.id), key)) }
     } catch (thrown) {
       signal.throwIfAborted()
       if (kindOf(thrown) === 'unsupported') throw thrown
-      failures.push({ timeMs, thrown })
+      failures.push({ timeMs: saved.timeMs, thrown })
     }
   }
   if (failures.every(({ thrown }) => kindOf(thrown) === 'forbidden'))

@@ -1,10 +1,10 @@
 import type { SavedFile } from './backup-contents.js'
 import type { BackupPlace } from './backup-place.js'
 import type { SavedImage, StackBackup, StackDescription } from './stack-backup.js'
+import type { Authored } from './twin-swarms.js'
 
-export interface SavedSwarm {
+export interface SavedSwarm extends Authored {
   id: string
-  timeMs: number
 }
 
 /** The complete backups of one swarm, the oldest first. */
@@ -12,6 +12,8 @@ export interface CatalogListing {
   stacks: StackBackup[]
   swarms: SavedSwarm[]
   imageIds: string[]
+  /** The ids of the backups that a twin of the swarm has made. Absent if there are none. */
+  twinIds?: string[]
 }
 
 /** The descriptions of stacks and the states of a swarm in a repository. It runs restic on this host. */

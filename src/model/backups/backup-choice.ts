@@ -26,15 +26,16 @@ export function normalizeBackupChoice(at: string, nowMs: number): string {
   return time.toISOString()
 }
 
-/** The backup with the id in `at`, the last one up to that time, or without `at` the newest. */
+/** The backup with the id in `at`, the last one up to that time, or without `at` the newest. Only an id chooses a twin's. */
 export function chooseStackBackup(
-  { stacks }: Pick<CatalogListing, 'stacks'>,
+  { stacks, twinIds = [] }: Pick<CatalogListing, 'stacks' | 'twinIds'>,
   stack: string,
   at: string | undefined,
   nowMs: number,
 ): StackBackup {
   const choice = at ? normalizeBackupChoice(at, nowMs) : undefined
-  const all = stacks.filter((backup) => backup.stack === stack)
+  const skippedIds = isBackupId(choice ?? '') ? [] : twinIds
+  const all = stacks.filter((backup) => backup.stack === stack && !skippedIds.includes(backup.id))
   const [first, newest] = [all[0], all.at(-1)]
   if (!first || !newest) throw notFound(`the repository has no backup of stack ${stack}. See "skep backup ls"`)
   const listing = `"skep backup ls ${stack}"`

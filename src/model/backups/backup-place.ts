@@ -14,7 +14,7 @@ export interface BackupSetup {
   repositoryId?: string
 }
 
-/** All that opens the backups of a swarm. A recovery file holds exactly this. Never log it. */
+/** All that opens the backups of a swarm. A recovery file holds this. Never log it. */
 export interface BackupPlace extends RepositoryAccess {
   clusterId: string
   /**
@@ -22,4 +22,6 @@ export interface BackupPlace extends RepositoryAccess {
    * repository's password and must not read the swarm's keys with it.
    */
   key: string
+  /** When the swarm that opens its own place was recovered, or 0. A recovery file lacks it. See `isOfTwin`. */
+  recoveredAtMs?: number
 }

@@ -1,5 +1,6 @@
 import type { CatalogListing } from './backup-catalog.js'
 import type { SavedImage, StackBackup, StackDescription } from './stack-backup.js'
+import { isOfTwin } from './twin-swarms.js'
 
 /** The summary of a stack's backup or of the swarm's state. Repositories store it as JSON, so no field may be renamed. */
 export interface CatalogRecord extends StackBackup {
@@ -33,16 +34,34 @@ export function toStackBackup({
   revision,
   bytes,
   isScheduled,
+  recoveredAtMs,
 }: CatalogRecord): StackBackup {
-  return { id, stack, clusterId, timeMs, revision, bytes, isScheduled }
+  return {
+    id,
+    stack,
+    clusterId,
+    timeMs,
+    revision,
+    bytes,
+    isScheduled,
+    ...(recoveredAtMs !== undefined && { recoveredAtMs }),
+  }
 }
 
-export function toListing(records: readonly CatalogRecord[], imageIds: Iterable<string>): CatalogListing {
+export function toListing(
+  records: readonly CatalogRecord[],
+  imageIds: Iterable<string>,
+  ownRecoveredAtMs?: number,
+): CatalogListing {
   // "restic copy" and "restic tag" can leave a snapshot twice.
   const sorted = [...new Map(records.map((record) => [record.id, record])).values()].sort((a, b) => a.timeMs - b.timeMs)
+  const twinIds = sorted.filter((record) => isOfTwin(record, ownRecoveredAtMs)).map(({ id }) => id)
   return {
     stacks: sorted.filter(({ kind }) => kind === 'stack').map(toStackBackup),
-    swarms: sorted.filter(({ kind }) => kind === 'swarm').map(({ id, timeMs }) => ({ id, timeMs })),
+    swarms: sorted
+      .filter(({ kind }) => kind === 'swarm')
+      .map(({ id, timeMs, recoveredAtMs }) => ({ id, timeMs, ...(recoveredAtMs !== undefined && { recoveredAtMs }) })),
     imageIds: [...new Set(imageIds)],
+    ...(twinIds.length > 0 && { twinIds }),
   }
 }

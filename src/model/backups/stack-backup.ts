@@ -5,16 +5,16 @@
 import type { NetworkSpec } from '../network.js'
 import type { ConfigSpec, SecretSpec } from '../secret.js'
 import type { ServiceSpec } from '../service.js'
+import type { Authored } from './twin-swarms.js'
 
 export const stackBackupsSince = '0.5.0'
 
 /** A backup of a stack as a list shows it. */
-export interface StackBackup {
+export interface StackBackup extends Authored {
   id: string
   stack: string
   /** The id of the swarm that has made it. */
   clusterId: string
-  timeMs: number
   /** 0 if the stack had no history. */
   revision: number
   /** The size of the files of its data. */

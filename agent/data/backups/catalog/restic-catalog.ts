@@ -16,6 +16,7 @@ import {
   type CatalogRecord,
 } from '#model/backups/catalog-record.js'
 import type { SavedImage, StackBackup, StackDescription } from '#model/backups/stack-backup.js'
+import { isOfTwin } from '#model/backups/twin-swarms.js'
 import { digestOf } from '#sys/digest.js'
 import { ResticRepository, type RepositoryDeps } from '../repository.js'
 import { checkRepository, type CheckDeps } from '../repository-checks.js'
@@ -81,6 +82,7 @@ class ResticCatalog implements BackupCatalog {
     return toListing(
       records,
       listWholeParts(runs).flatMap(({ tags }) => tags.get(imageTag) ?? []),
+      this.place.recoveredAtMs,
     )
   }
 
@@ -123,7 +125,8 @@ class ResticCatalog implements BackupCatalog {
     await this.write(async (repository) => {
       const nowMs = this.deps.clock.nowMs()
       const before = await this.readInventory()
-      const records = listExpiredRecords(before, keptIds, nowMs)
+      const own = before.records.filter((record) => !isOfTwin(record, this.place.recoveredAtMs))
+      const records = listExpiredRecords({ ...before, records: own }, keptIds, nowMs)
       await forgetSnapshots(repository, records)
       // Some versions of restic succeed although they could not remove a snapshot. Such a record must keep its parts.
       const parts = listUnneededParts(records.length > 0 ? await this.readInventory() : before, keptIds, nowMs)
@@ -142,7 +145,8 @@ class ResticCatalog implements BackupCatalog {
       const folder = join(this.deps.cacheFolder, 'tmp', `record-${shortId(digestOf(repository.name))}`)
       await mkdir(folder, { recursive: true, mode: 0o700 })
       try {
-        const record = { ...summary, id: '' }
+        const { recoveredAtMs = 0 } = this.place
+        const record = { ...summary, id: '', ...(recoveredAtMs > 0 && { recoveredAtMs }) }
         await writeFile(
           join(folder, 'content'),
           hashRecord(file, (id) => (record.id = id)),
