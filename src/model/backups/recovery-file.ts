@@ -36,7 +36,7 @@ export function resemblesRecoveryFile(text: string): boolean {
 export function parseRecoveryFile(given: string, name = 'the recovery file'): BackupPlace {
   if (given.length > recoveryFileBytesMax || !resemblesRecoveryFile(given))
     throw invalid(`${name} is not a recovery file: name the file that "skep backup setup" has written`)
-  const text = given.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n')
+  const text = undoMailing(given.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n'))
   const lines = [...text.matchAll(ownLine)]
   const readValue = (variable: string, form: RegExp): string => {
     const [value, second] = lines.filter((line) => line[1] === variable).map((line) => unquote(line[2] ?? ''))
@@ -52,7 +52,9 @@ export function parseRecoveryFile(given: string, name = 'the recovery file'): Ba
   const address = readValue('REPOSITORY', /./)
   // The other lines become empty, so that an error in the credentials has the file's line number.
   const start = lines[0]?.index ?? 0
-  const credentials = text.slice(0, start).replace(/^[^\S\n]*#.*$/gm, '') + text.slice(start).replace(ownLine, '')
+  const end = (lines.at(-1)?.index ?? 0) + (lines.at(-1)?.[0].length ?? 0)
+  const credentials =
+    blankProse(text.slice(0, start)) + text.slice(start, end).replace(ownLine, '') + blankProse(text.slice(end))
   try {
     const repository = parseRepository(address).text
     return { repository, credentials: normalizeCredentials({ repository, credentials }), clusterId, key }
@@ -75,4 +77,17 @@ function normalizeCredentials({ repository, credentials }: Pick<BackupPlace, 're
 
 function unquote(value: string): string {
   return value.trim().replace(/^(["'])(.*)\1$/, '$2')
+}
+
+/** Removes the marks of a quoted mail, and the typographic blanks and quotes around values. The values stay as they are. */
+function undoMailing(text: string): string {
+  const isQuoted = /^>[> ]*SKEP_RECOVERY_FILE=/m.test(text)
+  return (isQuoted ? text.replace(/^>[> ]*/gm, '') : text)
+    .replace(/^[^\S\n]+(?=\w+=|#|$)/gm, '')
+    .replace(/^(\w+=)["“”„]([^"“”„]*)["“”][^\S\n]*$/gm, '$1"$2"')
+}
+
+/** Empties the lines before or after the variables, such as a wrapped comment or a signature, unless one was added there. */
+function blankProse(text: string): string {
+  return /^\s*(export +)?[A-Z_]+=/m.test(text) ? text : text.replace(/.+/g, '')
 }

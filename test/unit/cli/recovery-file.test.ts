@@ -31,6 +31,16 @@ describe('a recovery file', () => {
     }
   })
 
+  it('means the same after it was sent in a mail', () => {
+    for (const content of [
+      `Subject: keep this\n\n${text.replace('edit them', '\nedit them')}\n-- \nSent from my phone\n`,
+      `Ada wrote:\n${text.replace(/^/gm, '> ')}`,
+      text.replace(/"([^"]*)"/g, '“$1”'),
+      text.replaceAll('"\n', '"\u00a0\n\u00a0\n'),
+    ])
+      assert.deepEqual(parseRecoveryFile(content), place)
+  })
+
   it('keeps passwords with quotes and blanks', () => {
     for (const password of ['a"b', "a'b", `a"'b`, 'a ']) {
       const written = formatRecoveryFile({ ...place, repository: '/b', credentials: `RESTIC_PASSWORD=${password}` })
