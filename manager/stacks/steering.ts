@@ -1,12 +1,14 @@
 /* What a user's request means for the holds, limits and lifetimes of the stacks that it touches. */
 import { StatusError } from '#base/errors.js'
 import { isUndoActor, type Actor } from '#model/access/actor.js'
+import { describeHalfRestored } from '#model/backups/stack-restore.js'
 import { isImageFollower } from '#model/images/followed-image.js'
 import type { Annotations } from '#model/object.js'
 import type { ChangeRequest } from '#model/stacks/change-plan.js'
 import { describeLifetime } from '#model/stacks/stack-lifetime.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { explainRestore } from '../backups/rules/restore-gates.js'
+import { cancelRestore } from '../backups/rules/restores.js'
 import { changesOnlyReplicas, type ServiceChange } from './entries.js'
 import { recordRollback } from './followed-commit.js'
 import { describeNewHold, holdAfterRollback } from './holds.js'
@@ -50,6 +52,8 @@ export function steerStack(
 
   const isRemoving = touched.services.some(({ after }) => !after)
   if (membersOf(tx, stack, 'service').length === 0) {
+    // A restore that is still downloading would bring the removed stack back.
+    if (isRemoving) cancelRestore(tx, stack, nowMs)
     if (isRemoving && tx.get('stackGrants', stack))
       updateStackRow(tx, stack, { hold: undefined, lifetime: undefined, maintenance: undefined, page: undefined })
     return
@@ -68,10 +72,13 @@ export function steerStack(
   if (isWhole || ((isDeployment || first) && !isRemoving)) renewLifetime(tx, stack, actor, nowMs, deployment?.lifetime)
 }
 
-/** Returns notes for the user about any hold or lifetime that the request has set on its stacks. */
+/** Returns notes for the user about any hold or lifetime that the request has set on its stacks, and about half-restored data. */
 export function listSteeringNotes(tx: WriteTx, { stack, rolledBackServices = [] }: ChangeRequest): string[] {
   const stacks = new Set([stack, ...rolledBackServices.map((name) => stackOf(tx.byName('service', name)))])
   const notes = [...stacks].flatMap((one) => describeNewHold(tx.base, tx, one))
+  const restore = tx.get('stackRestore', stack ?? '')
+  const ofRestore = restore && describeHalfRestored(restore)
+  if (ofRestore !== undefined) notes.push(ofRestore)
   const expiry = stack === undefined ? undefined : expiryOf(tx, stack)
   if (!expiry) return notes
   const condition = expiry.atMs === undefined ? ', but not while it is held or protected' : ''

@@ -1,7 +1,8 @@
 import { errorCodeOf, kindOf, messageOf } from '#base/errors.js'
-import { hasRestoreEnded, isPreparing, type StackRestore } from '#model/backups/stack-restore.js'
+import { describeHalfRestored, hasRestoreEnded, isPreparing, type StackRestore } from '#model/backups/stack-restore.js'
 import { NodeState } from '#model/node.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import { membersOf } from '../../stacks/rules/members.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
@@ -91,6 +92,8 @@ class StackRestorer implements LoopHandler {
       })
     if (restore.revision > 0 && hasLateUsers(restore)) return this.loop.wakeWithin(id, headStartMs / 10, this.markDue)
     if (!hasRestoreEnded(phase) || isMixed || leftovers.length > 0) return
+    // The next deployment of a removed stack warns of such data.
+    if (describeHalfRestored(restore) !== undefined && membersOf(store.view(), id, 'service').length === 0) return
     const leftMs = Math.min(keptForMs, changedAtMs + keptForMs - clock.nowMs())
     if (leftMs > 0) return this.loop.wakeWithin(id, leftMs, this.markDue)
     await store.update((tx) => {

@@ -19,7 +19,9 @@ export function advanceRestore(tx: ReadTx, restore: StackRestore, nowMs: number)
   const fail = (error: string): StackRestore => withOutcome(restore, 'failed', error, nowMs)
   const lost = parts.find(({ nodeId, state }) => state !== 'swapped' && isLost(tx, nodeId))
   if (isPreparing(phase)) return lost ? fail(`${lost.nodeName} has gone down`) : restore
-  if ((isMixed || phase === 'starting') && membersOf(tx, stack, 'service').length === 0)
+  // A swap that makes progress ends first, so that a removed stack leaves data of one moment.
+  const isSwapping = phase === 'swapping' && restore.error === ''
+  if ((isMixed || phase === 'starting') && !isSwapping && membersOf(tx, stack, 'service').length === 0)
     return { ...(hasRestoreEnded(phase) ? restore : fail('the stack was removed')), isMixed: false }
   if (phase === 'stopping') return hasTasks(tx, stack) ? restore : { ...restore, phase: 'swapping', changedAtMs: nowMs }
   if (phase === 'swapping') {

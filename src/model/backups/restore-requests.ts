@@ -1,6 +1,6 @@
 import type { Actor } from '../access/actor.js'
 import type { BackupPlace } from './backup-place.js'
-import type { RestorePart, RestorePhase, StackRestore } from './stack-restore.js'
+import { describeHalfRestored, type RestorePart, type RestorePhase, type StackRestore } from './stack-restore.js'
 
 export interface RestoreRequest {
   stack: string
@@ -60,6 +60,8 @@ export interface StackRestoreJson {
   BackupID: string
   Phase: RestorePhase
   Error: string
+  /** Empty unless the restore was held up after it had replaced only a part of the data. */
+  Warning: string
   /** The stack's new revision, or 0 as long as the stack is untouched. */
   Revision: number
   Data: RestoredDataJson[]
@@ -88,6 +90,7 @@ export function encodeRestore(restore: StackRestore): StackRestoreJson {
     BackupID: restore.backupId,
     Phase: restore.phase,
     Error: restore.error,
+    Warning: describeHalfRestored(restore) ?? '',
     Revision: restore.revision,
     Data: restore.parts.map(encodePart),
     Kept: restore.kept.map(({ nodeName, name, keptAs }) => ({ NodeName: nodeName, Name: name, KeptAs: keptAs })),

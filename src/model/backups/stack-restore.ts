@@ -95,3 +95,15 @@ export function isPreparing(phase: RestorePhase): boolean {
 export function isSwitching(phase: RestorePhase): boolean {
   return phase === 'stopping' || phase === 'swapping'
 }
+
+/** Says which data a restore has replaced before it was held up. Undefined unless it has replaced some, and not all. */
+export function describeHalfRestored({ stack, parts, kept, error, revision }: StackRestore): string | undefined {
+  const swapped = parts.filter(({ state }) => state === 'swapped')
+  if (error === '' || (revision > 0 && swapped.length === parts.length)) return undefined
+  const replaced = new Set([
+    ...swapped.flatMap(({ names, nodeName }) => names.map((name) => `${name} on ${nodeName}`)),
+    ...kept.map(({ name, nodeName }) => `${name} on ${nodeName}`),
+  ])
+  if (replaced.size === 0) return undefined
+  return `stack ${stack} has data of two moments, because its restore has only replaced ${[...replaced].join(', ')}. Restore it again before you use that data`
+}

@@ -13,6 +13,7 @@ import { naturalOrder } from '../../table.js'
 import { ofStack } from '../../stack/names.js'
 import { removeStack, removeVolumes } from '../../stack/remove.js'
 import { listTasks, taskFlags } from '../../task-table.js'
+import { escapeInLines } from '../../terminal-text.js'
 import { serviceListing } from '../service/ls.js'
 import { config, deploy } from './deploy.js'
 import { buildLog } from './build-log.js'
@@ -96,9 +97,16 @@ const rm = verb({
     return forEachArgument(context, args, async (stack) => {
       await removeStack(context, stack, !flags.detach || flags.volumes)
       if (flags.volumes) await removeVolumes(context, stack)
+      else await warnOfHalfRestored(context, stack)
     })
   },
 })
+
+async function warnOfHalfRestored({ api, stderr }: Context, stack: string): Promise<void> {
+  // Most stacks have no restore, and Docker and older releases lack the route.
+  const restore = await api.restores.inspect(stack).catch(() => undefined)
+  if (restore?.Warning) stderr.write(escapeInLines(`WARNING: ${restore.Warning}.\n`))
+}
 
 async function throwNothingFound(context: Context, stack: string): Promise<never> {
   await checkRights(context, 'viewer', stack)

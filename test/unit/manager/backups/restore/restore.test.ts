@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import { conflict, StatusError, unavailable } from '#base/errors.js'
+import { applyChanges } from '#manager/changes/apply.js'
 import { MovePlanner } from '#manager/data/moves/plan.js'
 import { maintenanceRowOf } from '#manager/stacks/rules/maintenance.js'
 import { sealOf } from '#manager/stacks/rules/seal.js'
@@ -8,6 +9,7 @@ import { updateStackRow } from '#manager/stacks/rules/stack-row.js'
 import type { BackupJobKind } from '#model/backups/backup-jobs.js'
 import type { SavedGroup } from '#model/backups/stack-backup.js'
 import { serviceSpec as serviceSchema, type ServiceSpec } from '#model/service.js'
+import { emptyChangeRequest } from '#model/stacks/change-plan.js'
 import { secret } from '../../../../support/cluster/objects.js'
 import { admin, place, specOf, World } from './world.js'
 
@@ -183,12 +185,27 @@ describe('the restore of a stack', () => {
       assert.deepEqual([await world.restore(), world.listStarts()], ['done', restored])
     })
 
-    it('ends with the removal of the stack', async () => {
+    it('ends with the removal of the stack, whose next deployment warns of its data', async () => {
       await using world = (await breakOff())[0]
       await world.deploy([], { prune: true })
       assert.deepEqual([await world.finish(), world.record().isMixed], ['failed: the stack was removed', false])
+      const request = { ...emptyChangeRequest(), stack: 'shop', services: shopOf(2) }
+      const { notes = [] } = await applyChanges(world.deps, request, undefined, admin)
+      assert.match(notes.join(), /data of two moments, because its restore has only replaced \/srv\/files on n/)
     })
   })
+
+  for (const [job, outcome, word] of [
+    ['stage', 'cancelled', 'tuesday'],
+    ['swap', 'failed: the stack was removed', 'monday'],
+  ] as const)
+    it(`leaves data of one moment, and no service, if the stack is removed during the job "${job}"`, async () => {
+      await using world = await changedShop()
+      const release = await startUpTo(world, job, world.nodeOf('shop_db'))
+      await world.deploy([], { prune: true })
+      release()
+      assert.deepEqual([await world.finish(), world.running, ...new Set(world.disks.values())], [outcome, [], word])
+    })
 
   it('fails if the stack does not run, and is not rolled back', async () => {
     await using world = await World.create(1)
