@@ -5,6 +5,7 @@ import { asSentence } from '#base/sentence.js'
 import type { OpenCatalog } from '#model/backups/backup-catalog.js'
 import type { StackDescription } from '#model/backups/stack-backup.js'
 import type { RecoveredStack } from '#model/backups/swarm-recovery.js'
+import { describeTime } from '#model/monitoring/problem-text.js'
 import { NodeState } from '#model/node.js'
 import type { AskDeps } from '#model/questions/question.js'
 import { findKeptSources, listReturnedIds } from './newer-copies.js'
@@ -23,6 +24,8 @@ export interface RecoveryLoopDeps extends LoopDeps, AskDeps {
 }
 
 const attemptsMax = 4
+/** The parts of one backup are saved one after another. */
+const usualSpreadMs = 3_600_000
 /** The texts come from nodes and repositories. */
 const errorLengthMax = 1_000
 
@@ -99,7 +102,7 @@ class RecoveryLoop implements LoopHandler {
           error: '',
           returnedIds,
           ...kept,
-          notes: [...kept.notes, ...describeGaps(description)],
+          notes: [...kept.notes, ...describeGaps(description), ...describeOlderData(description, kept.keptSources)],
         }
       notes.push(...kept.notes)
     } else if (stack.name !== '') notes.push("It has no backup, so its services are as the swarm's state had them.")
@@ -133,6 +136,17 @@ function describeGaps({ leftOut }: StackDescription): string[] {
   return leftOut
     .filter(({ reason }) => ['opted-out', 'unnamed', 'too-large', 'not-permitted'].includes(reason))
     .map(({ service, target }) => `The backup does not have ${target} of ${service}.`)
+}
+
+/** A backup is dated by its latest data, but a mount with its own schedule may be much older. */
+function describeOlderData({ data, timeMs }: StackDescription, keptSources: readonly string[]): string[] {
+  return data
+    .filter((group) => group.timeMs < timeMs - usualSpreadMs)
+    .flatMap((group) =>
+      group.sources
+        .filter(({ name }) => !keptSources.includes(name))
+        .map(({ name, path }) => `The data of ${path ?? name} is older, from ${describeTime(group.timeMs)}.`),
+    )
 }
 
 /** Start it while leading. */

@@ -2,6 +2,7 @@ import type { Clock } from '#base/clock.js'
 import type { IdSource } from '#base/id.js'
 import { asSentence } from '#base/sentence.js'
 import type { Actor } from '#model/access/actor.js'
+import { directoryNameOf } from '#model/backups/directory-name.js'
 import { hasRestoreEnded, isPreparing, isSwitching, type StackRestore } from '#model/backups/stack-restore.js'
 import type { LostData, RecoveredStack, SwarmRecovery } from '#model/backups/swarm-recovery.js'
 import { boundPathOfMount } from '#model/data/bound-paths.js'
@@ -10,6 +11,7 @@ import { volumeLocationId } from '#model/data/volume-location.js'
 import { NodeState, nodeName } from '#model/node.js'
 import { isWanted } from '#model/task.js'
 import { listReturnedIds } from './newer-copies.js'
+import { adoptDirectory, listSharedDirectories } from './shared-directories.js'
 import { listLostGroups } from '../../data/restore/lost-volumes.js'
 import { mountsSource } from '../../data/restore/unmarked-data.js'
 import { tryWriteSpec } from '../../specs/write-spec.js'
@@ -73,9 +75,16 @@ function advanceStack(
   if (isRunning) return {}
   if (phase === 'restoring') return { phase: 'failed', error: restore?.error || 'its restore was cancelled' }
   if (listLostGroups(tx).some(({ volumes }) => volumes.some((volume) => keptSources.includes(volume)))) return {}
-  const order = { stack: name, original: name, backupId, actor, isDrill: false, recovery: { keptSources } }
+  const shared = listSharedDirectories(tx, recovery.stacks, name)
+  if (shared.some(({ provider }) => provider.phase !== 'back')) return {}
+  const adopted = shared.filter((directory) => adoptDirectory(tx, directory))
+  const kept = { keptSources: [...keptSources, ...adopted.map((directory) => directory.name)] }
+  const order = { stack: name, original: name, backupId, actor, isDrill: false, recovery: kept }
   startRestore(tx, order, ids.objectId(), clock.nowMs())
-  return { phase: 'restoring' }
+  const ofShared = adopted.map(
+    ({ path, provider }) => `${path} is from the backup of stack ${provider.name}, which shares it.`,
+  )
+  return { phase: 'restoring', ...kept, notes: [...notes, ...ofShared] }
 }
 
 function hasPlacedData({ phase, revision, parts }: StackRestore): boolean {
@@ -96,6 +105,8 @@ function isStillLost(
   const mount = service.spec.task.container?.mounts.find((one) => one.source === source)
   const place = (mount && boundPathOfMount(mount)) ?? source
   if (parts.some(({ names }) => names.some((name) => name === source || `${place}/`.startsWith(`${name}/`))))
+    return false
+  if (place.startsWith('/') && stack?.phase === 'back' && stack.keptSources.includes(directoryNameOf(place)))
     return false
   // In these two cases, the loop for lost volumes makes the tasks wait.
   const isMarked = tx.get('volumeLocation', volumeLocationId(source, serviceName))?.restore !== undefined

@@ -2,10 +2,12 @@ import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import { unavailable } from '#base/errors.js'
 import { reportRecovery } from '#manager/backups/recovery/report.js'
+import { nextRecord, putRecord } from '#manager/backups/rules/records.js'
 import { awaitsRecovery } from '#manager/backups/rules/recovery.js'
 import { describeStackObjects } from '#manager/backups/rules/stack-objects.js'
 import { restoreSteps } from '#manager/swarm-backup/restore-steps.js'
 import { placeSecretName } from '#model/backups/backup-place.js'
+import { directoryNameOf } from '#model/backups/directory-name.js'
 import type { MountSpec } from '#model/containers/container-spec.js'
 import type { Control } from '#model/control.js'
 import { directoryLocationPrefix } from '#model/data/directory-location.js'
@@ -61,15 +63,27 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     await settle(6_000)
   }
 
-  async function deployWithDirectory(): Promise<void> {
-    await deploy('blog', { type: 'bind', source: '/srv/db' })
-    const home = { source: '/srv/db', target: '/data', serviceName: 'blog_app', nodeId: 'n1' as NodeId, nodeName: 'n1' }
-    const id = `${directoryLocationPrefix('/srv/db', 'blog_app')}n1`
+  async function deployWithDirectory(stack = 'blog'): Promise<void> {
+    await deploy(
+      stack,
+      { type: 'bind', source: '/srv/db' },
+      { labels: { [stackLabel]: stack, 'skep.shares-volumes': 'true' } },
+    )
+    const home = {
+      source: '/srv/db',
+      target: '/data',
+      serviceName: `${stack}_app`,
+      nodeId: 'n1' as NodeId,
+      nodeName: 'n1',
+    }
+    const id = `${directoryLocationPrefix('/srv/db', `${stack}_app`)}n1`
     await manager.store.update((tx) => tx.create('directoryLocation', { ...home, id, role: 'home' }))
   }
 
-  async function backUp(stack: string, timeMs = manager.clock.nowMs()): Promise<void> {
-    const sources = [{ name: `${stack}_data`, series: 'one', bytes: 1 }]
+  async function backUp(stack: string, timeMs = manager.clock.nowMs(), path?: string): Promise<void> {
+    const sources = [
+      { ...(path ? { name: directoryNameOf(path), path } : { name: `${stack}_data` }), series: 'one', bytes: 1 },
+    ]
     const group = {
       snapshotId: 'a'.repeat(64),
       timeMs,
@@ -79,13 +93,28 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
       users: [{ service: `${stack}_app`, slot: 1 }],
     }
     const summary = { stack, clusterId: findPlace().clusterId, timeMs, revision: 1, bytes: 1, isScheduled: true }
-    await openCatalog().saveStack({
+    const { id } = await openCatalog().saveStack({
       ...summary,
       objects: describeStackObjects(manager.store.view(), stack),
       data: [group],
       images: [],
       leftOut: [],
     })
+    const last = {
+      id,
+      timeMs,
+      revision: 1,
+      bytes: 1,
+      pauseMs: 0,
+      fingerprint: '',
+      data: [group],
+      skipped: [],
+      leftOut: [],
+      heldIds: [],
+    }
+    await manager.store.update((tx) =>
+      putRecord(tx, { ...nextRecord(tx, { stack, schedule: '@daily', included: [] }, timeMs), last }),
+    )
   }
 
   async function upgrade(stack: string): Promise<void> {
@@ -205,6 +234,20 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     await bringBack('n2')
     await settle(30_000)
     assert.deepEqual([stateOf('shop'), listStates()], ['app:1 on n2', ['shop running']])
+  })
+
+  it('get a directory that they have shared from the newest backup of it', async () => {
+    for (const stack of ['blog', 'shop']) {
+      await deployWithDirectory(stack)
+      await backUp(stack, undefined, '/srv/db')
+    }
+    await restoreSwarm()
+    await settle(30_000)
+    assert.deepEqual(
+      [stateOf('blog'), stateOf('shop'), jobs.filter((kind) => kind === 'swap').length],
+      ['app:1 on new', 'app:1 on new', 1],
+    )
+    assert.match(reportRecovery(manager.store.view()).Stacks[0]?.Notes.join() ?? '', /from the backup of stack shop/)
   })
 
   it('do not start, and are not backed up, if their backup cannot be read', async () => {
