@@ -113,7 +113,9 @@ export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Writ
     if (present) checkUpdateUnprotected(tx, present, admitted.spec, alongside)
     checkNewBackupsUnprotected(tx, present?.spec, admitted.spec)
   }
-  const { names, warnings } = findReplacedServices(tx, { id, spec: admitted.spec }, present, {
+  // A restore creates a service anew, which makes it no newcomer to the data that it has had.
+  const former = origin.isRestore ? tx.base.byName('service', admitted.spec.name) : present
+  const { names, warnings } = findReplacedServices(tx, { id, spec: admitted.spec }, former, {
     file,
     rights: rightsOf(tx, actor),
     nowMs,

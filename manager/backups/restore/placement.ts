@@ -85,7 +85,10 @@ export class DataPlacer {
     const what = unit.names.join(', ')
     // A global service has data for each host, so a smaller swarm has no use for some of it.
     const isOfHost = group.slots.every(({ service, slot }) => slot === 0 && !clusterOf(service.spec))
-    if (!isOfHost || !ready.every(exclude)) throw noRoom(`no node can take ${what}: ${node}`)
+    const remedy = ready.some((one) => exclude(one) === taken)
+      ? '. Two sets of data with one name need two hosts, so add one'
+      : ''
+    if (!isOfHost || !ready.every(exclude)) throw noRoom(`no node can take ${what}: ${node}${remedy}`)
     this.notes.push(
       `${what} of ${unit.groups[0]?.saved.nodeName} is not restored, because each node has its own data of that name`,
     )

@@ -1,5 +1,7 @@
 import { joinWords } from '#base/words.js'
 import type { LostData, RecoveredStack, SwarmRecovery } from '#model/backups/swarm-recovery.js'
+import { boundPathsOf } from '#model/data/bound-paths.js'
+import { partWithin } from '#model/data/directory-move.js'
 import { dataOf } from '#model/data/task-data.js'
 import { isHelperJob } from '#model/jobs/helper-job.js'
 import { oneOffServiceId } from '#model/jobs/one-off.js'
@@ -44,7 +46,8 @@ export function waitForRecovery(tx: ReadTx, task: Task): Failure | undefined {
   const stack = findAwaitedStack(tx, service)
   if (stack?.phase === 'failed')
     return { kind: 'waiting', detail: 'waits for its stack, whose restore has failed', remedy: adviseRestore(stack) }
-  if (stack) return { kind: 'waiting', detail: 'waits for the recovery of the swarm', awaits: 'turn' }
+  if (stack || bindsAwaitedPath(tx, recovery, task))
+    return { kind: 'waiting', detail: 'waits for the recovery of the swarm', awaits: 'turn' }
   const lost = recovery.lostData.find(
     ({ serviceName, source }) => serviceName === service.spec.name && dataOf(task).some((one) => one.source === source),
   )
@@ -55,6 +58,15 @@ export function waitForRecovery(tx: ReadTx, task: Task): Failure | undefined {
       remedy: adviseFor(task, lost),
     }
   )
+}
+
+/** A task that only reads another stack's directory would find it missing, and would keep that stack from restoring it. */
+function bindsAwaitedPath(tx: ReadTx, { stacks }: SwarmRecovery, task: Task): boolean {
+  return stacks
+    .filter(({ phase }) => phase !== 'back' && phase !== 'failed')
+    .flatMap(({ name }) => tx.get('stackBackup', name)?.last?.data ?? [])
+    .flatMap(({ sources }) => sources.flatMap(({ path }) => path ?? []))
+    .some((saved) => boundPathsOf(task).some(({ path }) => partWithin(saved, path) !== undefined))
 }
 
 export function adviseRestore({ name }: RecoveredStack): string {

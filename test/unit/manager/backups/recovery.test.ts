@@ -250,6 +250,19 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     assert.match(reportRecovery(manager.store.view()).Stacks[0]?.Notes.join() ?? '', /from the backup of stack shop/)
   })
 
+  it("wait for another stack's directory that they only read", async () => {
+    await deployWithDirectory()
+    await backUp('blog', undefined, '/srv/db')
+    await deploy('proxy', { type: 'bind', source: '/srv/db/public', readOnly: true })
+    isStagingSlow = true
+    await restoreSwarm()
+    await settle(6_000)
+    assert.equal(stateOf('proxy'), 'waits for the recovery of the swarm')
+    isStagingSlow = false
+    await settle()
+    assert.deepEqual(listStates(), ['blog running', 'proxy running'])
+  })
+
   it('do not start, and are not backed up, if their backup cannot be read', async () => {
     await deploy('shop')
     await backUp('shop')

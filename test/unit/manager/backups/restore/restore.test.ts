@@ -233,6 +233,15 @@ describe('the restore of a stack', () => {
     )
   })
 
+  it("does not wait for another stack's service that has the same path on its own host", async () => {
+    const on = (stack: string, host: string) =>
+      specOf(`${stack}_db`, 'db', ['/srv/db'], constrained(`node.hostname==${host}`))
+    await using world = await backedUp([on('shop', 'n1')])
+    await world.deploy([on('blog', 'n2')], { stack: 'blog' })
+    await world.setDown('n1')
+    assert.deepEqual([await world.restore(), world.nodeOf('shop_db')], ['done', 'n3'])
+  })
+
   it('gives each node of a global service its own data', async () => {
     await using world = await World.create(3)
     await world.deploy([specOf('shop_log', 'log', ['shop_log'], { mode: { kind: 'global' } })])
