@@ -171,6 +171,26 @@ describe("a node's jobs for the backups of stacks", function () {
     assert.equal(runShell(host.volumes.folder('copy'), 'find . | sort | xargs'), '. ./a ./a/rows ./rows\n')
   })
 
+  for (const path of ['point', 'point/db', 'point/db/rows'])
+    it(`keeps the download of ${path} away from a container that writes to the top of its disk`, async () => {
+      runShell(root, 'mkdir disk point; mount --bind disk point')
+      write('saved', 'point/db/rows')
+      runShell(root, 'chown -R 70:70 point; chmod 750 point/db')
+      const saved = await save([bound(path)])
+      const bind = { container: 'db', path: at('point'), isWritable: true }
+      host.binds = [{ ...bind, isRunning: true }]
+      await stage(saved)
+      assert.deepEqual(readdirSync(at('point')), ['db'])
+      write('later', 'point/db/rows')
+      host.binds = [{ ...bind, isRunning: false }]
+      await swap()
+      assert.equal(
+        runShell(at('point'), 'cat db/rows; stat -c " %u %a" db; find . -name ".skep-restore*"'),
+        'saved 70 750\n',
+      )
+      assert.deepEqual(host.leftovers(), [])
+    })
+
   it('changes nothing while a container or a link is in the way', async () => {
     write('saved', 'a/rows', 'srv/db/rows')
     const saved = await save([data, bound('a'), bound('srv/db')])
@@ -191,6 +211,7 @@ describe("a node's jobs for the backups of stacks", function () {
 
   it('replaces all or nothing, at whichever write the daemon dies', async () => {
     runShell(root, 'mkdir disk point; mount --bind disk point')
+    host.binds = [{ container: 'db', path: at('point'), isWritable: true, isRunning: false }]
     const paths = ['db/rows', 'db/in/rows', 'point/rows', join(host.volumes.folder('data'), 'file')]
     write('saved', ...paths)
     const saved = await save([data, bound('db'), bound('db/in'), bound('point')])
@@ -213,6 +234,7 @@ describe("a node's jobs for the backups of stacks", function () {
       )
       await host.start()
       assert.deepEqual([countOld() % paths.length, host.volumes.lockOf('data')], [0, undefined], `at ${moments}`)
+      assert.doesNotMatch(readdirSync(at('point')).join(), /skep-restore/)
       if (hasDied && countOld() > 0) continue
       const { kept } = await swap()
       const old = kept.map(({ name, keptAs }) => (name === 'data' ? host.read(keptAs) : read(`${keptAs}/rows`)))

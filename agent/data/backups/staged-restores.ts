@@ -14,8 +14,10 @@ import { BoundPaths } from './bound-paths.js'
 import {
   applyMove,
   copyAttributes,
+  copyToDisks,
   exists,
   planSwap,
+  removeDiskCopies,
   undoMove,
   type StagedDirectory,
   type SwapPlan,
@@ -114,6 +116,7 @@ export class StagedRestores implements Disposable {
       // No container starts with a directory meanwhile, and none that binds its parent can put a link in the way.
       await this.deps.engine.whileWritersFrozen(paths, signal, async () => {
         await this.checkUnused(directories)
+        await copyToDisks(directories, id, this.deps.environment, signal)
         await this.moveDirectories(restoreId, swap)
       })
       return this.finishSwap(restoreId, swap)
@@ -162,7 +165,7 @@ export class StagedRestores implements Disposable {
   }
 
   private async settle(restoreId: string): Promise<void> {
-    const { unverified, swap, volumes } = this.read(restoreId)
+    const { unverified, swap, volumes, directories } = this.read(restoreId)
     if (unverified) {
       for (const folder of unverified) await removeTree(folder)
       await this.update(restoreId, { unverified: undefined })
@@ -173,6 +176,7 @@ export class StagedRestores implements Disposable {
         await undoMove(move)
         await this.update(restoreId, { swap: { ...swap, begunMoves: at } })
       }
+      await removeDiskCopies(directories, swap.id)
       for (const { name } of volumes) await this.deps.volumes.unlock(name, swap.id)
       await this.update(restoreId, { swap: undefined })
     }
@@ -223,12 +227,12 @@ export class StagedRestores implements Disposable {
   }
 
   /** May be repeated. */
-  private async finishSwap(restoreId: string, { id, kept }: Swap): Promise<ResultOf<'swap'>> {
+  private async finishSwap(restoreId: string, { id, kept, moves }: Swap): Promise<ResultOf<'swap'>> {
     const { volumes, filledDirectories } = this.deps
     const record = this.read(restoreId)
     for (const { name, realPath, stagedPath, volume } of record.directories) {
-      // It is still there if only its entries have moved.
-      if (exists(stagedPath)) copyAttributes(stagedPath, realPath)
+      const hasStayed = moves.some(({ to, pinned }) => pinned !== undefined && to === realPath)
+      if (hasStayed && exists(stagedPath)) copyAttributes(stagedPath, realPath)
       await filledDirectories.delete(realPath)
       if (volume && !volumes.has(name))
         await volumes.ensure({
@@ -244,6 +248,7 @@ export class StagedRestores implements Disposable {
       const { KeptAs: keptAs } = describeRestored(volumes, name, id)
       if (keptAs !== undefined) result.kept.push({ name, keptAs })
     }
+    await removeDiskCopies(record.directories, id)
     for (const folder of record.folders) await removeTree(folder)
     await this.update(restoreId, { swap: undefined, folders: [], result })
     return result

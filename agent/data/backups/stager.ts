@@ -6,7 +6,7 @@ import { groupBy } from '#base/group.js'
 import type { IdSource } from '#base/id.js'
 import { syncFileSystem } from '#engine/kernel/files.js'
 import { makeDataFolder } from '#engine/volume/capture/subvolumes.js'
-import { NoRoomError, watchRoom } from '#engine/volume/room.js'
+import { checkRoom, NoRoomError, watchRoom } from '#engine/volume/room.js'
 import { moveToDataFolder } from '#engine/volume/tree-clone.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
 import { incomingFolder } from '#engine/volume/volume-renames.js'
@@ -18,8 +18,15 @@ import { nextSeries } from '#model/data/backup-lineage.js'
 import { backupSeriesLabel } from '#model/data/volume-backup.js'
 import { withLossesOf } from '#model/data/volume-loss.js'
 import { BoundPaths, type BoundPathsDeps, type BoundPlace, type PathContext, type Refusal } from './bound-paths.js'
-import { copyAttributes, exists, isFolder, isTopOfDisk, type StagedDirectory } from '#engine/volume/directory-swap.js'
 import { checkSnapshotId } from './catalog/snapshot-files.js'
+import {
+  copyAttributes,
+  exists,
+  isFolder,
+  isTopOfDisk,
+  restoreFolderOf,
+  type StagedDirectory,
+} from '#engine/volume/directory-swap.js'
 import { downloadSnapshot, type SnapshotPart } from './download.js'
 import { readManifestOf } from './manifest.js'
 import { ResticRepository, type RepositoryDeps } from './repository.js'
@@ -40,8 +47,10 @@ export interface StagedData {
 }
 
 interface Target extends RestoreTarget {
-  /** Where its data waits, on the file system that it will be on. */
+  /** Where its data waits. */
   folder: string
+  /** The top of the file system that it will be on, if `folder` is on another one. */
+  disk?: string
   /** Absent for a plain volume. */
   place?: BoundPlace
 }
@@ -57,7 +66,7 @@ const refusals: Record<Refusal, string> = {
 }
 const copyRemedy = 'restore the stack under another name with --as'
 
-/** Downloads the data of a restore to where a rename can put it in place. */
+/** Downloads the data of a restore to where no container can change it, and if possible a rename can put it in place. */
 export class Stager {
   constructor(private readonly deps: StagerDeps) {}
 
@@ -76,6 +85,7 @@ export class Stager {
       for (const [folder, targets] of byFolder) {
         await mkdir(folder, { recursive: true, mode: 0o700 })
         const volumes = snapshot?.volumes.filter(({ name }) => targets.some(({ from }) => from === name)) ?? []
+        await checkRoomOnDisks(targets, volumes)
         // The stack goes on serving, perhaps from the same disk.
         using room = await watchRoom(folder, this.deps.clock)
         using signal = anySignal(call.signal, room.signal)
@@ -92,7 +102,7 @@ export class Stager {
             const { realPath, excluded } = place
             const volume = !isDirectoryName(name) && { volume: { device: path ?? realPath, labels } }
             const stagedPath = await prepareDirectory(target, place, saved)
-            staged.directories.push({ name, realPath, excluded, stagedPath, ...volume })
+            staged.directories.push({ name, realPath, excluded, stagedPath, disk: target.disk, ...volume })
           } else {
             await prepareVolume(target, signal)
             staged.volumes.push({ name, labels, from: join(incomingFolder, id, name) })
@@ -128,10 +138,19 @@ export class Stager {
       }
       const place = await this.examine(path, context)
       const top = await findTopOfDisk(place.realPath)
-      const folder = top === (await findTopOfDisk(incoming)) ? incoming : join(top, `.skep-restore-${id}`)
-      placed.push({ ...target, folder, place })
+      // A deployer could start a container with one of the stack's paths during the download.
+      const mayBeBound = owner !== undefined && [place.realPath, ...context.paths].includes(top)
+      if (top === (await findTopOfDisk(incoming))) placed.push({ ...target, place, folder: incoming })
+      else if (mayBeBound || (await this.isWritable(restoreFolderOf(top, id))))
+        placed.push({ ...target, place, folder: incoming, disk: top })
+      else placed.push({ ...target, place, folder: restoreFolderOf(top, id) })
     }
     return placed
+  }
+
+  /** A container that can write to a download could change it, or have restic follow a link to the host's files. */
+  private async isWritable(folder: string): Promise<boolean> {
+    return (await new BoundPaths(this.deps).findBinds(folder)).some(({ isWritable }) => isWritable)
   }
 
   private async examine(path: string, context: PathContext): Promise<BoundPlace> {
@@ -179,6 +198,15 @@ export class Stager {
     // A schedule in the labels goes on by itself on the old node. Its backups must not count as this volume's.
     const hasRival = !isMadeHere && asksForBackups(old)
     return { ...labels, [backupSeriesLabel]: hasRival ? nextSeries(series, ids.hexId().slice(0, 16)) : series }
+  }
+}
+
+/** The swap copies such targets while the stack is stopped, which is too late to learn that they do not fit. */
+async function checkRoomOnDisks(targets: readonly Target[], volumes: readonly ManifestVolume[]): Promise<void> {
+  for (const disk of new Set(targets.flatMap((target) => target.disk ?? []))) {
+    const own = volumes.filter(({ name }) => targets.some((target) => target.disk === disk && target.from === name))
+    const sum = (key: 'bytes' | 'inodes'): number => own.reduce((total, volume) => total + volume[key], 0)
+    await checkRoom(disk, { bytes: sum('bytes'), inodes: sum('inodes') })
   }
 }
 

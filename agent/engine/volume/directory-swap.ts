@@ -8,17 +8,23 @@ import { byteString, osPath, type ByteString } from '../snapshot/paths.js'
 import { resolveInRoot } from '../snapshot/resolve-in-root.js'
 import { setAttributes } from './capture/apply-changes.js'
 import { readAttributes } from './capture/listing.js'
+import { runCp } from './tree-links.js'
 import { partWithin } from '#model/data/directory-move.js'
 import { syncFolder } from '#sys/atomic-file.js'
+import { removeTree } from '#sys/remove-tree.js'
 
 /** The directories that restores make at the top of a file system. */
 export const restoreFolderPattern = /^\.skep-(restore|old)-[0-9a-f]{12}$/
 
-/** A bound directory or file whose new content waits on the same file system. */
+export const restoreFolderOf = (disk: string, id: string): string => join(disk, `.skep-restore-${id}`)
+
+/** A bound directory or file whose new content is downloaded. */
 export interface StagedDirectory {
   name: string
   realPath: string
   stagedPath: string
+  /** The top of its file system, if the download waits on another one. See `copyToDisks`. */
+  disk?: string | undefined
   /** The paths below it that stay where they are, such as shares. */
   excluded: string[]
   /** Set if a volume with `o=bind` leads to it. */
@@ -43,7 +49,8 @@ export async function planSwap(directories: readonly StagedDirectory[], id: stri
   const [away, into]: [Move[], Move[]] = [[], []]
   const kept: SwapPlan['kept'] = []
   const outerFirst = directories.toSorted((a, b) => a.realPath.length - b.realPath.length)
-  for (const { name, realPath, stagedPath, excluded } of outerFirst) {
+  for (const { name, realPath, stagedPath: downloaded, disk, excluded } of outerFirst) {
+    const stagedPath = disk === undefined ? downloaded : join(restoreFolderOf(disk, id), name)
     const isTop = isFolder(realPath) && (await isTopOfDisk(realPath))
     const how = isTop || excluded.length > 0 ? { pinned: [...excluded, ...(isTop ? ['/lost+found'] : [])] } : {}
     const outer = away.find(({ from }) => partWithin(from, realPath) !== undefined)
@@ -56,6 +63,31 @@ export async function planSwap(directories: readonly StagedDirectory[], id: stri
   }
   return { moves: [...away, ...into], kept }
 }
+
+/** Brings the downloads that wait on another file system to their own. No container may write there until the swap has ended. */
+export async function copyToDisks(
+  directories: readonly StagedDirectory[],
+  id: string,
+  environment: NodeJS.ProcessEnv,
+  signal: AbortSignal,
+): Promise<void> {
+  for (const disk of listDisks(directories)) {
+    if (hasLinks(disk)) throw conflict(`a symbolic link is in the way to ${disk}`)
+    const folder = restoreFolderOf(disk, id)
+    await mkdir(folder, { mode: 0o700 })
+    for (const { name, stagedPath } of directories.filter((one) => one.disk === disk))
+      await runCp(['--reflink=auto', '--preserve=links', stagedPath, join(folder, name)], environment, signal)
+    await syncFileSystem(folder)
+  }
+}
+
+/** Removes what is left of `copyToDisks`. */
+export async function removeDiskCopies(directories: readonly StagedDirectory[], id: string): Promise<void> {
+  for (const disk of listDisks(directories)) await removeTree(restoreFolderOf(disk, id))
+}
+
+const listDisks = (directories: readonly StagedDirectory[]): Set<string> =>
+  new Set(directories.flatMap(({ disk }) => disk ?? []))
 
 export async function applyMove(move: Move): Promise<void> {
   const { from, to, pinned } = move
