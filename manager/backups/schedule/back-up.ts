@@ -1,8 +1,9 @@
-import { kindOf } from '#base/errors.js'
+import { kindOf, messageOf } from '#base/errors.js'
 import type { BackupPlace } from '#model/backups/backup-place.js'
 import { wholeSwarm, type LastStackBackup } from '#model/backups/stack-backup-record.js'
 import { repositoryError } from '#model/data/repository-faults.js'
 import { isReplicaOf } from './groups.js'
+import { errorLengthMax } from './outcomes.js'
 import { stepOf, type Run, type RunOutcome } from './run.js'
 import { saveData, type GroupResult } from './save-data.js'
 import { saveImages } from './save-images.js'
@@ -43,7 +44,9 @@ async function backUpStack(run: Run, { clusterId }: BackupPlace, imageIds: strin
   const summary = summarize(run, results)
   const { timeMs, bytes, data, leftOut } = summary
   const description = { stack, clusterId, timeMs, revision, bytes, isScheduled, objects, data, images, leftOut }
-  const { id } = await run.catalog.saveStack(description)
+  const reasons = failures.map((failure) => messageOf(failure).slice(0, errorLengthMax))
+  const ofPartial = reasons.length > 0 && { isPartial: true, failures: reasons }
+  const { id } = await run.catalog.saveStack({ ...description, ...ofPartial })
   return { made: { ...summary, id, revision }, failures }
 }
 

@@ -7,7 +7,7 @@ import type { RunOutcome } from './run.js'
 import { listRecordedBackups } from '../../data/rules/recorded-backups.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 
-const errorLengthMax = 1_000
+export const errorLengthMax = 1_000
 
 /** `started` is the record as it was when the run began. */
 export function recordRun(

@@ -10,6 +10,8 @@ export interface ListedBackup {
   Revision: number
   Bytes: number
   Scheduled: boolean
+  /** Set if a replica could not be saved, so that the backup has older data of it, or none. */
+  Partial?: boolean
 }
 
 export interface BackupList {
@@ -35,6 +37,8 @@ export interface BackupContents extends ListedBackup {
     Paths: string[]
   }[]
   LeftOut: { Service: string; Source: string; Target: string; Reason: LeftOutReason }[]
+  /** Why it is partial. */
+  Failures?: string[]
 }
 
 /** A file or directory in a backup. */
@@ -64,7 +68,7 @@ export function listBackupsAsJson({ stacks, swarms }: CatalogListing): ListedBac
 }
 
 export function describeContents(id: string, description: StackDescription): BackupContents {
-  const { stack, objects, images, data, leftOut } = description
+  const { stack, objects, images, data, leftOut, failures } = description
   const mounts = objects.services.flatMap((spec) => {
     const name = spec.name.startsWith(`${stack}_`) ? spec.name.slice(stack.length + 1) : spec.name
     return listSavedMounts(description, spec).map(({ source, target, member }, _, all) => {
@@ -93,6 +97,7 @@ export function describeContents(id: string, description: StackDescription): Bac
       Target: one.target,
       Reason: one.reason,
     })),
+    ...(failures && { Failures: failures }),
   }
 }
 
@@ -103,6 +108,7 @@ function toListedBackup({
   revision,
   bytes,
   isScheduled,
+  isPartial,
 }: Omit<StackBackup, 'clusterId'>): ListedBackup {
   return {
     ID: id,
@@ -111,5 +117,6 @@ function toListedBackup({
     Revision: revision,
     Bytes: bytes,
     Scheduled: isScheduled,
+    ...(isPartial && { Partial: true }),
   }
 }

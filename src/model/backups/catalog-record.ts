@@ -11,9 +11,19 @@ export interface CatalogRecord extends StackBackup {
 }
 
 export function summarizeStack(description: StackDescription): Omit<CatalogRecord, 'id'> {
-  const { stack, clusterId, timeMs, revision, bytes, isScheduled, data, images } = description
+  const { stack, clusterId, timeMs, revision, bytes, isScheduled, isPartial, data, images } = description
   const needs = { snapshotIds: data.map(({ snapshotId }) => snapshotId), imageIds: images.map(({ id }) => id) }
-  return { kind: 'stack', stack, clusterId, timeMs, revision, bytes, isScheduled, ...needs }
+  return {
+    kind: 'stack',
+    stack,
+    clusterId,
+    timeMs,
+    revision,
+    bytes,
+    isScheduled,
+    ...(isPartial && { isPartial }),
+    ...needs,
+  }
 }
 
 export function summarizeSwarm(
@@ -34,6 +44,7 @@ export function toStackBackup({
   revision,
   bytes,
   isScheduled,
+  isPartial,
   recoveredAtMs,
 }: CatalogRecord): StackBackup {
   return {
@@ -44,6 +55,7 @@ export function toStackBackup({
     revision,
     bytes,
     isScheduled,
+    ...(isPartial && { isPartial }),
     ...(recoveredAtMs !== undefined && { recoveredAtMs }),
   }
 }

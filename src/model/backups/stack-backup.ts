@@ -20,6 +20,8 @@ export interface StackBackup extends Authored {
   /** The size of the files of its data. */
   bytes: number
   isScheduled: boolean
+  /** Set if a replica could not be saved, so that the backup has older data of it, or none. */
+  isPartial?: boolean
 }
 
 /** The objects of a stack. Services refer to the others by name, so any swarm can deploy them. */
@@ -43,6 +45,8 @@ export interface StackDescription extends Omit<StackBackup, 'id'> {
   data: SavedGroup[]
   images: SavedImage[]
   leftOut: LeftOut[]
+  /** Why it is partial. */
+  failures?: string[]
 }
 
 /** A named volume, or a directory of the node. */

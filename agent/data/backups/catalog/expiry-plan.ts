@@ -1,10 +1,12 @@
 import { dayMs, listExpired } from '#model/backups/retention.js'
 import { listNeededParts, listWholeParts, partIdOf, type Inventory, type TaggedSnapshot } from './inventory.js'
 
-/** The snapshots of the records that have expired. A backup that has lost a part never takes the place of a whole one. */
+/** The snapshots of the records that have expired. A backup that lacks a part never takes the place of a whole one. */
 export function listExpiredRecords({ records, runs }: Inventory, keptIds: readonly string[], nowMs: number): string[] {
   const present = new Set(listWholeParts(runs).map(partIdOf))
-  const whole = new Set(records.filter((record) => listNeededParts(record).every((id) => present.has(id))))
+  const whole = new Set(
+    records.filter((record) => !record.isPartial && listNeededParts(record).every((id) => present.has(id))),
+  )
   const expiredAmongWhole = new Set(listExpired([...whole], keptIds, nowMs))
   return listExpired(records, keptIds, nowMs)
     .filter((record) => !whole.has(record) || expiredAmongWhole.has(record))

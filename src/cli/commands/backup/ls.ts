@@ -2,6 +2,7 @@ import { humanSize } from '#base/byte-size.js'
 import { invalid, notFound } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { groupBy } from '#base/group.js'
+import { asSentence } from '#base/sentence.js'
 import { shortId } from '#base/short-id.js'
 import type { BackupChoice, BackupContentsClient } from '#client/backup-contents.js'
 import type { BackupContents, BackupList, ListedBackup, SavedFile } from '#model/backups/backup-contents.js'
@@ -12,6 +13,7 @@ import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
 import { naturalOrder, renderTable } from '../../table.js'
+import { escapeInLines } from '../../terminal-text.js'
 import { ago } from '../../units.js'
 import { readGivenPlace } from './recovery-file.js'
 import { choiceFlags, parseServicePath, readChoice, servicePathHelp } from './saved-path.js'
@@ -37,6 +39,8 @@ export const ls = verb({
 })
 
 const inSeconds = (time: string): string => time.replace(/\.\d+Z$/, 'Z')
+const markPartial = (backup: ListedBackup, text: string): string => (backup.Partial ? `${text} (partial)` : text)
+const describeKind = (backup: ListedBackup): string => markPartial(backup, backup.Scheduled ? 'scheduled' : 'manual')
 
 function printStacks(context: Context, { Backups, StacksWithout }: BackupList, format: string | undefined): void {
   const byStack = groupBy(Backups, ({ Stack }) => Stack)
@@ -53,10 +57,11 @@ function printStacks(context: Context, { Backups, StacksWithout }: BackupList, f
       Time: {
         header: 'NEWEST BACKUP',
         value: ofNewest(({ Time }) => Time),
-        cell: ofNewest(({ Time }) => ago(Time, context.clock.nowMs()), 'none'),
+        cell: ofNewest((backup) => markPartial(backup, ago(backup.Time, context.clock.nowMs())), 'none'),
       },
       ID: { header: 'ID', value: ofNewest(({ ID }) => ID), cell: ofNewest(({ ID }) => shortId(ID)) },
       Size: { header: 'SIZE', value: ofNewest(({ Stack, Bytes }) => (Stack === '' ? '' : humanSize(Bytes, 3))) },
+      Kind: { header: 'KIND', value: ofNewest(describeKind) },
       Backups: { header: 'BACKUPS', value: (stack) => String(byStack.get(stack)?.length ?? 0) },
     },
     table: ['Stack', 'Time', 'ID', 'Size', 'Backups'],
@@ -70,7 +75,7 @@ const backupListing: Listing<ListedBackup> = {
     Time: { header: 'TIME', value: ({ Time }) => Time, cell: ({ Time }) => inSeconds(Time) },
     Revision: { header: 'REVISION', value: ({ Revision }) => (Revision > 0 ? String(Revision) : '') },
     Size: { header: 'SIZE', value: ({ Bytes }) => humanSize(Bytes, 3) },
-    Kind: { header: 'KIND', value: ({ Scheduled }) => (Scheduled ? 'scheduled' : 'manual') },
+    Kind: { header: 'KIND', value: describeKind },
   },
   table: ['ID', 'Time', 'Revision', 'Size', 'Kind'],
 }
@@ -90,7 +95,8 @@ async function printBackups(
   if (!format) context.stdout.write(formatContents(await client.inspect({ ...choice, at: choice.at ?? newest.ID })))
 }
 
-function formatContents({ ID, Stack, Services, Secrets, Configs, Images, Data, LeftOut }: BackupContents): string {
+function formatContents(contents: BackupContents): string {
+  const { ID, Stack, Services, Secrets, Configs, Images, Data, LeftOut, Failures = [] } = contents
   const shorten = (name: string): string => (name.startsWith(`${Stack}_`) ? name.slice(Stack.length + 1) : name)
   const shippedCount = Images.filter(({ Name }) => isShippedImage(Name)).length
   const objects = Object.entries({
@@ -116,7 +122,9 @@ function formatContents({ ID, Stack, Services, Secrets, Configs, Images, Data, L
     [['DATA', 'SOURCE', 'NODE', 'SIZE', 'AS OF'], ...data],
     [['LEFT OUT', 'SOURCE', 'BECAUSE'], ...leftOut],
   ].filter((rows) => rows.length > 1)
-  return `\nBackup ${shortId(ID)} holds:\n${[objects, ...tables].map((rows) => renderTable(rows)).join('\n')}`
+  const reasons = Failures.map((failure) => escapeInLines(`  ${asSentence(failure)}\n`)).join('')
+  const note = reasons && `\nIt is partial. Of these replicas, it has older data or none:\n${reasons}`
+  return `\nBackup ${shortId(ID)} holds:\n${[objects, ...tables].map((rows) => renderTable(rows)).join('\n')}${note}`
 }
 
 const fileListing: Listing<SavedFile> = {

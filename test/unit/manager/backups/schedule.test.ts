@@ -6,6 +6,7 @@ import { findBackupPlace } from '#manager/backups/rules/place.js'
 import { findBackupOpenedBy } from '#manager/data/rules/recorded-backups.js'
 import { checkBackupUse } from '#manager/specs/access/backup-use.js'
 import { updateStackRow } from '#manager/stacks/rules/stack-row.js'
+import { describeContents, listBackupsAsJson } from '#model/backups/backup-contents.js'
 import { wholeSwarm } from '#model/backups/stack-backup-record.js'
 import type { SavedGroup } from '#model/backups/stack-backup.js'
 import { hasRepositoryFault, repositoryError } from '#model/data/repository-faults.js'
@@ -244,6 +245,10 @@ describe('the backups of stacks', function () {
     await swarm.backUpNow('pg')
     const roles = swarm.lastOf('pg').data.map(({ nodeId, role }) => `${nodeId} ${role}`)
     assert.deepEqual(roles.sort(), ['n1 member', 'n2 member', 'n3 away'])
+    const catalog = swarm.catalog.open(must(findBackupPlace(swarm.view), 'it is set up'), new AbortController().signal)
+    const listed = listBackupsAsJson(await catalog.list()).filter(({ Stack }) => Stack === 'pg')
+    assert.deepEqual([listed[0]?.Partial, listed.at(-1)?.Partial], [undefined, true])
+    assert.match(describeContents('', swarm.lastOf('pg')).Failures?.join() ?? '', /pg\d on .*: the node is down/)
     assert.match(swarm.recordOf('pg').schedule.error, /the node is down/)
   })
 

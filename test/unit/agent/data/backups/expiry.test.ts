@@ -43,6 +43,12 @@ describe('the retention of backups', () => {
     assert.equal(days.slice(0, -13).join(' '), '07-31 08-31 09-30 10-31 11-15 11-22 11-29 11-30 12-06 12-13 12-18')
   })
 
+  it('keeps the last whole backup, however many partial ones follow', () => {
+    const records = Array.from({ length: 300 }, (_, day) => recordOf(day, { isPartial: day > 0 }))
+    const expired = listExpiredRecords({ records, unreadable: [], runs: [] }, [], nowMs)
+    assert.deepEqual([expired.includes('0'), expired.includes('1')], [false, true])
+  })
+
   it("keeps manual and held backups, and the 48 hours before each stack's newest", () =>
     forAll((records) => {
       for (const { id, stack, timeMs, isScheduled } of listExpired(records, ['r1', 'd2'], nowMs)) {
