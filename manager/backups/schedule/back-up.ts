@@ -1,6 +1,7 @@
 import { kindOf, messageOf } from '#base/errors.js'
 import type { BackupPlace } from '#model/backups/backup-place.js'
 import { wholeSwarm, type LastStackBackup } from '#model/backups/stack-backup-record.js'
+import type { LeftOut } from '#model/backups/stack-backup.js'
 import { repositoryError } from '#model/data/repository-faults.js'
 import { isReplicaOf } from './groups.js'
 import { errorLengthMax } from './outcomes.js'
@@ -37,11 +38,11 @@ async function backUpStack(run: Run, { clusterId }: BackupPlace, imageIds: strin
   const checkOvertaken = (): boolean => (isOvertaken ||= hasChanged(run))
   const results = await saveData(run, checkOvertaken)
   if (checkOvertaken()) return { failures: [], isOvertaken }
-  const { images, failures: ofImages } = await saveImages(run, imageIds)
+  const { images, leftOut: leftOutImages, failures: ofImages } = await saveImages(run, imageIds)
   const failures = [...listFailures(results), ...ofImages]
   if (ofImages.length > 0 || !results.every((one) => !one.failure || hasStandIn(one, results))) return { failures }
   run.report(stepOf('saving the services, secrets and configs'))
-  const summary = summarize(run, results)
+  const summary = summarize(run, results, leftOutImages)
   const { timeMs, bytes, data, leftOut } = summary
   const description = { stack, clusterId, timeMs, revision, bytes, isScheduled, objects, data, images, leftOut }
   const reasons = failures.map((failure) => messageOf(failure).slice(0, errorLengthMax))
@@ -54,8 +55,8 @@ async function backUpStack(run: Run, { clusterId }: BackupPlace, imageIds: strin
 async function backUpSwarm(run: Run, { key }: BackupPlace, imageIds: string[]): Promise<RunOutcome> {
   const { deps } = run
   const results = await saveData(run, () => false)
-  const { images, failures } = await saveImages(run, imageIds)
-  const summary = summarize(run, results)
+  const { images, leftOut, failures } = await saveImages(run, imageIds)
+  const summary = summarize(run, results, leftOut)
   run.report(stepOf("saving the swarm's state"))
   await deps.store.update((tx) => {
     const record = tx.get('stackBackup', wholeSwarm)
@@ -88,6 +89,7 @@ function hasChanged({ deps, survey }: Run): boolean {
 function summarize(
   { deps, survey, startedMs, last }: Run,
   results: GroupResult[],
+  leftOutImages: readonly LeftOut[],
 ): Omit<LastStackBackup, 'id' | 'revision'> {
   const data = results.flatMap(({ saved }) => saved)
   const skipped = results.flatMap((result) => result.skipped)
@@ -104,7 +106,9 @@ function summarize(
     fingerprint: survey.fingerprint,
     data,
     skipped,
-    leftOut: [...new Map([...survey.leftOut, ...ofNodes].map((one) => [JSON.stringify(one), one])).values()],
+    leftOut: [
+      ...new Map([...survey.leftOut, ...ofNodes, ...leftOutImages].map((one) => [JSON.stringify(one), one])).values(),
+    ],
     heldIds: [...new Set(heldIds)],
   }
 }

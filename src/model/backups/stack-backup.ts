@@ -95,10 +95,11 @@ export type LeftOutReason =
   | 'cache'
   | 'unused'
   | 'scaled-away'
+  | 'unpinned'
   | 'too-large'
   | 'not-permitted'
 
-/** A mount, or a path inside a saved directory, whose contents a backup does not have. */
+/** A mount, or a path inside a saved directory, that a backup lacks. For an image, `source` and `target` are `image NAME`. */
 export interface LeftOut {
   service: string
   /** The volume's name or the host's path. It is empty for a volume without a name. */

@@ -114,7 +114,7 @@ function formatContents(contents: BackupContents): string {
     inSeconds(one.Time),
   ])
   const leftOut = LeftOut.map((one) => [
-    `${shorten(one.Service)}:${one.Target}`,
+    one.Reason === 'unpinned' ? shorten(one.Service) : `${shorten(one.Service)}:${one.Target}`,
     one.Source,
     leftOutReasons[one.Reason] ?? one.Reason,
   ])

@@ -10,6 +10,7 @@ import type { StackBackupRecord } from '#model/backups/stack-backup-record.js'
 import type { LeftOutReason, StackDescription } from '#model/backups/stack-backup.js'
 import type { ContainerSpec, MountSpec } from '#model/containers/container-spec.js'
 import type { Control } from '#model/control.js'
+import type { NamedImage } from '#model/images/pinned-image.js'
 import type { NodeState } from '#model/node.js'
 import { questions } from '#model/questions/questions.js'
 import type { ServiceSpec } from '#model/service.js'
@@ -38,6 +39,8 @@ export class ScheduleFixture implements AsyncDisposable {
   readonly orders: (OrderOf<'save'> & { nodeId: string })[] = []
   /** What the nodes do with the source of this name or path, instead of saving it. */
   readonly faults = new Map<string, Error | LeftOutReason | 'hangs'>()
+  /** The images of the nodes, by `NODE NAME`. */
+  readonly images = new Map<string, NamedImage>()
   /** How often the swarm's state was taken. */
   swarmCount = 0
   private loop: StoreLoop
@@ -123,7 +126,11 @@ export class ScheduleFixture implements AsyncDisposable {
         for (const { id } of (order as OrderOf<'saveImages'>).images) this.catalog.imageIds.add(id)
         return { result: {} }
       },
-      nodesAnswering(questions.backupSchedules, () => ({ reports: [], idleMs: 3_600_000 })),
+      nodesAnswering(
+        questions.backupSchedules,
+        () => ({ reports: [], idleMs: 3_600_000 }),
+        nodesAnswering(questions.namedImage, (nodeId, name) => this.images.get(`${nodeId} ${name}`)),
+      ),
     )
     const holdersOf = (id: string): string[] => (this.faults.has(id) ? [] : ['n2'])
     const stacks = { openCatalog: this.catalog.open, holdersOf, takeSwarmBackup: () => this.takeState() }
