@@ -65,6 +65,14 @@ describe('the catalog in a repository of restic', function () {
 
   itIsACatalog((changed) => host.open(changed))
 
+  it('names the file of a damaged snapshot, and works again without it', async () => {
+    const path = join(host.place.repository, 'snapshots', 'a'.repeat(64))
+    writeFileSync(path, '')
+    await assert.rejects(host.open().list(), /the file snapshots\/a+\* in \S+ is damaged/)
+    rmSync(path)
+    assert.deepEqual((await host.open().list()).stacks, [])
+  })
+
   it('names a missing repository, a wrong password, and data that the repository lacks', async () => {
     await assert.rejects(host.open({ repository: join(host.folder, 'none') }).list(), /there is no repository at/)
     await assert.rejects(host.open({ credentials: 'RESTIC_PASSWORD=wrong' }).list(), {

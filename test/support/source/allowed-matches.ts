@@ -36,7 +36,7 @@ export const foreignMatches: Record<string, Places> = {
     'agent/data/backups/restic.ts': 4,
     'agent/data/backups/download.ts': 1,
     'agent/data/backups/snapshots.ts': 1,
-    'agent/data/backups/catalog/inventory.ts': 1,
+    'agent/data/backups/catalog/inventory.ts': 2,
   },
   'rsync, btrfs and cp': {
     'agent/engine/volume/capture/subvolumes.ts': 1,

@@ -1,3 +1,4 @@
+import { internal } from '#base/errors.js'
 import { groupBy } from '#base/group.js'
 import type { CatalogRecord } from '#model/backups/catalog-record.js'
 import type { ResticRepository } from '../repository.js'
@@ -49,6 +50,11 @@ export async function listSnapshots(repository: ResticRepository, clusterId?: st
   let found: { id: string; time: string; tags?: string[] }[] = []
   const args = ['snapshots', '--json', '--no-lock', ...(clusterId === undefined ? [] : snapshotFlags(clusterId, []))]
   const end = await repository.attemptFirst(args, { onJson: (value) => (found = value as typeof found) })
+  const [, damaged] = /<snapshot\/([0-9a-f]+)>[^;]*invalid data returned/.exec(end.messages) ?? []
+  if (damaged !== undefined)
+    throw internal(
+      `cannot list the backups, because the file snapshots/${damaged}* in ${repository.name} is damaged. Move it out of the repository, which loses the backup that it belongs to, and back up again`,
+    )
   // restic skips a snapshot that it cannot read. An older backup must not be taken for the last one.
   if (end.code !== 0 || /could not load snapshot|Ignoring "/.test(end.messages))
     throw repository.explain('list the backups', end)
