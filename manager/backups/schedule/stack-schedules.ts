@@ -25,6 +25,8 @@ const tickMs = 2_000
 const stacksAtOnce = 3
 /** After this time, a backup goes ahead beside a deployment, and fails beside a move or restore. */
 export const waitMaxMs = 15 * 60_000
+/** The recovery file opens nothing without a state, so the first one waits only this long for stacks that cannot start. */
+const firstStateWaitMs = 60_000
 /** A check that is this late goes before the backups that are due. */
 const checkDelayMaxMs = 12 * 3_600_000
 const afterFailureMs = 10_000
@@ -166,7 +168,9 @@ export class StackSchedules {
 
   private startUnlessBlocked(view: ReadTx, job: BackupJob): void {
     const { id } = job.record
-    const isLate = this.hasPassed((this.waitsSinceMs.get(id) ?? 0) + waitMaxMs - this.deps.clock.monotonicMs())
+    const isFirstState = id === wholeSwarm && !job.record.last
+    const limitMs = isFirstState && this.backups.running().length === 0 ? firstStateWaitMs : waitMaxMs
+    const isLate = this.hasPassed((this.waitsSinceMs.get(id) ?? 0) + limitMs - this.deps.clock.monotonicMs())
     const obstacle = findObstacle(view, job.survey)
     const awaited =
       (isLate ? undefined : obstacle?.text) ?? this.findTurnHolder(job.place) ?? this.findEarlierWork(view, job, isLate)

@@ -191,7 +191,9 @@ describe('the backups of stacks', function () {
     await swarm.deploy('shop_web', [], { node: 'n2' })
     await swarm.backUpNow('shop')
     assert.match(swarm.recordOf('shop').progress?.step ?? '', /^waiting for the deployment/)
-    await swarm.pass(16)
+    await swarm.pass(1)
+    assert.deepEqual([swarm.swarmCount, swarm.backupsOf('shop')], [1, []])
+    await swarm.pass(15)
     assert.equal(swarm.backupsOf('shop').length, 1)
   })
 
