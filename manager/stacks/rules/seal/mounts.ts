@@ -7,6 +7,9 @@ import { sealLabels } from './labels.js'
 /** Any other path may be a socket or hold one, and a read-only mount does not keep a program from connecting to that. */
 const timeZonePath = /^\/(etc\/(localtime|timezone)|usr\/share\/zoneinfo(\/[\w+-]+)*)$/
 
+/** The name of a service begins with its stack's, and so does that of such a volume. */
+const namedAfterService = /^\{\{\s*\.Service\.Name\s*\}\}/
+
 /** Other options, such as `bind`, can make it another kind of mount. */
 export const safeTmpfsOption = /^(r[ow]|(no)?(exec|suid|atime)|nodev|(size|mode|uid|gid|nr_inodes)=\w+%?)$/
 
@@ -53,7 +56,7 @@ function toOwnVolume(mount: MountSpec, context: SealContext): MountSpec {
   const { stack, original } = context
   const { volume = { noCopy: false, labels: {}, subpath: '' } } = mount
   const { name: driver = '', options = {} } = volume.driver ?? {}
-  const isOwn = mount.source === '' || mount.source.startsWith(`${stack}_`)
+  const isOwn = mount.source === '' || mount.source.startsWith(`${stack}_`) || namedAfterService.test(mount.source)
   const name = isOwn ? mount.source : `${stack}_${shortName(original, mount.source)}`
   const isRemote = mount.type === 'cluster' || !['', 'local'].includes(driver) || 'device' in options
   if (isRemote) context.lose(`the data of ${boundPathOfMount(mount) ?? `the remote volume at ${mount.target}`}`)

@@ -88,6 +88,14 @@ describe('the seal of a stack', () => {
     assert.equal(backupPolicyOf(manager.store.view(), 'copy').offBy, 'seal')
   })
 
+  it("keeps the restored volumes of a cluster when the original's file is deployed", async () => {
+    const mounting = (Source: string): ServiceParts => ({ container: { Mounts: [{ Source, Target: '/data' }] } })
+    await deploy(mounting('copy_web-{{.Task.Slot}}'))
+    await manager.pass(3_000, 500)
+    const { spec, warnings } = await deploy(mounting('{{.Service.Name}}-{{.Task.Slot}}'))
+    assert.deepEqual([spec.task.container?.mounts[0]?.source, warnings], ['{{.Service.Name}}-{{.Task.Slot}}', ''])
+  })
+
   it('never runs a scheduled job', async () => {
     await deploy({ labels: { 'skep.schedule': '* * * * *' }, service: { Mode: { ReplicatedJob: {} } } })
     await manager.pass(180_000, 30_000)
