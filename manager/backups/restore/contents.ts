@@ -58,7 +58,8 @@ export function listContents(order: RestoreOrder, backup: StackDescription, isSe
   const ofUnsaved = listUnsavedReplicas(description)
     .flatMap(({ sources }) => sources.filter(({ name }) => !backup.leftOut.some(({ source }) => source === name)))
     .map(({ name }) => `${name} is not in the backup, and ${copy ? 'its copy starts empty' : 'stays as it is'}`)
-  return { objects, groups, notes: [...changes, ...ofUnsaved, ...choices.map(describeChoice)] }
+  const ofSeal = isSealed ? [`${stack} is a sealed copy, with no way out and no backups`, ...changes] : []
+  return { objects, groups, notes: [...ofSeal, ...ofUnsaved, ...choices.map(describeChoice)] }
 }
 
 /** Such a member cannot wait for the others, because they wait for it. */

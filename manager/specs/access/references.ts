@@ -6,6 +6,7 @@ import { isPredefinedNetwork } from '#model/network.js'
 import type { TaskSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { isShippedBy, isShippedImage } from '#model/images/shipped-image.js'
+import { isPlaceSecret } from '../../backups/rules/place-secret.js'
 import { backupSecretName } from '../../data/rules/backup-plans.js'
 import { imageAccess, isGranted, mayBeImageId, stacksWithVolume } from './owners.js'
 import { ownerOf } from '../../stacks/rules/owner.js'
@@ -21,6 +22,8 @@ export function hasStackPrefix(name: string, { stack }: RuleContext): boolean {
 export function fileById(kind: 'secret' | 'config'): Rule<string> {
   return (id, { tx, stack }) => {
     const file = tx.get(kind, id)
+    if (file && kind === 'secret' && isPlaceSecret(tx, file.spec.name))
+      return [`no service can use the secret ${file.spec.name}, because it opens all backups of the swarm`]
     return !file || ownerOf(tx, file) === stack ? [] : [{ kind, value: currentNameOf(file.spec.name) }]
   }
 }

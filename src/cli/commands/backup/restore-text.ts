@@ -51,7 +51,7 @@ export function describeKept({ Kept, Revision }: StackRestoreJson, stack: string
   if (Kept.length === 0) return ''
   const steps = Kept.map(({ Name, KeptAs, NodeName }) =>
     KeptAs.startsWith('/')
-      ? `  On ${NodeName}, move ${KeptAs} back to ${Name}.`
+      ? `  On ${NodeName}, move ${KeptAs.startsWith(`${Name}/`) ? 'the contents of ' : ''}${KeptAs} back to ${Name}.`
       : `  Run "skep volume restore ${Name} --id ${KeptAs} --node ${NodeName}".`,
   )
   const last = Revision > 1 ? `Run "skep stack rollback ${stack} --to ${Revision - 1}".` : 'Scale them up again.'

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { checkMayEnter } from '#manager/specs/access/services.js'
+import { checkMayEnter, checkServiceAccess } from '#manager/specs/access/services.js'
 import { updateStackRow } from '#manager/stacks/rules/stack-row.js'
 import type { Actor } from '#model/access/actor.js'
 import type { Grant } from '#model/access/grant.js'
@@ -34,6 +34,7 @@ describe("the grants for a deployer's restore", () => {
       await world.backUp()
       await assert.rejects(world.plan({ stack: 'copy' }, deployer), new RegExp(`grant shop --${kind} ${value}`))
       await grant({ kind, value })
+      assert.match((await world.plan({ stack: 'copy' }, deployer)).notes.join(), /copy is a sealed copy/)
       assert.equal(await world.restore({ stack: 'copy' }, deployer), 'done')
     })
 
@@ -46,6 +47,12 @@ describe("the grants for a deployer's restore", () => {
     const task = world.running.find(({ serviceAnnotations }) => serviceAnnotations.name === 'copy_web') ?? assert.fail()
     checkMayEnter(world.view, deployer, task)
     assert.throws(() => checkMayEnter(world.view, { kind: 'follower', name: 'git', stack: 'copy' }, task), /--image/)
+  })
+
+  it('are never suggested for the secret of the backups', () => {
+    const SecretID = world.view.byName('secret', 'skep.backup')?.id
+    const spec = stackService('db', { container: { Secrets: [{ ...container.Secrets[0], SecretID }] } })
+    assert.throws(() => checkServiceAccess(world.view, deployer, spec, undefined), /no service can use the secret/)
   })
 
   it('must allow writing to a directory that only another version of the service has mounted', async () => {
