@@ -264,7 +264,7 @@ describe("the backup of a swarm's only manager", () => {
     const meta = { createdAtMs: clock.nowMs() }
     const levels = (...ids: string[]): string[] =>
       last
-        .listFindings({ managers: () => ids.map((id) => ({ id, meta })) } as unknown as ReadTx, 'n1')
+        .listFindings({ list: () => [], managers: () => ids.map((id) => ({ id, meta })) } as unknown as ReadTx, 'n1')
         .map(({ Level }) => Level)
     const backend = last.watch({
       async *backUp() {
