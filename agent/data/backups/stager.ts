@@ -99,7 +99,8 @@ export class Stager {
           const saved = volumes.find((one) => one.name === target.from)
           const labels = target.labels ?? this.continueLabels(name, saved, snapshot?.isMadeHere === true)
           if (place) {
-            const { realPath, excluded } = place
+            const { realPath } = place
+            const excluded = [...place.excluded, ...(saved?.optedOut ?? []).filter((part) => exists(realPath + part))]
             const volume = !isDirectoryName(name) && { volume: { device: path ?? realPath, labels } }
             const stagedPath = await prepareDirectory(target, place, saved)
             staged.directories.push({ name, realPath, excluded, stagedPath, disk: target.disk, ...volume })

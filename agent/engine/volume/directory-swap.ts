@@ -52,8 +52,11 @@ export async function planSwap(directories: readonly StagedDirectory[], id: stri
   for (const { name, realPath, stagedPath: downloaded, disk, excluded } of outerFirst) {
     const stagedPath = disk === undefined ? downloaded : join(restoreFolderOf(disk, id), name)
     const isTop = isFolder(realPath) && (await isTopOfDisk(realPath))
-    const how = isTop || excluded.length > 0 ? { pinned: [...excluded, ...(isTop ? ['/lost+found'] : [])] } : {}
-    const outer = away.find(({ from }) => partWithin(from, realPath) !== undefined)
+    const outer = away.find((move) => takesAlong(move, realPath))
+    // What the outer directory leaves in place is live data, and must not be discarded with the surplus.
+    const ofOuter = outer?.pinned?.flatMap((path) => partWithin(realPath, outer.from + path) ?? []) ?? []
+    const pinned = [...excluded, ...ofOuter.map((part) => `/${part}`), ...(isTop ? ['/lost+found'] : [])]
+    const how = pinned.length > 0 ? { pinned } : {}
     const ownPlace = isTop ? join(realPath, `.skep-old-${id}`) : `${realPath}.old-${id}`
     if (exists(realPath)) kept.push({ name, keptAs: outer ? outer.to + realPath.slice(outer.from.length) : ownPlace })
     // The backup of the outer directory has a copy of this one, perhaps from another moment.
@@ -88,6 +91,10 @@ export async function removeDiskCopies(directories: readonly StagedDirectory[], 
 
 const listDisks = (directories: readonly StagedDirectory[]): Set<string> =>
   new Set(directories.flatMap(({ disk }) => disk ?? []))
+
+function takesAlong({ from, pinned = [] }: Move, path: string): boolean {
+  return partWithin(from, path) !== undefined && pinned.every((part) => partWithin(from + part, path) === undefined)
+}
 
 export async function applyMove(move: Move): Promise<void> {
   const { from, to, pinned } = move

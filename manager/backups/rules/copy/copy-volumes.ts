@@ -1,5 +1,6 @@
 import { conflict } from '#base/errors.js'
 import { singleFileName } from '#model/backups/directory-name.js'
+import { isCutOut } from '#model/backups/left-out.js'
 import type { LeftOutReason, SavedSource, StackDescription } from '#model/backups/stack-backup.js'
 import type { MountSpec } from '#model/containers/container-spec.js'
 import { withoutBackupLabels } from '#model/data/backup-labels.js'
@@ -87,6 +88,7 @@ export class CopyVolumes {
     for (const { path: directory } of this.sources) {
       const part = directory === undefined ? undefined : partOfMount(directory, mount)
       if (directory === undefined || part === undefined) continue
+      if (isCutOut(this.description.leftOut, directory, path)) return toVolume(path, '', false)
       if (part.includes('{{'))
         throw conflict(
           `${service.name} binds ${path}, and a copy cannot mount a part of ${directory} by a template: use a volume for each task`,
