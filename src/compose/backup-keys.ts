@@ -5,7 +5,8 @@
 import { invalid, messageOf } from '#base/errors.js'
 import { own } from '#base/own.js'
 import { closest } from '#base/suggest.js'
-import { BackupLabel } from '#model/data/backup-labels.js'
+import { BackupLabel, scheduleOff } from '#model/data/backup-labels.js'
+import { partWithin } from '#model/data/directory-move.js'
 import { cleanPath } from '#model/data/task-data.js'
 import {
   backupSettings,
@@ -67,10 +68,9 @@ export function withBackupLabels<File extends ComposeFile>(file: File): File {
     paths.map(([path, value]) => [cleanPath(path), readSchedule(value, `x-backup.paths: ${path}`)]),
   )
   const services = Object.entries(file.services ?? {}).map(([name, service]) => {
-    const byTarget = listBinds(file, service).flatMap(({ source = '', target = '' }) => {
-      const text = bySource.get(cleanPath(source))
-      return text === undefined ? [] : [[cleanPath(target), text] as const]
-    })
+    const byTarget = [...bySource].flatMap(([path, text]) =>
+      text === undefined ? [] : findTargets(listMounts(file, service), path, text).map((one) => [one, text] as const),
+    )
     const ofPaths = byTarget.length > 0 ? JSON.stringify(Object.fromEntries(byTarget)) : undefined
     const added = { ...common, ...toLabel(backupSettings.paths.label, ofPaths) }
     if (Object.keys(added).length === 0) return [name, service] as const
@@ -99,14 +99,18 @@ export function explainIgnoredBackupKeys(file: ComposeFile): string[] {
   const { 'x-backup': given, services = {}, volumes = {} } = file
   const looksMeant = (value: unknown): boolean =>
     isMapping(value) && Object.keys(value).some((key) => keys.includes(key) || closest(key, keys) !== undefined)
-  const binds = Object.values(services).flatMap((service) => listBinds(file, service))
-  const sources = new Set(binds.map(({ source = '' }) => cleanPath(source)))
+  const hasEffect = (path: string, value: unknown): boolean => {
+    const schedule = readSchedule(value, `x-backup.paths: ${path}`)
+    return Object.values(services).some(
+      (one) => findTargets(listMounts(file, one), cleanPath(path), schedule).length > 0,
+    )
+  }
   return [
     ...(looksMeant(given) && !isSetting(given)
       ? ['x-backup has no effect: give it only the keys schedule, test and paths, as in {paths: {./media: off}}']
       : []),
-    ...readSetting(file).paths.flatMap(([path]) =>
-      sources.has(cleanPath(path)) ? [] : `x-backup.paths names ${path}, which no service binds`,
+    ...readSetting(file).paths.flatMap(([path, value]) =>
+      hasEffect(path, value) ? [] : `x-backup.paths names ${path}, which no service binds`,
     ),
     ...Object.entries(volumes).flatMap(([name, volume]) =>
       looksMeant(volume?.['x-backup']) ? `volumes.${name}.x-backup has no effect: write a schedule, or off` : [],
@@ -140,11 +144,24 @@ function readSchedule(value: unknown, where: string, whenOn = defaultBackupSched
 const toLabel = (label: string, text: string | undefined): Record<string, string> =>
   text === undefined ? {} : { [label]: text }
 
-function listBinds(file: ComposeFile, service: Service | undefined, seen: readonly Service[] = []): VolumeMount[] {
+/** Where a container sees a path of the host. A path inside a bound directory can be off, but has no schedule of its own. */
+function findTargets(mounts: readonly VolumeMount[], path: string, schedule: string | undefined): string[] {
+  const targets = mounts.map(({ target = '' }) => cleanPath(target))
+  return mounts.flatMap(({ type, source = '', target = '' }) => {
+    const part = type === 'bind' ? partWithin(cleanPath(source), path) : undefined
+    if (part === undefined || (part !== '' && schedule !== scheduleOff)) return []
+    const found = cleanPath(`${target}/${part}`)
+    // Where another mount covers the path, the label would turn off the backups of that mount.
+    const isCovered = targets.some((one) => partWithin(cleanPath(target), one) && partWithin(one, found) !== undefined)
+    return isCovered ? [] : found
+  })
+}
+
+function listMounts(file: ComposeFile, service: Service | undefined, seen: readonly Service[] = []): VolumeMount[] {
   if (!service || seen.includes(service)) return []
   const { volumes = [], volumes_from: others = [] } = service
   const inherited = others
-    .flatMap((from) => listBinds(file, own(file.services ?? {}, from.split(':')[0] ?? ''), [...seen, service]))
+    .flatMap((from) => listMounts(file, own(file.services ?? {}, from.split(':')[0] ?? ''), [...seen, service]))
     .filter(({ target }) => !volumes.some((mount) => mount.target === target))
-  return [...inherited, ...volumes.filter(({ type }) => type === 'bind')]
+  return [...inherited, ...volumes]
 }

@@ -156,7 +156,12 @@ describe("a node's jobs for the backups of stacks", function () {
     )
     access.repository = at('db/repository')
     write('saved', 'db/rows', 'db/a/rows', 'db/a/share/rows')
-    await stage(await save([bound('db')]))
+    const saved = await save([bound('db')])
+    assert.deepEqual(saved.skipped, [
+      { name: `${bound('db').name}/repository`, reason: 'system' },
+      { name: `${bound('db').name}/a/share`, reason: 'remote' },
+    ])
+    await stage(saved)
     write('later', 'db/rows', 'db/a/rows', 'db/a/share/rows')
     const keptAs = (await swap()).kept[0]?.keptAs
     assert.deepEqual(['db/rows', 'db/a/rows', 'db/a/share/rows', `${keptAs}/a/rows`].map(read), [
@@ -190,6 +195,18 @@ describe("a node's jobs for the backups of stacks", function () {
       )
       assert.deepEqual(host.leftovers(), [])
     })
+
+  it('neither saves nor replaces a path whose backups are off, except for a saved directory in it', async () => {
+    const paths = ['app/rows', 'app/in/media/film', 'app/in/media/db/rows']
+    write('saved', ...paths)
+    const inner = await save([bound('app/in'), bound('app/in/media/db')])
+    runShell(root, 'truncate -s 2T app/in/media/huge')
+    await stage(await save([bound('app')], { optedOut: [`${bound('app').name}/in/media`] }))
+    await stage(inner)
+    write('later', ...paths)
+    const { kept } = await swap()
+    assert.deepEqual([...paths, `${kept.at(-1)?.keptAs}/rows`].map(read), ['saved', 'later', 'saved', 'later'])
+  })
 
   it('changes nothing while a container or a link is in the way', async () => {
     write('saved', 'a/rows', 'srv/db/rows')

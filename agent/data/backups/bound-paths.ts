@@ -39,6 +39,8 @@ export interface BoundPlace {
   kind: 'directory' | 'file' | 'missing'
   /** What lies below it, and is neither saved nor replaced: shares, the repository and the daemon's directories. */
   excluded: string[]
+  /** The shares and file systems in memory among those. */
+  shares: string[]
   /** The mount points of other disks below it. */
   disks: string[]
 }
@@ -73,22 +75,23 @@ export class BoundPaths {
     if (point !== undefined) throw conflict(`${path} is on ${point}, which is in /etc/fstab but not mounted: mount it`)
     const isFolder = (await files.find(present))?.isFolder === true
     if (!(await files.isOnOwnDisk(isFolder ? present : dirname(present)))) return 'remote'
-    const place: BoundPlace = { realPath, kind: 'directory', excluded: [], disks: [] }
+    const place: BoundPlace = { realPath, kind: 'directory', excluded: [], shares: [], disks: [] }
     if (present !== realPath) return { ...place, kind: 'missing' }
     if (!isFolder) return (await lstat(realPath)).isFile() ? { ...place, kind: 'file' } : 'system'
     const excluded = reserved.filter((one) => isWithin(realPath, one))
     for (const { target } of mountsBelow(realPath).reverse()) {
       if (target === realPath || excluded.some((one) => isWithin(one, target))) continue
       if (await files.isOnOwnDisk(target)) place.disks.push(target)
-      else excluded.push(target)
+      else {
+        excluded.push(target)
+        place.shares.push(target.slice(realPath.length))
+      }
     }
     return { ...place, excluded: excluded.map((one) => one.slice(realPath.length)) }
   }
 
-  /** What a backup captures of the path. Throws if it has vanished. */
-  async findSource(path: string, context: PathContext): Promise<BoundSource | Refusal> {
-    const place = await this.examine(path, context)
-    if (typeof place === 'string') return place
+  /** What a backup captures of a path that was examined. Throws if it has vanished. */
+  async findSource(path: string, place: BoundPlace, optedOut: readonly string[]): Promise<BoundSource> {
     const { realPath, kind } = place
     if (kind === 'missing')
       throw notFound(`${path} has vanished from this node: mount its disk, or restore it from the last backup`)
@@ -97,7 +100,7 @@ export class BoundPaths {
     await this.checkNotReplaced(realPath)
     const names = (await isTopOfDisk(realPath)) ? await readdir(realPath) : []
     const ofRestores = names.filter((name) => restoreFolderPattern.test(name)).map((name) => `/${name}`)
-    return { folder: realPath, excluded: [...place.excluded, ...ofRestores], mountedAs }
+    return { folder: realPath, excluded: [...place.excluded, ...optedOut, ...ofRestores], mountedAs }
   }
 
   /** The mounts of the path, of a part of it, or of a directory above it, through whichever links. */

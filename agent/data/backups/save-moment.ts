@@ -29,7 +29,7 @@ interface SaveRequest extends Pick<BackupRequest, 'isScheduled' | 'onProgress'> 
   /** Set if the backup is a part of that stack's backup. */
   partOf?: string
   /** What the manifest says of the sources that are no plain volumes, by their names. */
-  paths?: ReadonlyMap<string, Pick<ManifestVolume, 'path' | 'isFile'>>
+  paths?: ReadonlyMap<string, Pick<ManifestVolume, 'path' | 'isFile' | 'optedOut'>>
 }
 
 /** Writes a moment to the repository as a complete backup, and disposes of the moment if that succeeds. */

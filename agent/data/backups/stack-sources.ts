@@ -16,16 +16,17 @@ interface SortedSources {
   names: string[]
   /** These two have the bound paths, also those behind volumes, by their names. */
   bound: Map<string, BoundSource>
-  paths: Map<string, Pick<ManifestVolume, 'path' | 'isFile'>>
+  paths: Map<string, Pick<ManifestVolume, 'path' | 'isFile' | 'optedOut'>>
   skipped: ResultOf<'save'>['skipped']
 }
 
 /** Finds out what each source of a `save` is on this node. Throws if one has vanished. */
 export async function sortSources(
   deps: BoundPathsDeps & { volumes: VolumeStore },
-  { sources, owner, repository }: OrderOf<'save'>,
+  { sources, owner, repository, optedOut = [] }: OrderOf<'save'>,
 ): Promise<SortedSources> {
   const { volumes } = deps
+  const boundPaths = new BoundPaths(deps)
   const sorted: SortedSources = { names: [], bound: new Map(), paths: new Map(), skipped: [] }
   const context = { repository, paths: sources.flatMap(({ name, path }) => volumes.boundPathOf(name) ?? path ?? []) }
   for (const [at, { name, path: given }] of sources.entries()) {
@@ -37,11 +38,16 @@ export async function sortSources(
     if (isVolume && owner !== undefined && volumes.labelsOf(name)[stackLabel] !== owner)
       sorted.skipped.push({ name, reason: 'not-permitted' })
     else if (path !== undefined) {
-      const source = await new BoundPaths(deps).findSource(path, context)
-      if (typeof source === 'string') sorted.skipped.push({ name, reason: source })
+      const place = await boundPaths.examine(path, context)
+      if (typeof place === 'string') sorted.skipped.push({ name, reason: place })
       else {
-        sorted.bound.set(name, source)
-        sorted.paths.set(name, { path, ...(source.only !== undefined && { isFile: true }) })
+        const off = optedOut.filter((one) => partWithin(name, one)).map((one) => one.slice(name.length))
+        sorted.bound.set(name, await boundPaths.findSource(path, place, off))
+        sorted.paths.set(name, { path, ...(place.kind === 'file' ? { isFile: true } : { optedOut: off }) })
+        for (const part of new Set([...off, ...place.excluded])) {
+          const reason = off.includes(part) ? 'opted-out' : place.shares.includes(part) ? 'remote' : 'system'
+          sorted.skipped.push({ name: name + part, reason })
+        }
       }
     } else if (!volumes.isPlainFolder(name)) sorted.skipped.push({ name, reason: 'remote' })
     else if (holdsRepository(volumes, name, repository)) sorted.skipped.push({ name, reason: 'system' })

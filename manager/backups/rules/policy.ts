@@ -2,6 +2,8 @@ import { groupBy } from '#base/group.js'
 import { wholeSwarm } from '#model/backups/stack-backup-record.js'
 import type { MountSpec } from '#model/containers/container-spec.js'
 import { hasOwnRepository, scheduleOff } from '#model/data/backup-labels.js'
+import { boundPathOfMount } from '#model/data/bound-paths.js'
+import { partWithin } from '#model/data/directory-move.js'
 import { cleanPath } from '#model/data/task-data.js'
 import { isHelperJob } from '#model/jobs/helper-job.js'
 import type { Service, ServiceSpec } from '#model/service.js'
@@ -70,7 +72,26 @@ export function findMountSchedule(
   return valueOf(volumeSettings.backupSchedule, volume?.labels)
 }
 
-/** The source of a written mount whose backups the new spec turns off. */
+/** The paths inside a bound directory whose backups the service turns off, relative to that directory. */
+export function listOptedOutParts({ labels, task }: ServiceSpec, mount: MountSpec): string[] {
+  const directory = boundPathOfMount(mount)
+  if (directory === undefined) return []
+  const innerFirst = (task.container?.mounts ?? []).toSorted((a, b) => b.target.length - a.target.length)
+  const findOnHost = (inContainer: string): string | undefined => {
+    const nearest = innerFirst.find(({ target }) => partWithin(cleanPath(target), inContainer) !== undefined)
+    const source = nearest && boundPathOfMount(nearest)
+    if (!nearest || source === undefined) return undefined
+    return cleanPath(
+      `${source}/${nearest.volume?.subpath ?? ''}/${inContainer.slice(cleanPath(nearest.target).length)}`,
+    )
+  }
+  return [...(valueOf(backupSettings.paths, labels) ?? [])].flatMap(([path, schedule]) => {
+    const onHost = schedule === scheduleOff ? findOnHost(cleanPath(path)) : undefined
+    return (onHost && partWithin(cleanPath(directory), onHost)) || []
+  })
+}
+
+/** The source of a written mount, or a path inside it, whose backups the new spec turns off. */
 export function findNewOptOut(old: ServiceSpec, next: ServiceSpec): string | undefined {
   const listSources = (spec: ServiceSpec, isOff: boolean): string[] =>
     (spec.task.container?.mounts ?? []).flatMap((mount) => {
@@ -78,7 +99,14 @@ export function findNewOptOut(old: ServiceSpec, next: ServiceSpec): string | und
       return mount.source !== '' && !mount.readOnly && (schedule === scheduleOff) === isOff ? mount.source : []
     })
   const [before, after] = [listSources(old, false), listSources(next, false)]
-  return listSources(next, true).find((source) => before.includes(source) && !after.includes(source))
+  const listParts = (spec: ServiceSpec): string[] =>
+    (spec.task.container?.mounts ?? [])
+      .filter(({ source }) => before.includes(source))
+      .flatMap((mount) => listOptedOutParts(spec, mount).map((part) => `${mount.source}/${part}`))
+  return (
+    listSources(next, true).find((source) => before.includes(source) && !after.includes(source)) ??
+    listParts(next).find((path) => listParts(old).every((off) => partWithin(off, path) === undefined))
+  )
 }
 
 const isSchedule = (text: string | undefined): boolean => text !== undefined && text !== scheduleOff

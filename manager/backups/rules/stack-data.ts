@@ -1,9 +1,10 @@
 import { belongsToHost } from '#model/backups/left-out.js'
-import type { LastStackBackup } from '#model/backups/stack-backup-record.js'
+import type { LastStackBackup, SkippedSource } from '#model/backups/stack-backup-record.js'
 import type { LeftOut, LeftOutReason, SavedGroup } from '#model/backups/stack-backup.js'
 import type { MountSpec } from '#model/containers/container-spec.js'
 import { scheduleOff } from '#model/data/backup-labels.js'
 import { boundPathOfMount } from '#model/data/bound-paths.js'
+import { partWithin } from '#model/data/directory-move.js'
 import { isLocalVolumeMount } from '#model/data/local-volumes.js'
 import { cleanPath, imageVolumePathsOf } from '#model/data/task-data.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
@@ -13,8 +14,8 @@ import { backupSettings } from '#model/settings/backup-settings.js'
 import { valueOf } from '#model/settings/setting.js'
 import { ownVolumesOf } from '#model/stacks/stack.js'
 import { isWanted } from '#model/task.js'
-import { findMountPlaces, type MountPlace } from './mount-places.js'
-import { backupOwnerOf, backupPolicyOf, findMountSchedule, listSavedServices } from './policy.js'
+import { findMountPlaces, listRecordedSlotVolumes, type MountPlace } from './mount-places.js'
+import { backupOwnerOf, backupPolicyOf, findMountSchedule, listOptedOutParts, listSavedServices } from './policy.js'
 import { savedSpecOf } from './stack-objects.js'
 import { holdersMax } from '../../data/rules/volume-homes.js'
 import type { ReadTx } from '../../store/store.js'
@@ -48,6 +49,10 @@ export function listStackData(tx: ReadTx, stack: string, services = listSavedSer
       const places = reason ? [] : findMountPlaces(tx, service, mount, earlier)
       for (const place of places) included.push({ ...place, service, mount, schedule })
       if (places.length === 0) leftOut.push(toLeftOut({ service, mount }, reason ?? 'unused'))
+      else
+        for (const source of listRecordedSlotVolumes(tx, service, mount))
+          if (!places.some((place) => place.source.name === source))
+            leftOut.push({ ...toLeftOut({ service, mount }, 'scaled-away'), source })
     }
     for (const target of imageVolumePathsOf(tx.tasksByService(service.id).filter(isWanted))) {
       const reason = scheduleOf({ target }) === scheduleOff ? 'opted-out' : 'unnamed'
@@ -56,8 +61,17 @@ export function listStackData(tx: ReadTx, stack: string, services = listSavedSer
   }
   const saved = new Set(included.map(({ mount }) => mount.source))
   const isSavedForOther = ({ source, reason }: LeftOut): boolean =>
-    saved.has(source) && ['read-only', 'unused', 'opted-out'].includes(reason)
+    ['read-only', 'unused', 'opted-out'].includes(reason) &&
+    (saved.has(source) || included.some((data) => containsPath(data, source)))
   return { included, leftOut: leftOut.filter((one) => !isSavedForOther(one)) }
+}
+
+/** Whether a path of the host is saved as a part of this bound directory. */
+function containsPath({ service, mount, source }: IncludedData, path: string): boolean {
+  const part = source.path === undefined ? undefined : partWithin(source.path, path)
+  return (
+    part !== undefined && listOptedOutParts(service.spec, mount).every((off) => partWithin(off, part) === undefined)
+  )
 }
 
 export function toLeftOut({ service, mount }: Pick<IncludedData, 'service' | 'mount'>, reason: LeftOutReason): LeftOut {
@@ -78,6 +92,18 @@ export function findSkipReason(
   { nodeId, source }: IncludedData,
 ): LeftOutReason | undefined {
   return last?.skipped.find((one) => one.nodeId === nodeId && one.name === source.name)?.reason
+}
+
+/** What the node has left out of a bound directory that it has saved. */
+export function listSkippedParts(skipped: readonly SkippedSource[], data: IncludedData): LeftOut[] {
+  const { service, mount, source } = data
+  return skipped.flatMap(({ nodeId, name, reason }) => {
+    const part = nodeId === data.nodeId && partWithin(source.name, name)
+    if (!part) return []
+    const directory = source.path ?? boundPathOfMount(mount) ?? source.name
+    const inner = { ...mount, source: `${directory}/${part}`, target: `${mount.target}/${part}` }
+    return toLeftOut({ service, mount: inner }, reason)
+  })
 }
 
 /** While two versions of a service run, both write. */

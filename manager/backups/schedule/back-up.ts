@@ -9,7 +9,7 @@ import { stepOf, type Run, type RunOutcome } from './run.js'
 import { saveData, type GroupResult } from './save-data.js'
 import { saveImages } from './save-images.js'
 import { findObstacle, surveyStack } from './survey.js'
-import { findSkipReason, toLeftOut, type IncludedData } from '../rules/stack-data.js'
+import { findSkipReason, listSkippedParts, toLeftOut, type IncludedData } from '../rules/stack-data.js'
 import { describeStackObjects } from '../rules/stack-objects.js'
 
 /** Throws if the repository cannot be used. It is opened first, so that no container is frozen in vain. */
@@ -95,7 +95,7 @@ function summarize(
   const skipped = results.flatMap((result) => result.skipped)
   const ofNodes = survey.included.flatMap((one) => {
     const reason = findSkipReason({ skipped }, one)
-    return reason ? toLeftOut(one, reason) : []
+    return reason ? toLeftOut(one, reason) : listSkippedParts(skipped, one)
   })
   const heldIds = results.flatMap(({ fresh, saved }) => (saved.length > 0 ? ((fresh ?? last)?.heldIds ?? []) : []))
   return {

@@ -5,6 +5,7 @@ import { clusterOf } from '#model/services/service-cluster.js'
 import { choosePrimary } from '#model/services/traffic.js'
 import { stateOfTask } from '../../orchestrator/rules/members.js'
 import type { ReadTx } from '../../store/store.js'
+import { listOptedOutParts } from '../rules/policy.js'
 import type { IncludedData } from '../rules/stack-data.js'
 
 /** The data that one node saves from one moment. */
@@ -58,6 +59,14 @@ export function listUsers({ mounts }: Group): SavedGroup['users'] {
   return [
     ...new Map(mounts.map((one) => [userKeyOf(one), { service: one.service.spec.name, slot: one.slot }])).values(),
   ]
+}
+
+/** A path inside a directory is left out only if every service that writes the directory turns its backups off. */
+export function listOptedOut({ mounts }: Group): string[] {
+  return [...groupBy(mounts, ({ source }) => source.name)].flatMap(([name, ofSource]) => {
+    const [first = [], ...others] = ofSource.map(({ service, mount }) => listOptedOutParts(service.spec, mount))
+    return first.filter((part) => others.every((parts) => parts.includes(part))).map((part) => `${name}/${part}`)
+  })
 }
 
 /** Undefined unless the group is the data of one member of a cluster. */

@@ -6,6 +6,7 @@ import { placeSecretName } from '#model/backups/backup-place.js'
 import { wholeSwarm, type SkippedSource } from '#model/backups/stack-backup-record.js'
 import { stackBackupsSince, type SavedGroup, type SavedSource } from '#model/backups/stack-backup.js'
 import { nextTimeMs } from '#model/data/backup-schedule.js'
+import { partWithin } from '#model/data/directory-move.js'
 import type { BackupProgress, VolumeBackup } from '#model/data/volume-backup.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { hasEnded } from '#model/data/volume-move.js'
@@ -13,7 +14,7 @@ import { stampField } from '#model/data/volume-stamp.js'
 import { NodeState } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
 import { cleanPath } from '#model/data/task-data.js'
-import { findOwnerToCheck, findRole, groupData, listUsers, type Group } from './groups.js'
+import { findOwnerToCheck, findRole, groupData, listOptedOut, listUsers, type Group } from './groups.js'
 import { runOnNode, stepOf, type Run } from './run.js'
 import { addRecordedBackup } from '../../data/rules/recorded-backups.js'
 import type { ReadTx } from '../../store/store.js'
@@ -34,6 +35,9 @@ export interface GroupResult {
 /** restic's ids are SHA-256 digests. */
 const idLengthMax = 64
 const heldIdsMax = 100
+/** These limit what a node can report as left out of one directory. */
+const skippedPartsMax = 50
+const pathLengthMax = 1_000
 
 /**
  * Saves one group after the other, so that no two members of a cluster are frozen at once. A failure does not keep the
@@ -71,7 +75,8 @@ function isCurrent({ last, renews, survey, deps }: Run, group: Group): boolean {
 
 function referToEarlier({ last, mayRefer }: Run, group: Group): GroupResult {
   if (!mayRefer) return { group, saved: [], skipped: [] }
-  const isOwn = ({ name }: { name: string }): boolean => group.sources.some((source) => source.name === name)
+  const isOwn = ({ name }: { name: string }): boolean =>
+    group.sources.some((source) => partWithin(source.name, name) !== undefined)
   const earlier = new Set(group.mounts.flatMap((mount) => findSavedGroup(last, mount) ?? []))
   return {
     group,
@@ -89,7 +94,8 @@ async function saveGroup(run: Run, group: Group): Promise<GroupResult> {
     run.report(stepOf(waitsFor ? `waiting for ${waitsFor}` : `saving ${describeGroup(group)}`, bytes))
   onProgress({})
   const stack = survey.stack === wholeSwarm ? '' : survey.stack
-  const order = { ...access, stack, sources, isScheduled, occasion, owner: findOwnerToCheck(group) }
+  const optedOut = listOptedOut(group)
+  const order = { ...access, stack, sources, optedOut, isScheduled, occasion, owner: findOwnerToCheck(group) }
   const result = await runOnNode(run, nodeId, 'save', order, onProgress)
   const { backup } = result
   const { saved, skipped } = readSources(run, group, result)
@@ -118,6 +124,8 @@ function readSources(
       if (made.path !== undefined && belongsToHost(cleanPath(source.path ?? made.path)))
         skipped.push({ nodeId: group.nodeId, name, reason: 'system' })
       else saved.push({ ...made, ...source, series: made.series.slice(0, idLengthMax) })
+      for (const part of result.skipped.filter((one) => partWithin(name, one.name)).slice(0, skippedPartsMax))
+        skipped.push({ nodeId: group.nodeId, name: part.name.slice(0, pathLengthMax), reason: part.reason })
     } else if (!reason) throw internal(`the node has neither saved ${source.path ?? name} nor said why`)
     else if ((reason === 'too-large' || reason === 'not-permitted') && mounts.some((one) => findSavedGroup(last, one)))
       // Backups without it would otherwise push out those that have it.

@@ -22,6 +22,8 @@ export interface BackupJobs {
     order: RepositoryAccess & {
       stack: string
       sources: DataSource[]
+      /** The paths inside bound directories whose backups are off, as `NAME/PATH` with the source's name. */
+      optedOut?: string[] | undefined
       isScheduled: boolean
       owner?: string | undefined
       /** Keeps an order from joining a job that began before a deployment, or before a user has asked. */
@@ -31,6 +33,7 @@ export interface BackupJobs {
       /** Absent if all sources were skipped. */
       backup?: VolumeBackup | undefined
       sources: SavedSource[]
+      /** Whole sources, and as `NAME/PATH` what is left out of a saved directory. */
       skipped: { name: string; reason: LeftOutReason }[]
       pauseMs: number
       /** The snapshots that must not expire, because a volume has lost their data since. */

@@ -5,8 +5,8 @@ import { cleanPath } from '../data/task-data.js'
 import type { ServiceSpec } from '../service.js'
 import { fillIn } from '../services/task-template-values.js'
 import { singleFileName } from './directory-name.js'
-import { leftOutReasons } from './left-out.js'
-import type { SavedGroup, SavedSource, StackDescription } from './stack-backup.js'
+import { isCutOut, leftOutReasons } from './left-out.js'
+import type { LeftOut, SavedGroup, SavedSource, StackDescription } from './stack-backup.js'
 
 /** Where a backup has the files of one mount of one task. */
 export interface SavedMount {
@@ -36,12 +36,12 @@ const anyId = '\0'.repeat(25)
 
 export const isWithin = (path: string, folder: string): boolean => folder === '/' || `${path}/`.startsWith(`${folder}/`)
 
-export function listSavedMounts({ data }: StackDescription, spec: ServiceSpec): SavedMount[] {
+export function listSavedMounts({ data, leftOut }: StackDescription, spec: ServiceSpec): SavedMount[] {
   const { name: service } = spec
   const mounts = spec.task.container?.mounts.filter(({ type }) => type === 'volume' || type === 'bind') ?? []
   return mounts.flatMap((mount) => {
     const findIn = (group: SavedGroup, slot: number): SavedMount[] => {
-      const found = findSource(group, mount, fillInSource(mount, spec, group, slot))
+      const found = findSource(group, mount, fillInSource(mount, spec, group, slot), leftOut)
       const member = slot > 0 ? String(slot) : group.nodeName
       return found ? [{ service, member, mount, target: cleanPath(mount.target), group, ...found }] : []
     }
@@ -128,6 +128,7 @@ function findSource(
   { sources }: SavedGroup,
   mount: MountSpec,
   filled: string,
+  leftOut: readonly LeftOut[],
 ): Pick<SavedMount, 'source' | 'root'> | undefined {
   if (filled === '') return undefined
   if (mount.type === 'volume') {
@@ -137,7 +138,7 @@ function findSource(
   const bound = cleanPath(filled)
   const source =
     sources.find(({ path }) => path && fitsTemplate(path, bound)) ??
-    sources.find(({ path }) => path && isWithin(bound, path))
+    sources.find(({ path }) => path && isWithin(bound, path) && !isCutOut(leftOut, path, bound))
   return (
     source && { source, root: `/${source.name}/${source.isFile ? singleFileName : bound.slice(source.path?.length)}` }
   )

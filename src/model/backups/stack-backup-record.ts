@@ -54,6 +54,7 @@ export interface LastStackBackup {
 
 export interface SkippedSource {
   nodeId: string
+  /** The source's name, or `NAME/PATH` for a part of a saved directory. */
   name: string
   reason: LeftOutReason
 }

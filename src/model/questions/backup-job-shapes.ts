@@ -43,6 +43,7 @@ export const backupJobShapes: {
       ...access,
       stack: text,
       sources: listOf(source),
+      optedOut: maybe(listOf(text)),
       isScheduled: flag,
       occasion: maybe(text),
       owner: maybe(text),
@@ -53,7 +54,7 @@ export const backupJobShapes: {
       skipped: listOf(
         complete<ResultOf<'save'>['skipped'][number]>({
           name: text,
-          reason: oneOf('system', 'remote', 'too-large', 'not-permitted'),
+          reason: oneOf('opted-out', 'system', 'remote', 'too-large', 'not-permitted'),
         }),
       ),
       pauseMs: fraction,

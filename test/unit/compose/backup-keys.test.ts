@@ -2,8 +2,8 @@ import { strict as assert } from 'node:assert'
 import { loadStackFile, type StackFile } from '#cli/stack/load.js'
 import { ignoredSettingKeys } from '#compose/setting-keys.js'
 
-function load(text: string): Promise<StackFile> {
-  const services = 'services: {web: {image: web, volumes: ["./media/:/m"]}, cron: {image: web, volumes_from: [web]}}'
+function load(text: string, mounts = '"./media/:/m"'): Promise<StackFile> {
+  const services = `services: {web: {image: web, volumes: [${mounts}]}, cron: {image: web, volumes_from: [web]}}`
   return loadStackFile(['-'], {
     ...{ cwd: '/project', home: undefined, environment: {}, interpolate: true, resolvePaths: true },
     stdin: () => Promise.resolve(`${services}\n${text}`),
@@ -26,6 +26,13 @@ describe('the key x-backup', () => {
     const labels = { 'skep.backup': '@every 48h', 'skep.backup.test': 'off', 'skep.backup.paths': '{"/m":"@weekly"}' }
     for (const { deploy } of Object.values(file.services)) assert.deepEqual(deploy?.labels, labels)
     assert.deepEqual(ignoredSettingKeys(file), ['x-backup.paths names /typo, which no service binds'])
+  })
+
+  it('turns off a path inside a bound directory, but never another mount that covers it', async () => {
+    const file = await load('x-backup: {paths: {./app/tmp: off, ./app/db: off}}', '"./app:/app", "/srv/db:/app/db"')
+    for (const { deploy } of Object.values(file.services))
+      assert.deepEqual(deploy?.labels, { 'skep.backup.paths': '{"/app/tmp":"off"}' })
+    assert.deepEqual(ignoredSettingKeys(file), ['x-backup.paths names /project/app/db, which no service binds'])
   })
 
   it('refuses a wrong schedule, and warns of a misspelt key', async () => {

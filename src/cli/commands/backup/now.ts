@@ -48,7 +48,7 @@ export async function backUpNow(context: Context, stacks: readonly string[]): Pr
     return []
   })
   if (requests.length === 0) lines.push('You have no stacks to back up.')
-  for (const line of lines) context.stdout.write(escapeInLines(`${line}\n`))
+  for (const line of new Set(lines)) context.stdout.write(escapeInLines(`${line}\n`))
   if (failures.length > 0) throw internal(failures.join('\n'))
 }
 

@@ -159,6 +159,7 @@ export class ScheduleFixture implements AsyncDisposable {
       if (fault) result.skipped.push({ name: source.name, reason: fault })
       else result.sources.push({ ...source, series: 'series', bytes: 100 })
     }
+    for (const name of order.optedOut ?? []) result.skipped.push({ name, reason: 'opted-out' })
     return result
   }
 }

@@ -100,6 +100,30 @@ describe('the backups of stacks', function () {
     assert.equal(countSaves('own'), saves)
   })
 
+  it('list the volumes of replicas that were scaled away', async () => {
+    for (const count of [2, 1]) await swarm.deploy('shop_slots', [volume('slot{{.Task.Slot}}')], replicas(count))
+    await swarm.backUpNow('shop')
+    const { data, leftOut } = swarm.lastOf('shop')
+    assert.deepEqual([...namesOf(data), ...leftOut.map(({ source }) => source)].sort(), ['data', 'slot1', 'slot2'])
+    assert.equal(leftOut[0]?.reason, 'scaled-away')
+  })
+
+  it('leave out a path inside a directory if all its writers opt out, which a protected stack refuses', async () => {
+    const mounts = [{ ...bind('/srv/app'), target: '/app' }, bind('/srv/app/conf', true)]
+    const off = { node: 'n1', labels: { 'skep.backup.paths': '{"/app/media":"off"}' } }
+    await swarm.deploy('shop_web', mounts, off)
+    await swarm.deploy('shop_api', [volume('orders', { 'skep.backup.schedule': '@hourly' })])
+    await swarm.pass(70)
+    assert.deepEqual(swarm.lastOf('shop').leftOut, [
+      { service: 'shop_web', source: '/srv/app/media', target: '/app/media', reason: 'opted-out' },
+    ])
+    await swarm.deploy('shop_worker', mounts, { node: 'n1', labels: { 'skep.shares-volumes': 'true' } })
+    await swarm.pass(15)
+    assert.deepEqual(swarm.lastOf('shop').leftOut, [])
+    await swarm.control.changeGrants({ stack: 'shop', added: [], removed: [], isProtected: true })
+    await assert.rejects(swarm.deploy('shop_worker', mounts, off), /app\/media cannot be turned off/)
+  })
+
   it('have external secrets, logins and pinned images, and fail without an image', async () => {
     const { id } = await swarm.control.createSecret({ name: 'token', labels: {}, data: Buffer.from('x') })
     const build = { platform: 'linux/amd64', id: `sha256:${'a'.repeat(64)}` }
