@@ -18,7 +18,6 @@ import { nextSeries } from '#model/data/backup-lineage.js'
 import { backupSeriesLabel } from '#model/data/volume-backup.js'
 import { withLossesOf } from '#model/data/volume-loss.js'
 import { BoundPaths, type BoundPathsDeps, type BoundPlace, type PathContext, type Refusal } from './bound-paths.js'
-import { checkSnapshotId } from './catalog/snapshot-files.js'
 import {
   copyAttributes,
   exists,
@@ -176,7 +175,7 @@ export class Stager {
     const repository = await ResticRepository.prepare(this.deps, { ...order, ...call })
     const identity = await this.deps.identity()
     try {
-      const { volumes, engineId } = await readManifestOf(repository, checkSnapshotId(snapshotId), names)
+      const { volumes, engineId } = await readManifestOf(repository, snapshotId, names)
       return { repository, snapshotId, volumes, isMadeHere: engineId === identity.engineId }
     } catch (thrown) {
       if (kindOf(thrown) !== 'internal') throw thrown

@@ -16,6 +16,9 @@ import { sealOf } from '../../stacks/rules/seal.js'
 import type { ReadTx } from '../../store/store.js'
 import { adviseRestore, findRecovery, isRecoveryPaused, listServicesOf } from '../rules/recovery.js'
 
+/** A service that keeps crashing runs for a moment after each restart. */
+const provenAfterMs = 20_000
+
 interface Wait {
   text: string
   needsPerson: boolean
@@ -24,7 +27,7 @@ interface Wait {
 }
 
 /** Sealed copies are left out, because they have no backups and serve nobody. */
-export function reportRecovery(tx: ReadTx): RecoveryReport {
+export function reportRecovery(tx: ReadTx, nowMs: number): RecoveryReport {
   const recovery = findRecovery(tx)
   if (!recovery) throw notFound('this swarm was not restored with a recovery file')
   return {
@@ -48,7 +51,7 @@ export function reportRecovery(tx: ReadTx): RecoveryReport {
           ),
           TotalBytes: parts.reduce((sum, { bytes }) => sum + bytes, 0),
           Notes: stack.notes,
-          ...judgeStack(tx, stack),
+          ...judgeStack(tx, stack, nowMs),
         }
       }),
   }
@@ -56,7 +59,7 @@ export function reportRecovery(tx: ReadTx): RecoveryReport {
 
 const listLiveNodes = (tx: ReadTx): Node[] => tx.list('node').filter(({ status }) => status.state !== NodeState.down)
 
-function judgeStack(tx: ReadTx, stack: RecoveredStack): Pick<StackRecoveryReport, 'State' | 'Waits'> {
+function judgeStack(tx: ReadTx, stack: RecoveredStack, nowMs: number): Pick<StackRecoveryReport, 'State' | 'Waits'> {
   const { name, phase, error, keptSources } = stack
   const restore = tx.get('stackRestore', name)
   const unmet = describeUnmetNeeds(tx, name)
@@ -68,12 +71,22 @@ function judgeStack(tx: ReadTx, stack: RecoveredStack): Pick<StackRecoveryReport
     return { State: 'restoring', Waits: texts.filter(Boolean).map(asSentence) }
   }
   const waits = listServicesOf(tx, name).flatMap((service) => findWait(tx, service) ?? [])
-  if (waits.length === 0) return { State: restore?.phase === 'starting' ? 'starting' : 'running', Waits: [] }
+  const isUnproven =
+    restore?.phase === 'starting' || listServicesOf(tx, name).some((one) => hasJustCrashed(tx, one, nowMs))
+  if (waits.length === 0) return { State: isUnproven ? 'starting' : 'running', Waits: [] }
   const isStuck = waits.some(({ needsPerson }) => needsPerson) && !waits.some(({ isStarting }) => isStarting)
   return {
     State: isStuck || restore?.phase === 'failed' ? 'blocked' : 'starting',
     Waits: [...waits.map(({ text }) => text), ...unmet],
   }
+}
+
+function hasJustCrashed(tx: ReadTx, { id }: Service, nowMs: number): boolean {
+  const statuses = tx.tasksByService(id).map(({ status }) => status)
+  return (
+    statuses.some(({ state }) => state === TaskState.failed) &&
+    statuses.some(({ state, appliedAtMs = 0 }) => state === TaskState.running && nowMs - appliedAtMs < provenAfterMs)
+  )
 }
 
 /** What a new host lacks. The errors of tasks name neither the label of a constraint nor the platform of an image. */

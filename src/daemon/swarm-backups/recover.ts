@@ -39,6 +39,7 @@ export function recoveryBackend(deps: RecoveryDeps): RecoveryBackend {
       deps.node.control()
       return reportRecovery(
         must(deps.node.membership?.manager, 'a node with the control API has a manager').store.view(),
+        deps.clock.nowMs(),
       )
     },
   }

@@ -41,7 +41,7 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
   const serviceOf = (stack: string): Service =>
     must(manager.store.view().byName('service', `${stack}_app`), 'it exists')
   const listStates = (): string[] =>
-    reportRecovery(manager.store.view()).Stacks.map(({ Name, State }) => `${Name} ${State}`)
+    reportRecovery(manager.store.view(), manager.clock.nowMs()).Stacks.map(({ Name, State }) => `${Name} ${State}`)
 
   /** The image and node of the stack's task, or else why it waits. */
   function stateOf(stack: string): string {
@@ -247,7 +247,10 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
       [stateOf('blog'), stateOf('shop'), jobs.filter((kind) => kind === 'swap').length],
       ['app:1 on new', 'app:1 on new', 1],
     )
-    assert.match(reportRecovery(manager.store.view()).Stacks[0]?.Notes.join() ?? '', /from the backup of stack shop/)
+    assert.match(
+      reportRecovery(manager.store.view(), manager.clock.nowMs()).Stacks[0]?.Notes.join() ?? '',
+      /from the backup of stack shop/,
+    )
   })
 
   it("wait for another stack's directory that they only read", async () => {
@@ -263,6 +266,21 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     assert.deepEqual(listStates(), ['blog running', 'proxy running'])
   })
 
+  it('do not count as running right after a crash', async () => {
+    await deploy('shop')
+    await backUp('shop')
+    await restoreSwarm()
+    await settle()
+    await manager.store.update((tx) => {
+      for (const task of tx.tasksByService(serviceOf('shop').id))
+        tx.update('task', { ...task, status: { ...task.status, state: TaskState.failed } })
+    })
+    await settle(10_000)
+    assert.deepEqual([stateOf('shop'), listStates()], ['app:1 on new', ['shop starting']])
+    await settle(30_000)
+    assert.deepEqual(listStates(), ['shop running'])
+  })
+
   it('do not start, and are not backed up, if their backup cannot be read', async () => {
     await deploy('shop')
     await backUp('shop')
@@ -271,7 +289,7 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     await settle(120_000)
     assert.match(stateOf('shop'), /whose restore has failed/)
     assert.match(
-      reportRecovery(manager.store.view()).Stacks[0]?.Waits.join() ?? '',
+      reportRecovery(manager.store.view(), manager.clock.nowMs()).Stacks[0]?.Waits.join() ?? '',
       /damaged.*skep backup restore shop/,
     )
     assert.deepEqual([listStates(), awaitsRecovery(manager.store.view(), 'shop')], [['shop blocked'], true])
@@ -327,7 +345,7 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     manager.agent.silent.add('new')
     await restoreSwarm()
     await settle()
-    const [arm, big] = reportRecovery(manager.store.view()).Stacks.map(
+    const [arm, big] = reportRecovery(manager.store.view(), manager.clock.nowMs()).Stacks.map(
       ({ State, Waits }) => `${State}: ${Waits.join()}`,
     )
     assert.match(arm ?? '', /image of arm_app was built for linux\/arm64/)
