@@ -18,7 +18,7 @@ import type { ReadTx, TableName } from '../../store/store.js'
 import { findBackupPlace } from '../rules/place.js'
 import { groupSavedServices } from '../rules/policy.js'
 import { nextRecord, putRecord } from '../rules/records.js'
-import { findRunningRestore } from '../rules/restores.js'
+import { isRestoringData } from '../rules/restores.js'
 
 /** Changes of the store are collected for this long. */
 const tickMs = 2_000
@@ -201,7 +201,7 @@ export class StackSchedules {
   /** The removal of old backups locks the repository, which would hold up a restore. */
   private isCheckDue(view: ReadTx, lateMs: number): boolean {
     const { last, checkedMs = 0 } = view.get('stackBackup', wholeSwarm) ?? {}
-    if (!last || holdsSchedules(view) || view.list('stackRestore').some(({ id }) => findRunningRestore(view, id)))
+    if (!last || holdsSchedules(view) || view.list('stackRestore').some(({ id }) => isRestoringData(view, id)))
       return false
     const nowMs = this.deps.clock.nowMs()
     // A clock that was ahead must not put the checks off.

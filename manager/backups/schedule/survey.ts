@@ -8,7 +8,7 @@ import type { ReadTx } from '../../store/store.js'
 import { backupPolicyOf, listSavedServices } from '../rules/policy.js'
 import { awaitsRecovery } from '../rules/recovery.js'
 import { hasMixedData } from '../rules/restore-gates.js'
-import { findRunningRestore } from '../rules/restores.js'
+import { isRestoringData } from '../rules/restores.js'
 import { listStackData, type StackData } from '../rules/stack-data.js'
 import { savedSpecOf } from '../rules/stack-objects.js'
 
@@ -43,7 +43,7 @@ export interface Obstacle {
 
 export function findObstacle(tx: ReadTx, { stack, services, included }: Survey): Obstacle | undefined {
   if (stack === wholeSwarm) return undefined
-  if (findRunningRestore(tx, stack) || hasMixedData(tx, stack) || awaitsRecovery(tx, stack))
+  if (isRestoringData(tx, stack) || hasMixedData(tx, stack) || awaitsRecovery(tx, stack))
     return { kind: 'restore', text: 'the restore of the stack' }
   const moving = included.find(({ source }) => !tx.movesOfVolume(source.name).every(hasEnded))
   if (moving) return { kind: 'move', text: `the move of volume ${moving.source.name}` }

@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import { conflict, StatusError, unavailable } from '#base/errors.js'
+import { findObstacle, surveyStack } from '#manager/backups/schedule/survey.js'
 import { applyChanges } from '#manager/changes/apply.js'
 import { MovePlanner } from '#manager/data/moves/plan.js'
 import { maintenanceRowOf } from '#manager/stacks/rules/maintenance.js'
@@ -240,6 +241,15 @@ describe('the restore of a stack', () => {
     await world.deploy([on('blog', 'n2')], { stack: 'blog' })
     await world.setDown('n1')
     assert.deepEqual([await world.restore(), world.nodeOf('shop_db')], ['done', 'n3'])
+  })
+
+  it('is no more in the way of backups than a deployment while a replica waits for room', async () => {
+    const spread = withTask({ Placement: { MaxReplicas: 1 } }, {}, { Mode: { Replicated: { Replicas: 2 } } })
+    await using world = await backedUp([specOf('shop_web', 'web', [], spread)], 1)
+    await world.start()
+    await world.manager.pass(10_000, 2_500)
+    const obstacle = findObstacle(world.view, must(surveyStack(world.view, 'shop'), 'it is backed up'))
+    assert.deepEqual([world.record().phase, obstacle?.kind], ['starting', 'deployment'])
   })
 
   it('gives each node of a global service its own data', async () => {
