@@ -23,7 +23,7 @@ const {
 } = readArguments(process.argv.slice(2))
 /** Most files with daemons wait for half of their time. More than eight labs exceed default limits of the kernel. */
 const size = parallel ?? Math.min(2 * availableParallelism(), 8, Math.ceil(totalmem() / 2 ** 30 / 1.5))
-const [jobMaxMs = 0, graceMs = 0] = (process.env['SKEP_SUITE_LIMITS_MS'] ?? '2700000,60000').split(',').map(Number)
+const [jobMaxMs = 0, graceMs = 0] = (process.env['SKEP_SUITE_LIMITS_MS'] ?? '3600000,60000').split(',').map(Number)
 
 const results = continues ? readResults() : []
 clearResults({ keepsLogs: continues })
