@@ -11,7 +11,7 @@ import { volumeLocationId } from '#model/data/volume-location.js'
 import { NodeState, nodeName } from '#model/node.js'
 import { isWanted } from '#model/task.js'
 import { listReturnedIds } from './newer-copies.js'
-import { adoptDirectory, listSharedDirectories } from './shared-directories.js'
+import { adoptData, listSharedData } from './shared-data.js'
 import { listLostGroups } from '../../data/restore/lost-volumes.js'
 import { mountsSource } from '../../data/restore/unmarked-data.js'
 import { tryWriteSpec } from '../../specs/write-spec.js'
@@ -75,14 +75,14 @@ function advanceStack(
   if (isRunning) return {}
   if (phase === 'restoring') return { phase: 'failed', error: restore?.error || 'its restore was cancelled' }
   if (listLostGroups(tx).some(({ volumes }) => volumes.some((volume) => keptSources.includes(volume)))) return {}
-  const shared = listSharedDirectories(tx, recovery.stacks, name)
+  const shared = listSharedData(tx, recovery.stacks, name)
   if (shared.some(({ provider }) => provider.phase !== 'back')) return {}
-  const adopted = shared.filter((directory) => adoptDirectory(tx, directory))
-  const kept = { keptSources: [...keptSources, ...adopted.map((directory) => directory.name)] }
+  const adopted = shared.filter((data) => adoptData(tx, data))
+  const kept = { keptSources: [...keptSources, ...adopted.map((data) => data.name)] }
   const order = { stack: name, original: name, backupId, actor, isDrill: false, recovery: kept }
   startRestore(tx, order, ids.objectId(), clock.nowMs())
   const ofShared = adopted.map(
-    ({ path, provider }) => `${path} is from the backup of stack ${provider.name}, which shares it.`,
+    ({ place, provider }) => `${place} is from the backup of stack ${provider.name}, which shares it.`,
   )
   return { phase: 'restoring', ...kept, notes: [...notes, ...ofShared] }
 }

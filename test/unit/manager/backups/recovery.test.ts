@@ -80,9 +80,13 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     await manager.store.update((tx) => tx.create('directoryLocation', { ...home, id, role: 'home' }))
   }
 
-  async function backUp(stack: string, timeMs = manager.clock.nowMs(), path?: string): Promise<void> {
+  async function backUp(stack: string, timeMs = manager.clock.nowMs(), place = `${stack}_data`): Promise<void> {
     const sources = [
-      { ...(path ? { name: directoryNameOf(path), path } : { name: `${stack}_data` }), series: 'one', bytes: 1 },
+      {
+        ...(place.startsWith('/') ? { name: directoryNameOf(place), path: place } : { name: place }),
+        series: 'one',
+        bytes: 1,
+      },
     ]
     const group = {
       snapshotId: 'a'.repeat(64),
@@ -234,6 +238,21 @@ describe('the stacks of a swarm that was restored with its recovery file', () =>
     await bringBack('n2')
     await settle(30_000)
     assert.deepEqual([stateOf('shop'), listStates()], ['app:1 on n2', ['shop running']])
+  })
+
+  it('get a volume that they have shared from the newest backup of it', async () => {
+    for (const stack of ['blog', 'shop']) {
+      await deploy(stack, { source: 'media' }, { labels: { [stackLabel]: stack, 'skep.shares-volumes': 'true' } })
+      await backUp(stack, undefined, 'media')
+    }
+    await restoreSwarm()
+    await settle(30_000)
+    assert.deepEqual(
+      [stateOf('blog'), stateOf('shop'), jobs.filter((kind) => kind === 'swap').length],
+      ['app:1 on new', 'app:1 on new', 1],
+    )
+    const [blog] = reportRecovery(manager.store.view(), manager.clock.nowMs()).Stacks
+    assert.match(blog?.Notes.join() ?? '', /media is from the backup of stack shop/)
   })
 
   it('get a directory that they have shared from the newest backup of it', async () => {
