@@ -162,6 +162,7 @@ services:
     volumes_from: [other]
     working_dir: /w
     x-autoscale: min=1,max=2,requests=10
+    x-backup-check: test -s /v/rows
     x-canary: 1
     x-cluster: true
     x-follow: report
@@ -197,7 +198,7 @@ networks:
     ipam: {driver: d, options: {a: b}, config: [{subnet: 10.5.0.0/24, gateway: 10.5.0.2, ip_range: 10.5.0.0/25, aux_addresses: {a: 10.5.0.7}}]}
   theirs: {external: true}
 volumes:
-  data: {name: named, driver: d, driver_opts: {a: b}, labels: {a: b}}
+  data: {name: named, driver: d, driver_opts: {a: b}, labels: {a: b}, x-backup: off}
   theirs: {external: true}
 secrets: &data
   typed: {name: named, file: one.env, labels: {a: b}, template_driver: golang}
@@ -210,3 +211,4 @@ models:
   m: {name: n, model: m, context_size: 1, runtime_flags: [a]}
 jobs: {once: {image: tool, triggers: {manual: true}}}
 x-paths: {./data: volume}
+x-backup: {schedule: "@hourly"}
