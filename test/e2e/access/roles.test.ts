@@ -288,7 +288,7 @@ describe('the roles of users', function () {
           const isMissing =
             (check === 'volume' && host !== leader) ||
             (check === 'image' && name !== 'deployer') ||
-            /\/source|\/restore$|v1\/backups|\/backup[/-]/.test(route)
+            /\/source|\/restore$|v1\/backups$|\/backup[/-]/.test(route)
           const isPlainRead = /^(GET|HEAD)/.test(route) && !/distribution|attach/.test(route)
           if (isPlainRead && check === 'stackVolume') {
             const told = await expect({ volumes: own['backedUp'] ?? '' }, /200/)
