@@ -17,7 +17,9 @@ export function useLiveLog({ source, hasEnded }: ResolvedSelection, search: stri
   const [log, setLog] = useState<LiveLog>({})
   useEffect(() => {
     if (!source) return undefined
-    const exists = (origin: string): boolean => 'container' in source || tasks.peek().has(origin)
+    // After a daemon's restart, the log may continue before the page has the tasks again.
+    const exists = (origin: string): boolean =>
+      'container' in source || source.tasks.includes(origin) || tasks.peek().size === 0 || tasks.peek().has(origin)
     const stop = followStream('logs.follow', {
       getInput: () => ({ source, search, tail, positions: buffer.listPositions(exists) }),
       onItem(batch) {
