@@ -53,7 +53,7 @@ export async function planSwap(directories: readonly StagedDirectory[], id: stri
     const stagedPath = disk === undefined ? downloaded : join(restoreFolderOf(disk, id), name)
     const isTop = isFolder(realPath) && (await isTopOfDisk(realPath))
     const outer = away.find((move) => takesAlong(move, realPath))
-    // What the outer directory leaves in place is live data, and must not be discarded with the surplus.
+    // The paths that the outer directory's swap leaves in place hold live data, so this swap must keep them too.
     const ofOuter = outer?.pinned?.flatMap((path) => partWithin(realPath, outer.from + path) ?? []) ?? []
     const pinned = [...excluded, ...ofOuter.map((part) => `/${part}`), ...(isTop ? ['/lost+found'] : [])]
     const how = pinned.length > 0 ? { pinned } : {}

@@ -86,7 +86,7 @@ class Drills implements LoopHandler {
       queue.find(({ run }) => run.phase !== 'waiting') ?? queue.find((one) => this.steps.has(keyOf(one))) ?? queue[0]
     this.steps.cancelWhere((_, key) => !drill || key !== keyOf(drill))
     if (!drill) return this.loop.cancelTimer('look')
-    const watch = this.look(drill)
+    const watch = this.watchCopy(drill)
     await this.advance(tx, drill, watch)
     this.loop.wakeAfter('look', watch.nextLookInMs)
   }
@@ -117,7 +117,7 @@ class Drills implements LoopHandler {
       this.removals.start(`${leftover.copy} ${leftover.nodeId}`, { ...leftover, stack })
   }
 
-  private look({ run }: Drill): ReturnType<LeaderWatch['look']> {
+  private watchCopy({ run }: Drill): ReturnType<LeaderWatch['look']> {
     const { clock } = this.deps
     const nowMs = clock.monotonicMs()
     if (this.watched?.key !== run.copy) this.watched = { key: run.copy, watch: new LeaderWatch(nowMs, () => nowMs) }
