@@ -1,0 +1,38 @@
+/*
+ * A snapshot is a backup of a stack that stays in the swarm: its description is in the store, and its data on the nodes that
+ * had it. The same restore brings back both.
+ */
+import type { Actor } from '../access/actor.js'
+import type { Meta } from '../object.js'
+import type { StackDescription } from './stack-backup.js'
+
+const dayMs = 24 * 3_600_000
+
+export const snapshotKeptForMs = 3 * dayMs
+export const removalKeptForMs = 2 * dayMs
+
+/** The snapshot of a `rollback` has the data that it has replaced. That of a `removal` has no data of its own. */
+export type SnapshotCause = 'deployment' | 'rollback' | 'fork' | 'removal'
+
+/** A snapshot is `gone` once a node has deleted a part of it. */
+export type SnapshotState = 'taking' | 'kept' | 'failed' | 'gone'
+
+export interface StackSnapshot {
+  id: string
+  meta: Meta
+  stack: string
+  cause: SnapshotCause
+  actor: Actor
+  /** The revision before which it was taken. It is 0 for a fork and a removal. */
+  beforeRevision: number
+  state: SnapshotState
+  /** Why it has failed or is gone, or what holds it up. */
+  error: string
+  /** The name under which the nodes keep its data. Each attempt has a new one, so that two moments never mix. */
+  keptId: string
+  /** Its times and sizes count once it is kept. A group's `snapshotId` only tells it from the other groups. */
+  description: StackDescription
+  copiedBytes: number
+  pauseMs: number
+  expiresAtMs: number
+}
