@@ -5,6 +5,7 @@ import { describeKeptSecret } from '#model/data/volume-backup.js'
 import type { Context } from '../context.js'
 import { runningNumber, stateNumber } from '../progress/task-states.js'
 import { checkRights } from '../rights.js'
+import { escapeInLines } from '../terminal-text.js'
 import { ofStack } from './names.js'
 
 const pollPeriodMs = 200
@@ -51,11 +52,28 @@ export async function removeObject({ api, stderr }: Context, { kind, id, name }:
   }
 }
 
+/** Does all that `stack rm` does with these flags. */
+export async function removeWholeStack(
+  context: Context,
+  stack: string,
+  { detach = true, volumes = false }: { detach?: boolean; volumes?: boolean; purge?: boolean },
+): Promise<void> {
+  await removeStack(context, stack, !detach || volumes)
+  if (volumes) await removeVolumes(context, stack)
+  else await warnOfHalfRestored(context, stack)
+}
+
+async function warnOfHalfRestored({ api, stderr }: Context, stack: string): Promise<void> {
+  // Most stacks have no restore, and Docker and older releases lack the route.
+  const restore = await api.restores.inspect(stack).catch(() => undefined)
+  if (restore?.Warning) stderr.write(escapeInLines(`WARNING: ${restore.Warning}.\n`))
+}
+
 /**
  * Removes a stack's services and all that its file made, also what a deployment adds meanwhile: that one finds its first objects
  * gone, and removes what it makes later. With `wait`, returns when the stack's tasks have ended.
  */
-export async function removeStack(context: Context, stack: string, wait: boolean): Promise<void> {
+async function removeStack(context: Context, stack: string, wait: boolean): Promise<void> {
   const { api, clock, signal, stderr } = context
   const kept = await api.stacks.checkRemoval(stack)
   if (!kept) await checkRights(context, 'deployer', stack)
@@ -103,7 +121,7 @@ async function removeSource({ api, stderr }: Context, stack: string): Promise<bo
 }
 
 /** Deletes the volumes of a removed stack, and prints them. Throws if any may be left. */
-export async function removeVolumes({ api, stderr }: Context, stack: string): Promise<void> {
+async function removeVolumes({ api, stderr }: Context, stack: string): Promise<void> {
   const { Removed: removed, Errors: errors } = await api.stacks.removeVolumes(stack)
   for (const { Name: name, Node: node } of removed) stderr.write(`Removed volume ${name} on ${node}\n`)
   if (errors.length > 0) throw conflict(errors.join('\n'))

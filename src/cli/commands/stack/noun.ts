@@ -11,9 +11,8 @@ import { printMergedLogs } from '../../service-logs/merged.js'
 import { serviceSource } from '../../service-logs/sources.js'
 import { naturalOrder } from '../../table.js'
 import { ofStack } from '../../stack/names.js'
-import { removeStack, removeVolumes } from '../../stack/remove.js'
+import { removeWholeStack } from '../../stack/remove.js'
 import { listTasks, taskFlags } from '../../task-table.js'
-import { escapeInLines } from '../../terminal-text.js'
 import { serviceListing } from '../service/ls.js'
 import { config, deploy } from './deploy.js'
 import { buildLog } from './build-log.js'
@@ -94,19 +93,9 @@ const rm = verb({
   },
   run({ context, args, flags }) {
     args.forEach(checkStackName)
-    return forEachArgument(context, args, async (stack) => {
-      await removeStack(context, stack, !flags.detach || flags.volumes)
-      if (flags.volumes) await removeVolumes(context, stack)
-      else await warnOfHalfRestored(context, stack)
-    })
+    return forEachArgument(context, args, (stack) => removeWholeStack(context, stack, flags))
   },
 })
-
-async function warnOfHalfRestored({ api, stderr }: Context, stack: string): Promise<void> {
-  // Most stacks have no restore, and Docker and older releases lack the route.
-  const restore = await api.restores.inspect(stack).catch(() => undefined)
-  if (restore?.Warning) stderr.write(escapeInLines(`WARNING: ${restore.Warning}.\n`))
-}
 
 async function throwNothingFound(context: Context, stack: string): Promise<never> {
   await checkRights(context, 'viewer', stack)
