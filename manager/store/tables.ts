@@ -32,6 +32,7 @@ import { writtenSources, type Task } from '#model/task.js'
 import type { Issuer, UsedToken } from '#model/access/issuer.js'
 import type { User } from '#model/access/user.js'
 import type { StackRestore } from '#model/backups/stack-restore.js'
+import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
 import type { Volume } from '#model/volume.js'
 import type { skep } from '#wire/gen/skep.js'
 import { storedTask } from './stored-task.js'
@@ -218,6 +219,7 @@ const tables = {
   httpAuthority: table<HttpAuthority>(),
   stack: table<Stack>(),
   stackRestore: table<StackRestore>(),
+  stackSnapshot: table<StackSnapshot>(),
   stackEntry: table<StackEntry>(),
   stackBackup: table<StackBackupRecord>(),
   stackGrants: table<StackGrants>(),

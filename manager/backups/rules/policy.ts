@@ -72,8 +72,12 @@ export function findMountSchedule(
   return valueOf(volumeSettings.backupSchedule, volume?.labels)
 }
 
-/** The paths inside a bound directory whose backups the service turns off, relative to that directory. */
-export function listOptedOutParts({ labels, task }: ServiceSpec, mount: MountSpec): string[] {
+/** The paths inside a bound directory that the service turns off with this setting, relative to that directory. */
+export function listOptedOutParts(
+  { labels, task }: ServiceSpec,
+  mount: MountSpec,
+  setting = backupSettings.paths,
+): string[] {
   const directory = boundPathOfMount(mount)
   if (directory === undefined) return []
   const innerFirst = (task.container?.mounts ?? []).toSorted((a, b) => b.target.length - a.target.length)
@@ -85,7 +89,7 @@ export function listOptedOutParts({ labels, task }: ServiceSpec, mount: MountSpe
       `${source}/${nearest.volume?.subpath ?? ''}/${inContainer.slice(cleanPath(nearest.target).length)}`,
     )
   }
-  return [...(valueOf(backupSettings.paths, labels) ?? [])].flatMap(([path, schedule]) => {
+  return [...(valueOf(setting, labels) ?? [])].flatMap(([path, schedule]) => {
     const onHost = schedule === scheduleOff ? findOnHost(cleanPath(path)) : undefined
     return (onHost && partWithin(cleanPath(directory), onHost)) || []
   })

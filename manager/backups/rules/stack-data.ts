@@ -25,6 +25,15 @@ export interface IncludedData extends MountPlace {
   service: Service
   mount: MountSpec
   schedule: string
+  /** The paths inside a bound directory that are left out, relative to it. */
+  optedOut: string[]
+}
+
+/** The user's choice of data. Backups and snapshots each have their own. */
+export interface DataChoice {
+  /** Returns `off` for a mount that is left out. */
+  findSchedule(spec: ServiceSpec, mount: Pick<MountSpec, 'target' | 'volume'>): string
+  listOptedOutParts(spec: ServiceSpec, mount: MountSpec): string[]
 }
 
 export interface StackData {
@@ -34,20 +43,27 @@ export interface StackData {
 
 /** Sorts the mounts of a stack, or of `wholeSwarm`. Only its node knows that a path is a share: see `findSkipReason`. */
 export function listStackData(tx: ReadTx, stack: string, services = listSavedServices(tx, stack)): StackData {
-  const policy = backupPolicyOf(tx, stack, services)
+  const { schedule } = backupPolicyOf(tx, stack, services)
+  return listChosenData(tx, stack, services, {
+    findSchedule: (spec, mount) =>
+      schedule === undefined
+        ? scheduleOff
+        : (findMountSchedule(spec, mount) ?? valueOf(backupSettings.schedule, spec.labels) ?? schedule),
+    listOptedOutParts,
+  })
+}
+
+export function listChosenData(tx: ReadTx, stack: string, services: readonly Service[], choice: DataChoice): StackData {
   const earlier = tx.get('stackBackup', stack)?.last?.data ?? []
   const [included, leftOut]: [IncludedData[], LeftOut[]] = [[], []]
   for (const service of services) {
     const { spec } = service
-    const scheduleOf = (mount: Pick<MountSpec, 'target' | 'volume'>): string =>
-      policy.schedule === undefined
-        ? scheduleOff
-        : (findMountSchedule(spec, mount) ?? valueOf(backupSettings.schedule, spec.labels) ?? policy.schedule)
     for (const mount of listDataMounts(service)) {
-      const schedule = scheduleOf(mount)
+      const schedule = choice.findSchedule(spec, mount)
       const reason = schedule === scheduleOff ? 'opted-out' : findReasonToLeaveOut(tx, spec, mount)
       const places = reason ? [] : findMountPlaces(tx, service, mount, earlier)
-      for (const place of places) included.push({ ...place, service, mount, schedule })
+      const optedOut = choice.listOptedOutParts(spec, mount)
+      for (const place of places) included.push({ ...place, service, mount, schedule, optedOut })
       if (places.length === 0) leftOut.push(toLeftOut({ service, mount }, reason ?? 'unused'))
       else
         for (const source of listRecordedSlotVolumes(tx, service, mount))
@@ -55,7 +71,7 @@ export function listStackData(tx: ReadTx, stack: string, services = listSavedSer
             leftOut.push({ ...toLeftOut({ service, mount }, 'scaled-away'), source })
     }
     for (const target of imageVolumePathsOf(tx.tasksByService(service.id).filter(isWanted))) {
-      const reason = scheduleOf({ target }) === scheduleOff ? 'opted-out' : 'unnamed'
+      const reason = choice.findSchedule(spec, { target }) === scheduleOff ? 'opted-out' : 'unnamed'
       leftOut.push({ service: spec.name, source: '', target, reason })
     }
   }
@@ -67,11 +83,9 @@ export function listStackData(tx: ReadTx, stack: string, services = listSavedSer
 }
 
 /** Whether a path of the host is saved as a part of this bound directory. */
-function containsPath({ service, mount, source }: IncludedData, path: string): boolean {
+function containsPath({ source, optedOut }: IncludedData, path: string): boolean {
   const part = source.path === undefined ? undefined : partWithin(source.path, path)
-  return (
-    part !== undefined && listOptedOutParts(service.spec, mount).every((off) => partWithin(off, part) === undefined)
-  )
+  return part !== undefined && optedOut.every((off) => partWithin(off, part) === undefined)
 }
 
 export function toLeftOut({ service, mount }: Pick<IncludedData, 'service' | 'mount'>, reason: LeftOutReason): LeftOut {
@@ -120,7 +134,7 @@ function findReasonToLeaveOut(tx: ReadTx, spec: ServiceSpec, mount: MountSpec): 
   if (path === undefined && !isLocalVolumeMount(mount))
     return mount.volume?.driver?.options['type'] === 'tmpfs' ? 'cache' : 'remote'
   if (mount.readOnly && (path !== undefined || isOfOtherStack(tx, spec, mount.source))) return 'read-only'
-  const isAskedFor = findMountSchedule(spec, mount) !== undefined
+  const isAskedFor = (findMountSchedule(spec, mount) ?? scheduleOff) !== scheduleOff
   return volumePolicyOf(spec) === 'fresh' && !isAskedFor ? 'cache' : undefined
 }
 

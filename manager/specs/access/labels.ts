@@ -45,6 +45,8 @@ export const settingRules: Readonly<Record<string, Rule<string>>> = {
   'skep.schedule.window': open,
   'skep.schedule.zone': open,
   'skep.shares-volumes': open,
+  'skep.snapshot': open,
+  'skep.snapshot.paths': open,
   'skep.stop-on-disconnect': open,
   // It runs inside the task's own container or network namespace, as a health check does.
   'skep.traffic-check': open,

@@ -34,5 +34,14 @@ export interface StackSnapshot {
   description: StackDescription
   copiedBytes: number
   pauseMs: number
+  /** It is 0 once the snapshot is dropped. The row then stays only until the nodes have deleted its data. */
   expiresAtMs: number
+  limits: SnapshotLimits[]
+}
+
+/** The data that a node has to leave out, as in the order of the job `save`. */
+export interface SnapshotLimits {
+  nodeId: string
+  optedOut: string[]
+  owner?: string
 }

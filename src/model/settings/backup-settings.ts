@@ -14,7 +14,12 @@ export function parseBackupSchedule(text: string): string {
   return text
 }
 
-function parsePathSchedules(text: string, label: string): Map<string, string> {
+function parseOff(text: string, label: string): string {
+  if (text !== scheduleOff) throw invalid(`the label ${label} can only turn snapshots off: write off, or remove it`)
+  return text
+}
+
+function parsePaths(text: string, label: string, parseValue: typeof parseOff): Map<string, string> {
   const refusal = invalid(
     `the label ${label} must be a JSON object with paths in the container, as in {"/media":"off"}`,
   )
@@ -28,7 +33,7 @@ function parsePathSchedules(text: string, label: string): Map<string, string> {
   return new Map(
     Object.entries(value).map(([path, schedule]) => {
       if (!path.startsWith('/') || typeof schedule !== 'string') throw refusal
-      return [path, parseBackupSchedule(schedule)]
+      return [path, parseValue(schedule, label)]
     }),
   )
 }
@@ -41,7 +46,7 @@ const scheduleOption = {
   warn: (schedule: string) => explainZone(zoneOf(schedule)),
 }
 
-/** The settings for the backups of stacks. A file's top-level `x-backup` gives the first three to its services. */
+/** The settings for the backups and snapshots of stacks. A file's `x-backup` and `x-snapshot` give them to its services. */
 export const backupSettings = {
   schedule: declareSetting({
     ...scheduleOption,
@@ -59,7 +64,21 @@ export const backupSettings = {
     ...option,
     label: 'skep.backup.paths',
     help: "JSON with a backup schedule, or `off`, for paths in the container; set by `paths` in the file's `x-backup`",
-    parse: parsePathSchedules,
+    parse: (text, label) => parsePaths(text, label, parseBackupSchedule),
+  }),
+
+  snapshot: declareSetting({
+    ...option,
+    label: 'skep.snapshot',
+    help: "`off` leaves the service's data out of snapshots; set by the file's `x-snapshot`",
+    parse: parseOff,
+  }),
+
+  snapshotPaths: declareSetting({
+    ...option,
+    label: 'skep.snapshot.paths',
+    help: 'JSON with `off` for paths in the container that snapshots leave out; set by `x-snapshot`',
+    parse: (text, label) => parsePaths(text, label, parseOff),
   }),
 
   check: declareSetting({

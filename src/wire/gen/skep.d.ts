@@ -8302,6 +8302,529 @@ export namespace skep {
         }
 
         /**
+         * Properties of a StackSnapshot.
+         * @deprecated Use skep.v1.StackSnapshot.$Properties instead.
+         */
+        interface IStackSnapshot extends skep.v1.StackSnapshot.$Properties {
+        }
+
+        /** Represents a StackSnapshot. */
+        class StackSnapshot {
+
+            /**
+             * Constructs a new StackSnapshot.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StackSnapshot.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StackSnapshot id. */
+            id: string;
+
+            /** StackSnapshot meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** StackSnapshot stack. */
+            stack: string;
+
+            /** StackSnapshot cause. */
+            cause: string;
+
+            /** StackSnapshot actor. */
+            actor?: (skep.v1.Actor.$Properties|null);
+
+            /** StackSnapshot beforeRevision. */
+            beforeRevision: number;
+
+            /** StackSnapshot state. */
+            state: string;
+
+            /** StackSnapshot error. */
+            error: string;
+
+            /** StackSnapshot keptId. */
+            keptId: string;
+
+            /** StackSnapshot description. */
+            description?: (skep.v1.StackDescription.$Properties|null);
+
+            /** StackSnapshot copiedBytes. */
+            copiedBytes: number;
+
+            /** StackSnapshot pauseMs. */
+            pauseMs: number;
+
+            /** StackSnapshot expiresAtMs. */
+            expiresAtMs: number;
+
+            /** StackSnapshot limits. */
+            limits: skep.v1.SnapshotLimits.$Properties[];
+
+            /**
+             * Creates a new StackSnapshot instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StackSnapshot instance
+             */
+            static create(properties: skep.v1.StackSnapshot.$Shape): skep.v1.StackSnapshot & skep.v1.StackSnapshot.$Shape;
+            static create(properties?: skep.v1.StackSnapshot.$Properties): skep.v1.StackSnapshot;
+
+            /**
+             * Encodes the specified StackSnapshot message. Does not implicitly {@link skep.v1.StackSnapshot.verify|verify} messages.
+             * @param message StackSnapshot message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StackSnapshot.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StackSnapshot message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StackSnapshot & skep.v1.StackSnapshot.$Shape} StackSnapshot
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackSnapshot & skep.v1.StackSnapshot.$Shape;
+        }
+
+        namespace StackSnapshot {
+
+            /** Properties of a StackSnapshot. */
+            interface $Properties {
+
+                /** StackSnapshot id */
+                id?: (string|null);
+
+                /** StackSnapshot meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** StackSnapshot stack */
+                stack?: (string|null);
+
+                /** StackSnapshot cause */
+                cause?: (string|null);
+
+                /** StackSnapshot actor */
+                actor?: (skep.v1.Actor.$Properties|null);
+
+                /** StackSnapshot beforeRevision */
+                beforeRevision?: (number|null);
+
+                /** StackSnapshot state */
+                state?: (string|null);
+
+                /** StackSnapshot error */
+                error?: (string|null);
+
+                /** StackSnapshot keptId */
+                keptId?: (string|null);
+
+                /** StackSnapshot description */
+                description?: (skep.v1.StackDescription.$Properties|null);
+
+                /** StackSnapshot copiedBytes */
+                copiedBytes?: (number|null);
+
+                /** StackSnapshot pauseMs */
+                pauseMs?: (number|null);
+
+                /** StackSnapshot expiresAtMs */
+                expiresAtMs?: (number|null);
+
+                /** StackSnapshot limits */
+                limits?: (skep.v1.SnapshotLimits.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StackSnapshot. */
+            type $Shape = skep.v1.StackSnapshot.$Properties;
+        }
+
+        /**
+         * Properties of a SnapshotLimits.
+         * @deprecated Use skep.v1.SnapshotLimits.$Properties instead.
+         */
+        interface ISnapshotLimits extends skep.v1.SnapshotLimits.$Properties {
+        }
+
+        /** Represents a SnapshotLimits. */
+        class SnapshotLimits {
+
+            /**
+             * Constructs a new SnapshotLimits.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SnapshotLimits.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SnapshotLimits nodeId. */
+            nodeId: string;
+
+            /** SnapshotLimits optedOut. */
+            optedOut: string[];
+
+            /** SnapshotLimits owner. */
+            owner?: (string|null);
+
+            /**
+             * Creates a new SnapshotLimits instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SnapshotLimits instance
+             */
+            static create(properties: skep.v1.SnapshotLimits.$Shape): skep.v1.SnapshotLimits & skep.v1.SnapshotLimits.$Shape;
+            static create(properties?: skep.v1.SnapshotLimits.$Properties): skep.v1.SnapshotLimits;
+
+            /**
+             * Encodes the specified SnapshotLimits message. Does not implicitly {@link skep.v1.SnapshotLimits.verify|verify} messages.
+             * @param message SnapshotLimits message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SnapshotLimits.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SnapshotLimits message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SnapshotLimits & skep.v1.SnapshotLimits.$Shape} SnapshotLimits
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SnapshotLimits & skep.v1.SnapshotLimits.$Shape;
+        }
+
+        namespace SnapshotLimits {
+
+            /** Properties of a SnapshotLimits. */
+            interface $Properties {
+
+                /** SnapshotLimits nodeId */
+                nodeId?: (string|null);
+
+                /** SnapshotLimits optedOut */
+                optedOut?: (string[]|null);
+
+                /** SnapshotLimits owner */
+                owner?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SnapshotLimits. */
+            type $Shape = skep.v1.SnapshotLimits.$Properties;
+        }
+
+        /**
+         * Properties of a StackDescription.
+         * @deprecated Use skep.v1.StackDescription.$Properties instead.
+         */
+        interface IStackDescription extends skep.v1.StackDescription.$Properties {
+        }
+
+        /** Represents a StackDescription. */
+        class StackDescription {
+
+            /**
+             * Constructs a new StackDescription.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StackDescription.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StackDescription stack. */
+            stack: string;
+
+            /** StackDescription clusterId. */
+            clusterId: string;
+
+            /** StackDescription timeMs. */
+            timeMs: number;
+
+            /** StackDescription revision. */
+            revision: number;
+
+            /** StackDescription bytes. */
+            bytes: number;
+
+            /** StackDescription isScheduled. */
+            isScheduled: boolean;
+
+            /** StackDescription objects. */
+            objects?: (skep.v1.StackObjects.$Properties|null);
+
+            /** StackDescription data. */
+            data: skep.v1.SavedGroup.$Properties[];
+
+            /** StackDescription images. */
+            images: skep.v1.SavedImage.$Properties[];
+
+            /** StackDescription leftOut. */
+            leftOut: skep.v1.LeftOutMount.$Properties[];
+
+            /**
+             * Creates a new StackDescription instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StackDescription instance
+             */
+            static create(properties: skep.v1.StackDescription.$Shape): skep.v1.StackDescription & skep.v1.StackDescription.$Shape;
+            static create(properties?: skep.v1.StackDescription.$Properties): skep.v1.StackDescription;
+
+            /**
+             * Encodes the specified StackDescription message. Does not implicitly {@link skep.v1.StackDescription.verify|verify} messages.
+             * @param message StackDescription message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StackDescription.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StackDescription message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StackDescription & skep.v1.StackDescription.$Shape} StackDescription
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackDescription & skep.v1.StackDescription.$Shape;
+        }
+
+        namespace StackDescription {
+
+            /** Properties of a StackDescription. */
+            interface $Properties {
+
+                /** StackDescription stack */
+                stack?: (string|null);
+
+                /** StackDescription clusterId */
+                clusterId?: (string|null);
+
+                /** StackDescription timeMs */
+                timeMs?: (number|null);
+
+                /** StackDescription revision */
+                revision?: (number|null);
+
+                /** StackDescription bytes */
+                bytes?: (number|null);
+
+                /** StackDescription isScheduled */
+                isScheduled?: (boolean|null);
+
+                /** StackDescription objects */
+                objects?: (skep.v1.StackObjects.$Properties|null);
+
+                /** StackDescription data */
+                data?: (skep.v1.SavedGroup.$Properties[]|null);
+
+                /** StackDescription images */
+                images?: (skep.v1.SavedImage.$Properties[]|null);
+
+                /** StackDescription leftOut */
+                leftOut?: (skep.v1.LeftOutMount.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StackDescription. */
+            type $Shape = skep.v1.StackDescription.$Properties;
+        }
+
+        /**
+         * Properties of a StackObjects.
+         * @deprecated Use skep.v1.StackObjects.$Properties instead.
+         */
+        interface IStackObjects extends skep.v1.StackObjects.$Properties {
+        }
+
+        /** Represents a StackObjects. */
+        class StackObjects {
+
+            /**
+             * Constructs a new StackObjects.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StackObjects.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StackObjects services. */
+            services: skep.v1.ServiceSpec.$Properties[];
+
+            /** StackObjects secrets. */
+            secrets: skep.v1.SecretSpec.$Properties[];
+
+            /** StackObjects configs. */
+            configs: skep.v1.ConfigSpec.$Properties[];
+
+            /** StackObjects networks. */
+            networks: skep.v1.NetworkSpec.$Properties[];
+
+            /** StackObjects external. */
+            external: string[];
+
+            /** StackObjects completed. */
+            completed: string[];
+
+            /** StackObjects hasDefaults. */
+            hasDefaults: boolean;
+
+            /** StackObjects commit. */
+            commit?: (string|null);
+
+            /**
+             * Creates a new StackObjects instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StackObjects instance
+             */
+            static create(properties: skep.v1.StackObjects.$Shape): skep.v1.StackObjects & skep.v1.StackObjects.$Shape;
+            static create(properties?: skep.v1.StackObjects.$Properties): skep.v1.StackObjects;
+
+            /**
+             * Encodes the specified StackObjects message. Does not implicitly {@link skep.v1.StackObjects.verify|verify} messages.
+             * @param message StackObjects message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StackObjects.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StackObjects message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StackObjects & skep.v1.StackObjects.$Shape} StackObjects
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackObjects & skep.v1.StackObjects.$Shape;
+        }
+
+        namespace StackObjects {
+
+            /** Properties of a StackObjects. */
+            interface $Properties {
+
+                /** StackObjects services */
+                services?: (skep.v1.ServiceSpec.$Properties[]|null);
+
+                /** StackObjects secrets */
+                secrets?: (skep.v1.SecretSpec.$Properties[]|null);
+
+                /** StackObjects configs */
+                configs?: (skep.v1.ConfigSpec.$Properties[]|null);
+
+                /** StackObjects networks */
+                networks?: (skep.v1.NetworkSpec.$Properties[]|null);
+
+                /** StackObjects external */
+                external?: (string[]|null);
+
+                /** StackObjects completed */
+                completed?: (string[]|null);
+
+                /** StackObjects hasDefaults */
+                hasDefaults?: (boolean|null);
+
+                /** StackObjects commit */
+                commit?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StackObjects. */
+            type $Shape = skep.v1.StackObjects.$Properties;
+        }
+
+        /**
+         * Properties of a SavedImage.
+         * @deprecated Use skep.v1.SavedImage.$Properties instead.
+         */
+        interface ISavedImage extends skep.v1.SavedImage.$Properties {
+        }
+
+        /** Represents a SavedImage. */
+        class SavedImage {
+
+            /**
+             * Constructs a new SavedImage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SavedImage.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SavedImage id. */
+            id: string;
+
+            /** SavedImage name. */
+            name: string;
+
+            /** SavedImage platform. */
+            platform: string;
+
+            /**
+             * Creates a new SavedImage instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SavedImage instance
+             */
+            static create(properties: skep.v1.SavedImage.$Shape): skep.v1.SavedImage & skep.v1.SavedImage.$Shape;
+            static create(properties?: skep.v1.SavedImage.$Properties): skep.v1.SavedImage;
+
+            /**
+             * Encodes the specified SavedImage message. Does not implicitly {@link skep.v1.SavedImage.verify|verify} messages.
+             * @param message SavedImage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SavedImage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SavedImage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SavedImage & skep.v1.SavedImage.$Shape} SavedImage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SavedImage & skep.v1.SavedImage.$Shape;
+        }
+
+        namespace SavedImage {
+
+            /** Properties of a SavedImage. */
+            interface $Properties {
+
+                /** SavedImage id */
+                id?: (string|null);
+
+                /** SavedImage name */
+                name?: (string|null);
+
+                /** SavedImage platform */
+                platform?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SavedImage. */
+            type $Shape = skep.v1.SavedImage.$Properties;
+        }
+
+        /**
          * Properties of a BackupRunProgress.
          * @deprecated Use skep.v1.BackupRunProgress.$Properties instead.
          */
@@ -13586,8 +14109,11 @@ export namespace skep {
             /** StoreAction stackBackup. */
             stackBackup?: (skep.v1.StackBackupRecord.$Properties|null);
 
+            /** StoreAction stackSnapshot. */
+            stackSnapshot?: (skep.v1.StackSnapshot.$Properties|null);
+
             /** StoreAction object. */
-            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"stackSource"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"backupDrill"|"deploymentReport"|"event"|"directoryLocation"|"user"|"issuer"|"usedToken"|"stackRestore"|"stackBackup");
+            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"stackSource"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"backupDrill"|"deploymentReport"|"event"|"directoryLocation"|"user"|"issuer"|"usedToken"|"stackRestore"|"stackBackup"|"stackSnapshot");
 
             /**
              * Creates a new StoreAction instance using the specified properties.
@@ -13732,8 +14258,11 @@ export namespace skep {
                 /** StoreAction stackBackup */
                 stackBackup?: (skep.v1.StackBackupRecord.$Properties|null);
 
+                /** StoreAction stackSnapshot */
+                stackSnapshot?: (skep.v1.StackSnapshot.$Properties|null);
+
                 /** StoreAction object */
-                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"stackSource"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"backupDrill"|"deploymentReport"|"event"|"directoryLocation"|"user"|"issuer"|"usedToken"|"stackRestore"|"stackBackup");
+                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby"|"httpCertificate"|"acmeAccount"|"httpAuthority"|"progress"|"stack"|"stackEntry"|"stackGrants"|"stackSource"|"problem"|"serviceRestarts"|"alertChannel"|"alertSilence"|"alert"|"backupDrill"|"deploymentReport"|"event"|"directoryLocation"|"user"|"issuer"|"usedToken"|"stackRestore"|"stackBackup"|"stackSnapshot");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -13778,9 +14307,10 @@ export namespace skep {
               usedToken?: skep.v1.UsedToken.$Shape|null;
               stackRestore?: skep.v1.StackRestore.$Shape|null;
               stackBackup?: skep.v1.StackBackupRecord.$Shape|null;
+              stackSnapshot?: skep.v1.StackSnapshot.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "volumeStandby"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby: skep.v1.VolumeStandby.$Shape; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "httpCertificate"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate: skep.v1.HttpCertificate.$Shape; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "acmeAccount"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount: skep.v1.AcmeAccount.$Shape; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "httpAuthority"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority: skep.v1.HttpAuthority.$Shape; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "progress"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress: skep.v1.TaskProgress.$Shape; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "stack"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack: skep.v1.Stack.$Shape; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "stackEntry"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry: skep.v1.StackEntry.$Shape; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "stackGrants"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants: skep.v1.StackGrants.$Shape; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "stackSource"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource: skep.v1.StackSource.$Shape; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "problem"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem: skep.v1.Problem.$Shape; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "serviceRestarts"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts: skep.v1.ServiceRestarts.$Shape; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "alertChannel"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel: skep.v1.AlertChannel.$Shape; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "alertSilence"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence: skep.v1.AlertSilence.$Shape; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "alert"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert: skep.v1.Alert.$Shape; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "backupDrill"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill: skep.v1.BackupDrill.$Shape; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "deploymentReport"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport: skep.v1.DeploymentReport.$Shape; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "event"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event: skep.v1.StoredEvent.$Shape; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "directoryLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation: skep.v1.DirectoryLocation.$Shape; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "user"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user: skep.v1.User.$Shape; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "issuer"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer: skep.v1.Issuer.$Shape; usedToken?: null; stackRestore?: null; stackBackup?: null }|{ object?: "usedToken"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken: skep.v1.UsedToken.$Shape; stackRestore?: null; stackBackup?: null }|{ object?: "stackRestore"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore: skep.v1.StackRestore.$Shape; stackBackup?: null }|{ object?: "stackBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup: skep.v1.StackBackupRecord.$Shape })
+              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "volumeStandby"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby: skep.v1.VolumeStandby.$Shape; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "httpCertificate"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate: skep.v1.HttpCertificate.$Shape; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "acmeAccount"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount: skep.v1.AcmeAccount.$Shape; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "httpAuthority"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority: skep.v1.HttpAuthority.$Shape; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "progress"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress: skep.v1.TaskProgress.$Shape; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "stack"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack: skep.v1.Stack.$Shape; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "stackEntry"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry: skep.v1.StackEntry.$Shape; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "stackGrants"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants: skep.v1.StackGrants.$Shape; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "stackSource"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource: skep.v1.StackSource.$Shape; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "problem"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem: skep.v1.Problem.$Shape; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "serviceRestarts"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts: skep.v1.ServiceRestarts.$Shape; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "alertChannel"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel: skep.v1.AlertChannel.$Shape; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "alertSilence"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence: skep.v1.AlertSilence.$Shape; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "alert"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert: skep.v1.Alert.$Shape; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "backupDrill"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill: skep.v1.BackupDrill.$Shape; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "deploymentReport"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport: skep.v1.DeploymentReport.$Shape; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "event"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event: skep.v1.StoredEvent.$Shape; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "directoryLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation: skep.v1.DirectoryLocation.$Shape; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "user"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user: skep.v1.User.$Shape; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "issuer"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer: skep.v1.Issuer.$Shape; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "usedToken"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken: skep.v1.UsedToken.$Shape; stackRestore?: null; stackBackup?: null; stackSnapshot?: null }|{ object?: "stackRestore"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore: skep.v1.StackRestore.$Shape; stackBackup?: null; stackSnapshot?: null }|{ object?: "stackBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup: skep.v1.StackBackupRecord.$Shape; stackSnapshot?: null }|{ object?: "stackSnapshot"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null; httpCertificate?: null; acmeAccount?: null; httpAuthority?: null; progress?: null; stack?: null; stackEntry?: null; stackGrants?: null; stackSource?: null; problem?: null; serviceRestarts?: null; alertChannel?: null; alertSilence?: null; alert?: null; backupDrill?: null; deploymentReport?: null; event?: null; directoryLocation?: null; user?: null; issuer?: null; usedToken?: null; stackRestore?: null; stackBackup?: null; stackSnapshot: skep.v1.StackSnapshot.$Shape })
             );
         }
 

@@ -12639,6 +12639,843 @@ export const skep = $root.skep = (() => {
             return LeftOutMount;
         })();
 
+        v1.StackSnapshot = (function() {
+
+            const StackSnapshot = function (properties) {
+                this.limits = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            StackSnapshot.prototype.id = "";
+            StackSnapshot.prototype.meta = null;
+            StackSnapshot.prototype.stack = "";
+            StackSnapshot.prototype.cause = "";
+            StackSnapshot.prototype.actor = null;
+            StackSnapshot.prototype.beforeRevision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            StackSnapshot.prototype.state = "";
+            StackSnapshot.prototype.error = "";
+            StackSnapshot.prototype.keptId = "";
+            StackSnapshot.prototype.description = null;
+            StackSnapshot.prototype.copiedBytes = 0;
+            StackSnapshot.prototype.pauseMs = 0;
+            StackSnapshot.prototype.expiresAtMs = 0;
+            StackSnapshot.prototype.limits = $util.emptyArray;
+
+            StackSnapshot.create = function(properties) {
+                return new StackSnapshot(properties);
+            };
+
+            StackSnapshot.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && message.id !== "")
+                    writer.uint32(10).string(message.id);
+                if (message.meta != null)
+                    $root.skep.v1.Meta.encode(message.meta, writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.stack != null && message.stack !== "")
+                    writer.uint32(26).string(message.stack);
+                if (message.cause != null && message.cause !== "")
+                    writer.uint32(34).string(message.cause);
+                if (message.actor != null)
+                    $root.skep.v1.Actor.encode(message.actor, writer.uint32(42).fork(), _depth + 1).ldelim();
+                if (message.beforeRevision != null && (typeof message.beforeRevision === "object" ? message.beforeRevision.low || message.beforeRevision.high : message.beforeRevision !== 0))
+                    writer.uint32(48).uint64(message.beforeRevision);
+                if (message.state != null && message.state !== "")
+                    writer.uint32(58).string(message.state);
+                if (message.error != null && message.error !== "")
+                    writer.uint32(66).string(message.error);
+                if (message.keptId != null && message.keptId !== "")
+                    writer.uint32(74).string(message.keptId);
+                if (message.description != null)
+                    $root.skep.v1.StackDescription.encode(message.description, writer.uint32(82).fork(), _depth + 1).ldelim();
+                if (message.copiedBytes != null && !$Object.is(message.copiedBytes, 0))
+                    writer.uint32(89).double(message.copiedBytes);
+                if (message.pauseMs != null && !$Object.is(message.pauseMs, 0))
+                    writer.uint32(97).double(message.pauseMs);
+                if (message.expiresAtMs != null && !$Object.is(message.expiresAtMs, 0))
+                    writer.uint32(105).double(message.expiresAtMs);
+                if (message.limits != null && message.limits.length)
+                    for (let i = 0; i < message.limits.length; ++i)
+                        $root.skep.v1.SnapshotLimits.encode(message.limits[i], writer.uint32(114).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            StackSnapshot.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.StackSnapshot();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.meta = $root.skep.v1.Meta.decode(reader, reader.size(), $undefined, _depth + 1, message.meta);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.stack = value;
+                            else
+                                delete message.stack;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.cause = value;
+                            else
+                                delete message.cause;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            message.actor = $root.skep.v1.Actor.decode(reader, reader.size(), $undefined, _depth + 1, message.actor);
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.beforeRevision = value;
+                            else
+                                delete message.beforeRevision;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.state = value;
+                            else
+                                delete message.state;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.error = value;
+                            else
+                                delete message.error;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.keptId = value;
+                            else
+                                delete message.keptId;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            message.description = $root.skep.v1.StackDescription.decode(reader, reader.size(), $undefined, _depth + 1, message.description);
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.copiedBytes = value;
+                            else
+                                delete message.copiedBytes;
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.pauseMs = value;
+                            else
+                                delete message.pauseMs;
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.expiresAtMs = value;
+                            else
+                                delete message.expiresAtMs;
+                            continue;
+                        }
+                    case 14: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.limits && message.limits.length))
+                                message.limits = [];
+                            message.limits.push($root.skep.v1.SnapshotLimits.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return StackSnapshot;
+        })();
+
+        v1.SnapshotLimits = (function() {
+
+            const SnapshotLimits = function (properties) {
+                this.optedOut = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SnapshotLimits.prototype.nodeId = "";
+            SnapshotLimits.prototype.optedOut = $util.emptyArray;
+            SnapshotLimits.prototype.owner = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SnapshotLimits.prototype, "_owner", {
+                get: $util.oneOfGetter($oneOfFields = ["owner"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            SnapshotLimits.create = function(properties) {
+                return new SnapshotLimits(properties);
+            };
+
+            SnapshotLimits.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.nodeId != null && message.nodeId !== "")
+                    writer.uint32(10).string(message.nodeId);
+                if (message.optedOut != null && message.optedOut.length)
+                    for (let i = 0; i < message.optedOut.length; ++i)
+                        writer.uint32(18).string(message.optedOut[i]);
+                if (message.owner != null)
+                    writer.uint32(26).string(message.owner);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            SnapshotLimits.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.SnapshotLimits();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.nodeId = value;
+                            else
+                                delete message.nodeId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.optedOut && message.optedOut.length))
+                                message.optedOut = [];
+                            message.optedOut.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.owner = reader.stringVerify();
+                            message._owner = "owner";
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SnapshotLimits;
+        })();
+
+        v1.StackDescription = (function() {
+
+            const StackDescription = function (properties) {
+                this.data = [];
+                this.images = [];
+                this.leftOut = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            StackDescription.prototype.stack = "";
+            StackDescription.prototype.clusterId = "";
+            StackDescription.prototype.timeMs = 0;
+            StackDescription.prototype.revision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            StackDescription.prototype.bytes = 0;
+            StackDescription.prototype.isScheduled = false;
+            StackDescription.prototype.objects = null;
+            StackDescription.prototype.data = $util.emptyArray;
+            StackDescription.prototype.images = $util.emptyArray;
+            StackDescription.prototype.leftOut = $util.emptyArray;
+
+            StackDescription.create = function(properties) {
+                return new StackDescription(properties);
+            };
+
+            StackDescription.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.stack != null && message.stack !== "")
+                    writer.uint32(10).string(message.stack);
+                if (message.clusterId != null && message.clusterId !== "")
+                    writer.uint32(18).string(message.clusterId);
+                if (message.timeMs != null && !$Object.is(message.timeMs, 0))
+                    writer.uint32(25).double(message.timeMs);
+                if (message.revision != null && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                    writer.uint32(32).uint64(message.revision);
+                if (message.bytes != null && !$Object.is(message.bytes, 0))
+                    writer.uint32(41).double(message.bytes);
+                if (message.isScheduled != null && message.isScheduled !== false)
+                    writer.uint32(48).bool(message.isScheduled);
+                if (message.objects != null)
+                    $root.skep.v1.StackObjects.encode(message.objects, writer.uint32(58).fork(), _depth + 1).ldelim();
+                if (message.data != null && message.data.length)
+                    for (let i = 0; i < message.data.length; ++i)
+                        $root.skep.v1.SavedGroup.encode(message.data[i], writer.uint32(66).fork(), _depth + 1).ldelim();
+                if (message.images != null && message.images.length)
+                    for (let i = 0; i < message.images.length; ++i)
+                        $root.skep.v1.SavedImage.encode(message.images[i], writer.uint32(74).fork(), _depth + 1).ldelim();
+                if (message.leftOut != null && message.leftOut.length)
+                    for (let i = 0; i < message.leftOut.length; ++i)
+                        $root.skep.v1.LeftOutMount.encode(message.leftOut[i], writer.uint32(82).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            StackDescription.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.StackDescription();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.stack = value;
+                            else
+                                delete message.stack;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.clusterId = value;
+                            else
+                                delete message.clusterId;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.timeMs = value;
+                            else
+                                delete message.timeMs;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.revision = value;
+                            else
+                                delete message.revision;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.bytes = value;
+                            else
+                                delete message.bytes;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isScheduled = value;
+                            else
+                                delete message.isScheduled;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            message.objects = $root.skep.v1.StackObjects.decode(reader, reader.size(), $undefined, _depth + 1, message.objects);
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.data && message.data.length))
+                                message.data = [];
+                            message.data.push($root.skep.v1.SavedGroup.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.images && message.images.length))
+                                message.images = [];
+                            message.images.push($root.skep.v1.SavedImage.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.leftOut && message.leftOut.length))
+                                message.leftOut = [];
+                            message.leftOut.push($root.skep.v1.LeftOutMount.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return StackDescription;
+        })();
+
+        v1.StackObjects = (function() {
+
+            const StackObjects = function (properties) {
+                this.services = [];
+                this.secrets = [];
+                this.configs = [];
+                this.networks = [];
+                this.external = [];
+                this.completed = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            StackObjects.prototype.services = $util.emptyArray;
+            StackObjects.prototype.secrets = $util.emptyArray;
+            StackObjects.prototype.configs = $util.emptyArray;
+            StackObjects.prototype.networks = $util.emptyArray;
+            StackObjects.prototype.external = $util.emptyArray;
+            StackObjects.prototype.completed = $util.emptyArray;
+            StackObjects.prototype.hasDefaults = false;
+            StackObjects.prototype.commit = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(StackObjects.prototype, "_commit", {
+                get: $util.oneOfGetter($oneOfFields = ["commit"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            StackObjects.create = function(properties) {
+                return new StackObjects(properties);
+            };
+
+            StackObjects.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.services != null && message.services.length)
+                    for (let i = 0; i < message.services.length; ++i)
+                        $root.skep.v1.ServiceSpec.encode(message.services[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.secrets != null && message.secrets.length)
+                    for (let i = 0; i < message.secrets.length; ++i)
+                        $root.skep.v1.SecretSpec.encode(message.secrets[i], writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.configs != null && message.configs.length)
+                    for (let i = 0; i < message.configs.length; ++i)
+                        $root.skep.v1.ConfigSpec.encode(message.configs[i], writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.networks != null && message.networks.length)
+                    for (let i = 0; i < message.networks.length; ++i)
+                        $root.skep.v1.NetworkSpec.encode(message.networks[i], writer.uint32(34).fork(), _depth + 1).ldelim();
+                if (message.external != null && message.external.length)
+                    for (let i = 0; i < message.external.length; ++i)
+                        writer.uint32(42).string(message.external[i]);
+                if (message.completed != null && message.completed.length)
+                    for (let i = 0; i < message.completed.length; ++i)
+                        writer.uint32(50).string(message.completed[i]);
+                if (message.hasDefaults != null && message.hasDefaults !== false)
+                    writer.uint32(56).bool(message.hasDefaults);
+                if (message.commit != null)
+                    writer.uint32(66).string(message.commit);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            StackObjects.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.StackObjects();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.services && message.services.length))
+                                message.services = [];
+                            message.services.push($root.skep.v1.ServiceSpec.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.secrets && message.secrets.length))
+                                message.secrets = [];
+                            message.secrets.push($root.skep.v1.SecretSpec.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.configs && message.configs.length))
+                                message.configs = [];
+                            message.configs.push($root.skep.v1.ConfigSpec.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.networks && message.networks.length))
+                                message.networks = [];
+                            message.networks.push($root.skep.v1.NetworkSpec.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.external && message.external.length))
+                                message.external = [];
+                            message.external.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.completed && message.completed.length))
+                                message.completed = [];
+                            message.completed.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hasDefaults = value;
+                            else
+                                delete message.hasDefaults;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            message.commit = reader.stringVerify();
+                            message._commit = "commit";
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return StackObjects;
+        })();
+
+        v1.SavedImage = (function() {
+
+            const SavedImage = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SavedImage.prototype.id = "";
+            SavedImage.prototype.name = "";
+            SavedImage.prototype.platform = "";
+
+            SavedImage.create = function(properties) {
+                return new SavedImage(properties);
+            };
+
+            SavedImage.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && message.id !== "")
+                    writer.uint32(10).string(message.id);
+                if (message.name != null && message.name !== "")
+                    writer.uint32(18).string(message.name);
+                if (message.platform != null && message.platform !== "")
+                    writer.uint32(26).string(message.platform);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            SavedImage.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.SavedImage();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.platform = value;
+                            else
+                                delete message.platform;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SavedImage;
+        })();
+
         v1.BackupRunProgress = (function() {
 
             const BackupRunProgress = function (properties) {
@@ -20825,11 +21662,12 @@ export const skep = $root.skep = (() => {
             StoreAction.prototype.usedToken = null;
             StoreAction.prototype.stackRestore = null;
             StoreAction.prototype.stackBackup = null;
+            StoreAction.prototype.stackSnapshot = null;
 
             let $oneOfFields;
 
             $Object.defineProperty(StoreAction.prototype, "object", {
-                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "secret", "config", "volume", "cluster", "volumeLocation", "volumeMove", "volumeBackup", "volumeStandby", "httpCertificate", "acmeAccount", "httpAuthority", "progress", "stack", "stackEntry", "stackGrants", "stackSource", "problem", "serviceRestarts", "alertChannel", "alertSilence", "alert", "backupDrill", "deploymentReport", "event", "directoryLocation", "user", "issuer", "usedToken", "stackRestore", "stackBackup"]),
+                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "secret", "config", "volume", "cluster", "volumeLocation", "volumeMove", "volumeBackup", "volumeStandby", "httpCertificate", "acmeAccount", "httpAuthority", "progress", "stack", "stackEntry", "stackGrants", "stackSource", "problem", "serviceRestarts", "alertChannel", "alertSilence", "alert", "backupDrill", "deploymentReport", "event", "directoryLocation", "user", "issuer", "usedToken", "stackRestore", "stackBackup", "stackSnapshot"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -20918,6 +21756,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.StackRestore.encode(message.stackRestore, writer.uint32(570).fork(), _depth + 1).ldelim();
                 if (message.backupDrill != null)
                     $root.skep.v1.BackupDrill.encode(message.backupDrill, writer.uint32(578).fork(), _depth + 1).ldelim();
+                if (message.stackSnapshot != null)
+                    $root.skep.v1.StackSnapshot.encode(message.stackSnapshot, writer.uint32(586).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -21214,6 +22054,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.stackBackup = $root.skep.v1.StackBackupRecord.decode(reader, reader.size(), $undefined, _depth + 1, message.stackBackup);
                             message.object = "stackBackup";
+                            continue;
+                        }
+                    case 73: {
+                            if (wireType !== 2)
+                                break;
+                            message.stackSnapshot = $root.skep.v1.StackSnapshot.decode(reader, reader.size(), $undefined, _depth + 1, message.stackSnapshot);
+                            message.object = "stackSnapshot";
                             continue;
                         }
                     }

@@ -15,6 +15,8 @@ export const sealedSettings: Readonly<Record<string, typeof kept | string>> = {
   'skep.backup': kept,
   'skep.backup.check': kept,
   'skep.backup.paths': kept,
+  'skep.snapshot': kept,
+  'skep.snapshot.paths': kept,
   'skep.backup.test': kept,
   'skep.backup.credentials-file': 'backups',
   'skep.backup.keep': 'backups',

@@ -5,8 +5,7 @@ import { clusterOf } from '#model/services/service-cluster.js'
 import { choosePrimary } from '#model/services/traffic.js'
 import { stateOfTask } from '../../orchestrator/rules/members.js'
 import type { ReadTx } from '../../store/store.js'
-import { listOptedOutParts } from '../rules/policy.js'
-import type { IncludedData } from '../rules/stack-data.js'
+import type { IncludedData } from './stack-data.js'
 
 /** The data that one node saves from one moment. */
 export interface Group {
@@ -62,9 +61,9 @@ export function listUsers({ mounts }: Group): SavedGroup['users'] {
 }
 
 /** A path inside a directory is left out only if every service that writes the directory turns its backups off. */
-export function listOptedOut({ mounts }: Group): string[] {
+export function listOptedOut({ mounts }: Pick<Group, 'mounts'>): string[] {
   return [...groupBy(mounts, ({ source }) => source.name)].flatMap(([name, ofSource]) => {
-    const [first = [], ...others] = ofSource.map(({ service, mount }) => listOptedOutParts(service.spec, mount))
+    const [first = [], ...others] = ofSource.map(({ optedOut }) => optedOut)
     return first.filter((part) => others.every((parts) => parts.includes(part))).map((part) => `${name}/${part}`)
   })
 }
@@ -89,7 +88,7 @@ export function isReplicaOf(a: Group, b: Group): boolean {
 }
 
 /** A backup reads a volume without starting a task, so the node has to check its owner unless a task's start has. */
-export function findOwnerToCheck({ mounts }: Group): string | undefined {
+export function findOwnerToCheck({ mounts }: Pick<Group, 'mounts'>): string | undefined {
   const isUnchecked = ({ service: { confinement }, mount, wasMounted }: IncludedData): boolean =>
     mount.type === 'volume' && !wasMounted && confinement?.exemptVolumes.includes(mount.source) === false
   return mounts.find(isUnchecked)?.service.confinement?.stack

@@ -1,0 +1,70 @@
+import { groupBy } from '#base/group.js'
+import type { SavedGroup, StackDescription } from '#model/backups/stack-backup.js'
+import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
+import { scheduleOff } from '#model/data/backup-labels.js'
+import { cleanPath } from '#model/data/task-data.js'
+import type { ServiceSpec } from '#model/service.js'
+import { backupSettings } from '#model/settings/backup-settings.js'
+import { valueOf } from '#model/settings/setting.js'
+import { findOwnerToCheck, findRole, groupData, listOptedOut, listUsers } from './groups.js'
+import { listOptedOutParts, listSavedServices } from './policy.js'
+import { listChosenData, type StackData } from './stack-data.js'
+import { describeStackObjects, listSavedImages } from './stack-objects.js'
+import type { ReadTx } from '../../store/store.js'
+
+export type SnapshotContents = Pick<StackSnapshot, 'description' | 'limits'>
+
+/**
+ * Sorts the mounts of a stack for a snapshot. `after` is the store with the deployment that needs the snapshot. Its
+ * opt-outs count, so that a user who has no room for a volume can opt out and deploy in one step.
+ */
+export function listSnapshotData(tx: ReadTx, stack: string, after = tx): StackData {
+  const withNewLabels = (spec: ServiceSpec, target: string): ServiceSpec => {
+    const next = after.byName('service', spec.name)?.spec
+    const findSource = ({ task }: ServiceSpec) => task.container?.mounts.find((one) => one.target === target)?.source
+    return next && findSource(next) === findSource(spec) ? { ...spec, labels: next.labels } : spec
+  }
+  return listChosenData(tx, stack, listSavedServices(tx, stack), {
+    findSchedule: (spec, { target }) => (isOptedOut(withNewLabels(spec, target), target) ? scheduleOff : ''),
+    listOptedOutParts: (spec, mount) =>
+      listOptedOutParts(withNewLabels(spec, mount.target), mount, backupSettings.snapshotPaths),
+  })
+}
+
+function isOptedOut({ labels }: ServiceSpec, target: string): boolean {
+  const paths = [...(valueOf(backupSettings.snapshotPaths, labels)?.keys() ?? [])]
+  return valueOf(backupSettings.snapshot, labels) === scheduleOff || paths.map(cleanPath).includes(cleanPath(target))
+}
+
+/** The objects of a stack, and where its data is. Times and sizes are 0, because only the nodes know them. */
+export function describeForSnapshot(
+  tx: ReadTx,
+  stack: string,
+  { included, leftOut } = listSnapshotData(tx, stack),
+): SnapshotContents {
+  const objects = describeStackObjects(tx, stack)
+  const data = groupData(included, '').map((group, index): SavedGroup => {
+    const { nodeId, nodeName } = group
+    const role = findRole(tx, group)
+    const sources = group.sources.map((source) => ({ ...source, series: '', bytes: 0 }))
+    const users = listUsers(group)
+    return { snapshotId: `group-${index + 1}`, timeMs: 0, nodeId, nodeName, sources, users, ...(role && { role }) }
+  })
+  const description: StackDescription = {
+    stack,
+    clusterId: tx.list('cluster')[0]?.id ?? '',
+    timeMs: 0,
+    revision: tx.get('stack', stack)?.revisions.at(-1)?.number ?? 0,
+    bytes: 0,
+    isScheduled: false,
+    objects,
+    data,
+    images: listSavedImages(objects.services),
+    leftOut,
+  }
+  const limits = [...groupBy(included, ({ nodeId }) => nodeId)].map(([nodeId, mounts]) => {
+    const owner = findOwnerToCheck({ mounts })
+    return { nodeId, optedOut: listOptedOut({ mounts }), ...(owner !== undefined && { owner }) }
+  })
+  return { description, limits }
+}
