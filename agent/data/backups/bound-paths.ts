@@ -7,7 +7,7 @@ import type { BoundSource } from '#engine/volume/capture/bound-source.js'
 import { isTopOfDisk, restoreFolderPattern } from '#engine/volume/directory-swap.js'
 import type { VolumeFiles } from '#engine/volume/volume-files.js'
 import { belongsToHost } from '#model/backups/left-out.js'
-import { partWithin } from '#model/data/directory-move.js'
+import { isWithin, partWithin } from '#model/data/directory-move.js'
 import { cleanPath } from '#model/data/task-data.js'
 import { findUnmountedDisk } from './unmounted-disk.js'
 
@@ -52,8 +52,6 @@ export interface PathContext {
   paths: readonly string[]
   repository: string
 }
-
-const isWithin = (outer: string, path: string): boolean => partWithin(outer, path) !== undefined
 
 /** Decides which paths of the host a backup may read, and a restore may replace. */
 export class BoundPaths {

@@ -1,6 +1,6 @@
 /* Stacks that wrote one directory or volume on the same host all have it in their backups. Only one of them may restore it. */
 import type { RecoveredStack } from '#model/backups/swarm-recovery.js'
-import { partWithin } from '#model/data/directory-move.js'
+import { isWithin } from '#model/data/directory-move.js'
 import { moveDirectoryHome } from '../../data/locations/confirm-directory.js'
 import { directoryRecordsOf } from '../../data/rules/directory-homes.js'
 import { stackOf } from '../../stacks/rules/members.js'
@@ -19,9 +19,6 @@ export interface SharedData extends SavedData {
   /** The stack that restores it. */
   provider: RecoveredStack
 }
-
-const isWithin = (outer: string, place: string): boolean =>
-  place.startsWith('/') ? partWithin(outer, place) !== undefined : outer === place
 
 const covers = (outer: SavedData, inner: SavedData): boolean =>
   outer.stack !== inner.stack && outer.nodeId === inner.nodeId && isWithin(outer.place, inner.place)

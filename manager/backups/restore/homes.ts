@@ -1,6 +1,7 @@
 /* Where a stack's data is at present, and who else uses it. */
 import type { ServiceSlot } from '#model/backups/stack-restore.js'
 import { boundPathsOf } from '#model/data/bound-paths.js'
+import { isWithin } from '#model/data/directory-move.js'
 import { localVolumesOf, type VolumeUser } from '#model/data/local-volumes.js'
 import { volumeLocationId } from '#model/data/volume-location.js'
 import { stackLabel } from '#model/stacks/stack.js'
@@ -16,8 +17,6 @@ export interface Home {
 
 /** No volume has a slash in its name. */
 export const isPath = (name: string): boolean => name.startsWith('/')
-
-const isWithin = (path: string, parent: string): boolean => path === parent || path.startsWith(`${parent}/`)
 
 export function overlap(some: readonly string[], others: readonly string[]): boolean {
   return some.some((one) => others.some((other) => isWithin(one, other) || isWithin(other, one)))
@@ -43,7 +42,7 @@ export function listOtherUsers(tx: ReadTx, stack: string, nodeId: string, names:
   // A mount of a directory further up sees the new data, as that of a monitoring agent does.
   const uses = (task: VolumeUser): boolean =>
     localVolumesOf(task).some(({ name }) => names.includes(name)) ||
-    boundPathsOf(task).some(({ path }) => names.some((name) => isWithin(path, name)))
+    boundPathsOf(task).some(({ path }) => names.some((name) => isWithin(name, path)))
   const running = tx
     .tasksByNode(nodeId)
     .filter((task) => isPlaced(task) && uses(task))

@@ -16,6 +16,9 @@ export function partWithin(directory: string, path: string): string | undefined 
   return `${path}/`.startsWith(`${directory}/`) ? path.slice(directory.length + 1) : undefined
 }
 
+/** Whether the path is the directory, or lies below it. The name of a volume is only within itself. */
+export const isWithin = (directory: string, path: string): boolean => partWithin(directory, path) !== undefined
+
 /** The mount's source relative to the directory, as `partWithin` gives it. */
 export function partOfMount(directory: string, mount: MountSpec): string | undefined {
   const path = boundPathOfMount(mount)
