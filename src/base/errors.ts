@@ -68,6 +68,8 @@ export const errorCodes = [
   'no-room',
   /** The node has no staged data for the restore, so it has to be staged again. */
   'not-staged',
+  /** The node no longer has a kept set, or has given up the attempt to make it. */
+  'not-kept',
   'repository-gone',
   'repository-password',
   'repository-damaged',

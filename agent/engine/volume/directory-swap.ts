@@ -121,7 +121,7 @@ function findLinkedPath({ from, to, pinned }: Move): string | undefined {
   return [from, to].map((path) => (pinned ? path : dirname(path))).find(hasLinks)
 }
 
-function hasLinks(path: string): boolean {
+export function hasLinks(path: string): boolean {
   try {
     return resolveInRoot('/', path) !== path
   } catch {

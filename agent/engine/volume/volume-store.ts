@@ -15,6 +15,7 @@ import type { ConfirmedLoss } from '#model/data/volume-loss.js'
 import type { Volume, VolumeCreateOptions } from '#model/engine-api/volume.js'
 import { AbsentVolumes } from './absent-volumes.js'
 import { makeDataFolder } from './capture/subvolumes.js'
+import { KeptStore } from './kept/kept-store.js'
 import { parseMountOptions } from './mount-options.js'
 import { findPlugin, ignoreIfGone } from './plugin-volumes.js'
 import { ProjectVolumes } from './project-volumes.js'
@@ -74,6 +75,7 @@ export class VolumeStore {
   readonly contents: VolumeContents
   readonly absent: AbsentVolumes
   readonly stamps: VolumeStamps
+  readonly kept: KeptStore
   readonly project: ProjectVolumes
   private readonly mounts: VolumeMounts
   private readonly records: VolumeRecords
@@ -96,6 +98,7 @@ export class VolumeStore {
     hostId = root,
   ) {
     this.expiries = new ExpiryClock(clock)
+    this.kept = new KeptStore(root, store)
     this.holders = new VolumeHolders(store)
     const records = new VolumeRecords({
       store,

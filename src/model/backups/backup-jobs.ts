@@ -3,6 +3,7 @@
  * has ended, and the node gives up a job about which nobody asks. Each job may be repeated after a crash.
  */
 import type { BackupCall, BackupProgress, RepositoryAccess, VolumeBackup } from '../data/volume-backup.js'
+import type { KeepAs, KeptSet } from './kept-set.js'
 import type { DataSource, LeftOutReason, SavedImage, SavedSource } from './stack-backup.js'
 
 /** Where a restore puts one source of a snapshot. */
@@ -14,27 +15,42 @@ export interface RestoreTarget {
   labels?: Record<string, string> | undefined
 }
 
+/** The data of a stack on one node. With `owner`, volumes of other stacks are skipped. */
+export interface SourceSelection {
+  sources: DataSource[]
+  /** The paths inside bound directories that have opted out, as `NAME/PATH` with the source's name. */
+  optedOut?: string[] | undefined
+  owner?: string | undefined
+}
+
+/** A whole source, or as `NAME/PATH` a part of a bound directory, that a copy lacks. */
+export interface SkippedSource {
+  name: string
+  reason: LeftOutReason
+}
+
+export interface KeepSelection extends SourceSelection {
+  /** The snapshots that the node may delete, the oldest first, if the new one needs their room. It deletes no other set. */
+  expendableIds?: string[] | undefined
+}
+
 export interface BackupJobs {
   /** Opens the repository, and returns restic's id of it. */
   probe: { order: RepositoryAccess; result: { repositoryId: string } }
-  /** Backs up exactly these sources from one moment. With `owner`, volumes of other stacks are skipped. */
+  /** Backs up exactly these sources from one moment. */
   save: {
-    order: RepositoryAccess & {
-      stack: string
-      sources: DataSource[]
-      /** The paths inside bound directories whose backups are off, as `NAME/PATH` with the source's name. */
-      optedOut?: string[] | undefined
-      isScheduled: boolean
-      owner?: string | undefined
-      /** Keeps an order from joining a job that began before a deployment, or before a user has asked. */
-      occasion?: string | undefined
-    }
+    order: RepositoryAccess &
+      SourceSelection & {
+        stack: string
+        isScheduled: boolean
+        /** Keeps an order from joining a job that began before a deployment, or before a user has asked. */
+        occasion?: string | undefined
+      }
     result: {
       /** Absent if all sources were skipped. */
       backup?: VolumeBackup | undefined
       sources: SavedSource[]
-      /** Whole sources, and as `NAME/PATH` what is left out of a saved directory. */
-      skipped: { name: string; reason: LeftOutReason }[]
+      skipped: SkippedSource[]
       pauseMs: number
       /** The snapshots that must not expire, because a volume has lost their data since. */
       heldIds: string[]
@@ -53,10 +69,48 @@ export interface BackupJobs {
     }
     result: Record<string, never>
   }
+  /** Changes nothing, and throws as `prepareKeep` would: with the code `no-room` if the snapshot does not fit. */
+  checkKeep: { order: KeepSelection; result: { bytes: number; copiedBytes: number; skipped: SkippedSource[] } }
+  /** Makes the first pass of a snapshot while the containers run. The node then waits an hour for the next step. */
+  prepareKeep: { order: KeepSelection & KeepAs; result: Record<string, never> }
+  /**
+   * Ends once the writers are frozen. They stay so until `finishKeep`, or thaw after 10 s, which voids the attempt. A
+   * snapshot on a single node needs no such step.
+   */
+  freezeKeep: { order: { keptId: string }; result: Record<string, never> }
+  /** Ends once the set is durable. This job and `freezeKeep` throw with the code `not-kept` if the attempt is void. */
+  finishKeep: {
+    order: { keptId: string }
+    result: { timeMs: number; sources: SavedSource[]; skipped: SkippedSource[]; pauseMs: number; copiedBytes: number }
+  }
+  /** Lists the sets that are whole, the oldest first. */
+  listKept: { order: { stack?: string | undefined }; result: { sets: KeptSet[] } }
+  /** Deletes sets, and ends attempts to make them. Ignores unknown ids. Throws `conflict` if a restore uses one. */
+  dropKept: { order: { keptIds: string[] }; result: Record<string, never> }
+  /**
+   * Works as `stage`, with the data of a set on this node. Throws with the code `not-kept` if that is gone. If the restore
+   * `consumes` the set, volumes need no copy: `swap` renames them and deletes the rest. Until then the set stays whole.
+   */
+  stageKept: {
+    order: {
+      restoreId: string
+      keptId: string
+      targets: RestoreTarget[]
+      owner?: string | undefined
+      consumes?: boolean | undefined
+    }
+    result: Record<string, never>
+  }
   /** Throws `conflict` if a container that is no task runs with one of these volumes or absolute paths. */
   checkUnused: { order: { names: string[] }; result: Record<string, never> }
-  /** Puts all that was staged for a restore in place, or nothing. The former data is kept. */
-  swap: { order: { restoreId: string }; result: { kept: { name: string; keptAs: string }[] } }
+  /**
+   * Puts all that was staged for a restore in place, or nothing. The former data is `kept` under other names. With `keepAs`,
+   * it becomes the set `replaced` instead, which lacks the targets that did not exist.
+   */
+  swap: {
+    order: { restoreId: string; keepAs?: KeepAs | undefined }
+    result: { kept: { name: string; keptAs: string }[]; replaced?: KeptSet | undefined }
+  }
   /** Forgets a restore, and removes what it has staged. */
   discard: { order: { restoreId: string }; result: Record<string, never> }
   /** Runs a shell command in a container of a drill's copy. It has no exit code if it has not ended in time. */
@@ -74,7 +128,7 @@ export type BackupJobKind = keyof BackupJobs
 export type OrderOf<Kind extends BackupJobKind> = BackupJobs[Kind]['order']
 export type ResultOf<Kind extends BackupJobKind> = BackupJobs[Kind]['result']
 
-/** What both ends of a job get beside its order. */
+/** Both ends of a job get this beside its order. */
 export type JobCall = Pick<BackupCall, 'signal' | 'onProgress'>
 
 /** A node's answer about a job. It has the result once the job has ended. */

@@ -1,4 +1,12 @@
-import type { BackupJobKind, JobReport, OrderOf, RestoreTarget, ResultOf } from '../backups/backup-jobs.js'
+import type {
+  BackupJobKind,
+  JobReport,
+  OrderOf,
+  RestoreTarget,
+  ResultOf,
+  SkippedSource,
+} from '../backups/backup-jobs.js'
+import type { KeepAs, KeptSet } from '../backups/kept-set.js'
 import type { DataSource, SavedImage, SavedSource } from '../backups/stack-backup.js'
 import type { BackupProgress, VolumeBackup } from '../data/volume-backup.js'
 import {
@@ -18,7 +26,25 @@ const access = { repository: text, credentials: text }
 const sourceFields = { name: text, path: maybe(text) }
 const source = complete<DataSource>(sourceFields)
 const images = listOf(complete<SavedImage>({ id: text, name: text, platform: text }))
-const ofRestore = complete<{ restoreId: string }>({ restoreId: text })
+const selection = { sources: listOf(source), optedOut: maybe(listOf(text)), owner: maybe(text) }
+const savedSources = listOf(
+  complete<SavedSource>({ ...sourceFields, series: text, bytes: fraction, isFile: maybe(flag) }),
+)
+const skipped = listOf(
+  complete<SkippedSource>({ name: text, reason: oneOf('opted-out', 'system', 'remote', 'too-large', 'not-permitted') }),
+)
+const targets = listOf(complete<RestoreTarget>({ from: maybe(text), to: source, labels: maybe(mapOf(text)) }))
+const keepSelection = { ...selection, expendableIds: maybe(listOf(text)) }
+const keepAs = { keptId: text, stack: text, keepForMs: fraction }
+const ofKept = complete<{ keptId: string }>({ keptId: text })
+const keptSet = complete<KeptSet>({
+  id: text,
+  stack: text,
+  kind: oneOf('snapshot', 'replaced', 'removed'),
+  timeMs: fraction,
+  expiresAtMs: fraction,
+  sources: savedSources,
+})
 const empty: Check<Record<string, never>> = () => ({})
 
 const volumeBackup = complete<Omit<VolumeBackup, 'Warnings' | 'RepositoryCreated'>>({
@@ -42,21 +68,14 @@ export const backupJobShapes: {
     order: complete<OrderOf<'save'>>({
       ...access,
       stack: text,
-      sources: listOf(source),
-      optedOut: maybe(listOf(text)),
+      ...selection,
       isScheduled: flag,
       occasion: maybe(text),
-      owner: maybe(text),
     }),
     result: complete<ResultOf<'save'>>({
       backup: maybe(volumeBackup),
-      sources: listOf(complete<SavedSource>({ ...sourceFields, series: text, bytes: fraction, isFile: maybe(flag) })),
-      skipped: listOf(
-        complete<ResultOf<'save'>['skipped'][number]>({
-          name: text,
-          reason: oneOf('opted-out', 'system', 'remote', 'too-large', 'not-permitted'),
-        }),
-      ),
+      sources: savedSources,
+      skipped,
       pauseMs: fraction,
       heldIds: listOf(text),
     }),
@@ -67,18 +86,50 @@ export const backupJobShapes: {
       restoreId: text,
       snapshotId: text,
       owner: maybe(text),
-      targets: listOf(complete<RestoreTarget>({ from: maybe(text), to: source, labels: maybe(mapOf(text)) })),
+      targets,
+    }),
+    result: empty,
+  },
+  checkKeep: {
+    order: complete<OrderOf<'checkKeep'>>(keepSelection),
+    result: complete<ResultOf<'checkKeep'>>({ bytes: fraction, copiedBytes: fraction, skipped }),
+  },
+  prepareKeep: { order: complete<OrderOf<'prepareKeep'>>({ ...keepSelection, ...keepAs }), result: empty },
+  freezeKeep: { order: ofKept, result: empty },
+  finishKeep: {
+    order: ofKept,
+    result: complete<ResultOf<'finishKeep'>>({
+      timeMs: fraction,
+      sources: savedSources,
+      skipped,
+      pauseMs: fraction,
+      copiedBytes: fraction,
+    }),
+  },
+  listKept: {
+    order: complete<OrderOf<'listKept'>>({ stack: maybe(text) }),
+    result: complete<ResultOf<'listKept'>>({ sets: listOf(keptSet) }),
+  },
+  dropKept: { order: complete<OrderOf<'dropKept'>>({ keptIds: listOf(text) }), result: empty },
+  stageKept: {
+    order: complete<OrderOf<'stageKept'>>({
+      restoreId: text,
+      keptId: text,
+      targets,
+      owner: maybe(text),
+      consumes: maybe(flag),
     }),
     result: empty,
   },
   checkUnused: { order: complete<OrderOf<'checkUnused'>>({ names: listOf(text) }), result: empty },
   swap: {
-    order: ofRestore,
+    order: complete<OrderOf<'swap'>>({ restoreId: text, keepAs: maybe(complete<KeepAs>(keepAs)) }),
     result: complete<ResultOf<'swap'>>({
       kept: listOf(complete<ResultOf<'swap'>['kept'][number]>({ name: text, keptAs: text })),
+      replaced: maybe(keptSet),
     }),
   },
-  discard: { order: ofRestore, result: empty },
+  discard: { order: complete<OrderOf<'discard'>>({ restoreId: text }), result: empty },
   check: {
     order: complete<OrderOf<'check'>>({ containerId: text, command: text, timeoutMs: fraction }),
     result: complete<ResultOf<'check'>>({ exitCode: maybe(fraction), output: text }),

@@ -1,0 +1,41 @@
+import { invalid } from '#base/errors.js'
+import type { KeptSet } from '#model/backups/kept-set.js'
+import type { SavedSource } from '#model/backups/stack-backup.js'
+import { backupSeriesLabel } from '#model/data/volume-backup.js'
+import type { TreeSize } from '../tree-size.js'
+
+export interface KeptSource extends Omit<SavedSource, 'series'> {
+  labels: Record<string, string>
+  /** The identity that a removed volume had. See `VolumeRecord`. */
+  createdMs?: number | undefined
+  /** The paths below a bound directory that the set lacks, and that a restore therefore leaves in place. */
+  optedOut?: string[] | undefined
+  /** A replaced directory or file stays on its own disk, at this path. */
+  keptAt?: string | undefined
+  /** Data that has come by a rename is measured afterwards. Until then, `bytes` is an estimate. */
+  size?: TreeSize | undefined
+  /** Set if it shares blocks with the live data, so that nobody knows how much room its deletion frees. */
+  isShared?: boolean | undefined
+}
+
+/** A set as its node stores it. */
+export interface KeptRecord extends Omit<KeptSet, 'sources'> {
+  sources: KeptSource[]
+  /** Set for a snapshot: how it was made, and the share of its disk that was free then. */
+  taken?: { pauseMs: number; freeShare: number }
+}
+
+export function describeKept({ id, stack, kind, timeMs, expiresAtMs, sources }: KeptRecord): KeptSet {
+  return { id, stack, kind, timeMs, expiresAtMs, sources: sources.map(describeSource) }
+}
+
+export function describeSource({ name, path, isFile, labels, bytes }: KeptSource): SavedSource {
+  if (path === undefined) return { name, series: labels[backupSeriesLabel] ?? '', bytes }
+  return { name, path, series: '', bytes, ...(isFile && { isFile }) }
+}
+
+/** The id becomes the name of a directory. */
+export function checkKeptId(id: string): void {
+  if (!/^[\w-]{1,128}$/.test(id))
+    throw invalid(`${JSON.stringify(id.slice(0, 130))} cannot name kept data: use up to 128 letters, digits, - and _`)
+}

@@ -1,0 +1,187 @@
+import { mkdir, readdir, rename } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { conflict, StatusError } from '#base/errors.js'
+import type { Bucket, KeyValueStore } from '#base/key-value.js'
+import { KeyedSequencer } from '#base/keyed-sequencer.js'
+import { syncFolder } from '#sys/atomic-file.js'
+import { removeTree } from '#sys/remove-tree.js'
+import { syncFileSystem } from '../../kernel/files.js'
+import { removeCopies } from '../capture/subvolumes.js'
+import { exists, hasLinks } from '../directory-swap.js'
+import { surveyTree } from '../tree-size.js'
+import { checkKeptId, type KeptRecord, type KeptSource } from './kept-record.js'
+
+/** It is beside the volumes, so that a rename leads in and out. No volume's name begins with a dot. */
+const keptFolder = '.kept'
+const deletedSuffix = '.deleted'
+
+/**
+ * The kept sets of this host, each in `.kept/ID/NAME/_data`. A set counts while it has its record and all its directories.
+ * So a single rename ends it, which works even on a disk that is too full for a record.
+ */
+export class KeptStore {
+  private readonly records: Bucket<KeptRecord>
+  private readonly holds = new Set<{ id: string }>()
+  private readonly dropping = new Set<string>()
+  private readonly turns = new KeyedSequencer()
+  private listener: () => void = () => undefined
+
+  /** `root` is the directory of the volumes. */
+  constructor(
+    readonly root: string,
+    store: KeyValueStore,
+  ) {
+    this.records = store.bucket('kept-sets')
+  }
+
+  onAdded(listener: () => void): void {
+    this.listener = listener
+  }
+
+  /** Lists the sets that are whole, the oldest first. */
+  list(): KeptRecord[] {
+    return this.listAll().filter((set) => this.isWhole(set))
+  }
+
+  /** Also lists the sets of which a part is missing, perhaps only while its disk is not mounted. */
+  listAll(): KeptRecord[] {
+    return this.records
+      .list()
+      .map(({ value }) => value)
+      .sort((a, b) => a.timeMs - b.timeMs)
+  }
+
+  /** Returns the set if it is whole. */
+  find(id: string): KeptRecord | undefined {
+    checkKeptId(id)
+    const set = this.records.get(id)
+    return set && this.isWhole(set) ? set : undefined
+  }
+
+  require(id: string): KeptRecord {
+    const set = this.find(id)
+    if (set) return set
+    throw new StatusError(
+      'notFound',
+      'this node no longer keeps that data: it has expired, or the disk needed the room',
+      {
+        errorCode: 'not-kept',
+      },
+    )
+  }
+
+  /** Keeps a set from being deleted until the result is disposed of. The set need not exist yet. */
+  hold(id: string): Disposable {
+    const hold = { id }
+    this.holds.add(hold)
+    return { [Symbol.dispose]: () => void this.holds.delete(hold) }
+  }
+
+  isHeld(id: string): boolean {
+    return [...this.holds].some((hold) => hold.id === id)
+  }
+
+  /** Returns the directory that `VolumeStore.adopt` turns into a volume, relative to the root. */
+  homeOf(id: string, name: string): string {
+    return join(keptFolder, id, name)
+  }
+
+  contentOf(id: string, { name, keptAt }: Pick<KeptSource, 'name' | 'keptAt'>): string {
+    return keptAt ?? join(this.root, this.homeOf(id, name), '_data')
+  }
+
+  /** Adds a set of copies, which `place` puts at the given paths. The record comes last, once they are on disk. */
+  addCopies(set: KeptRecord, place: (name: string, target: string) => Promise<void>): Promise<void> {
+    return this.add(set.id, async (folder) => {
+      if (this.records.get(set.id)) throw conflict(`this node keeps other data under the id ${set.id}`)
+      try {
+        for (const source of set.sources) {
+          await mkdir(join(folder, source.name), { mode: 0o755 })
+          await place(source.name, this.contentOf(set.id, source))
+        }
+        await syncFileSystem(folder)
+        await this.records.put(set.id, set)
+      } catch (thrown) {
+        await this.remove(set.id)
+        throw thrown
+      }
+    })
+  }
+
+  /**
+   * Adds a set by taking the directories of its volumes, which nothing may use. The caller removes the volumes' records
+   * afterwards. The set's record comes first, so that no crash leaves data without one. May be repeated.
+   */
+  takeVolumes(set: KeptRecord): Promise<void> {
+    return this.add(set.id, async (folder) => {
+      for (const parent of [this.root, dirname(folder)]) await syncFolder(parent)
+      await this.records.put(set.id, set)
+      for (const { name, keptAt } of set.sources)
+        if (keptAt === undefined && !exists(join(folder, name))) await rename(join(this.root, name), join(folder, name))
+      for (const parent of [folder, this.root]) await syncFolder(parent)
+    })
+  }
+
+  /** Deletes a set for good, if there is one. Throws `conflict` while it is held. */
+  async drop(id: string): Promise<void> {
+    checkKeptId(id)
+    if (this.isHeld(id)) throw conflict('a restore or a fork is using the kept data: wait until it has ended')
+    this.dropping.add(id)
+    await this.turns.run(id, () => this.remove(id)).finally(() => this.dropping.delete(id))
+  }
+
+  /** Finishes the deletions that a crash has interrupted, and removes the copies that never got a record. */
+  async removeRemains(): Promise<void> {
+    for (const name of await readdir(join(this.root, keptFolder)).catch(() => [])) {
+      const id = name.replace(deletedSuffix, '')
+      if (!this.isHeld(id) && (id !== name || !this.records.get(id))) await this.turns.run(id, () => this.remove(id))
+    }
+  }
+
+  /** Measures the sources that have no size yet. */
+  async measure(id: string, signal: AbortSignal): Promise<void> {
+    const set = this.find(id)
+    if (!set || set.sources.every(({ size }) => size)) return
+    for (const source of set.sources) {
+      const { size, apparentBytes } = await surveyTree(this.contentOf(id, source), process.env, signal)
+      Object.assign(source, { size, bytes: apparentBytes })
+    }
+    await this.turns.run(id, async () => this.find(id) && this.records.put(id, set))
+  }
+
+  private async add(id: string, fill: (folder: string) => Promise<void>): Promise<void> {
+    checkKeptId(id)
+    using _held = this.hold(id)
+    await this.turns.run(id, async () => {
+      if (exists(this.folderOf(id) + deletedSuffix)) await this.remove(id)
+      await mkdir(this.root, { recursive: true, mode: 0o755 })
+      await mkdir(this.folderOf(id), { recursive: true, mode: 0o700 })
+      await fill(this.folderOf(id))
+    })
+    this.listener()
+  }
+
+  private async remove(id: string): Promise<void> {
+    const [folder, set] = [this.folderOf(id), this.records.get(id)]
+    const deleted = folder + deletedSuffix
+    if (exists(folder)) {
+      await rename(folder, deleted)
+      await syncFolder(dirname(folder))
+    }
+    for (const { keptAt } of set?.sources ?? [])
+      if (keptAt !== undefined && !hasLinks(dirname(keptAt))) await removeTree(keptAt)
+    // btrfs refuses to delete a subvolume in which a container has made another.
+    await removeCopies(deleted, process.env).catch(() => removeTree(deleted))
+    if (set) await this.records.delete(id)
+  }
+
+  private isWhole({ id, sources }: KeptRecord): boolean {
+    return (
+      !this.dropping.has(id) && exists(this.folderOf(id)) && sources.every((one) => exists(this.contentOf(id, one)))
+    )
+  }
+
+  private folderOf(id: string): string {
+    return join(this.root, keptFolder, id)
+  }
+}

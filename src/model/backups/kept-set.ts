@@ -1,0 +1,26 @@
+import type { SavedSource } from './stack-backup.js'
+
+/**
+ * A `snapshot` is a copy. The other two are the data itself, which a rollback has `replaced` or a user has `removed`, so a
+ * node that needs room deletes them last.
+ */
+export type KeptKind = 'snapshot' | 'replaced' | 'removed'
+
+/** Data of one moment that a node keeps for a while, hidden from Docker's clients. It is there as a whole or not at all. */
+export interface KeptSet {
+  /** Has up to 128 letters, digits, `-` and `_`. */
+  id: string
+  stack: string
+  kind: KeptKind
+  /** Both times are by the node's clock. */
+  timeMs: number
+  expiresAtMs: number
+  sources: SavedSource[]
+}
+
+/** Names a set that a node is to make. The lifetime is a duration, because the node's clock may differ from the leader's. */
+export interface KeepAs {
+  keptId: string
+  stack: string
+  keepForMs: number
+}
