@@ -8,8 +8,10 @@ import { text } from 'node:stream/consumers'
 import { AccessLog, accessLogFile } from '#agent/http/access-log.js'
 import type { ProxyTask } from '#agent/http/proxy-state.js'
 import { RequestMeter } from '#agent/http/request-meter.js'
+import type { Clock } from '#base/clock.js'
 import type { HttpLogEntry, HttpLogQuery } from '#model/http/http-log.js'
 import { attemptCounts } from '#model/monitoring/request-figures.js'
+import { systemClock } from '#sys/system-clock.js'
 import { eventually } from '../../../support/eventually.js'
 import { LoopbackProxy } from '../../../support/http/loopback-proxy.js'
 import { withPrograms } from '#test/support/skip.js'
@@ -23,14 +25,14 @@ withPrograms(describe, 'haproxy')('the access log and the request figures of a p
   let open: ServerResponse[]
   let batches = 0
 
-  const newMeter = (accessLog = log): RequestMeter =>
+  const newMeter = (clock: Clock = proxy.clock): RequestMeter =>
     new RequestMeter({
       directory: proxy.directory,
-      accessLog,
+      accessLog: log,
       isProxyRunning: () => true,
       findService: (slot, taskId) => proxy.configurator.findService(slot, taskId),
       newId: () => String(++batches),
-      clock: proxy.clock,
+      clock,
     })
   const entries = async (query: HttpLogQuery = {}): Promise<HttpLogEntry[]> => (await log.readPage(query)).Entries
   const waitForEntries = (count: number): Promise<HttpLogEntry[]> =>
@@ -152,7 +154,8 @@ withPrograms(describe, 'haproxy')('the access log and the request figures of a p
   })
 
   it('counts the streams of an old worker as open, and logs them when they end', async () => {
-    const meter = newMeter()
+    // The old worker may exit while it is asked. If no answer comes then, only the meter's timeout ends the wait.
+    const meter = newMeter(systemClock)
     const streams = [proxy.request('a.test/stream')]
     await eventually('the task has the request', () => open.length === 1)
     await proxy.load()
@@ -160,8 +163,7 @@ withPrograms(describe, 'haproxy')('the access log and the request figures of a p
     await eventually('the task has both requests', () => open.length === 2)
     await eventually('both are open', async () => (await openRequests(meter)) === 'web/one 2')
     for (const response of open) response.end()
-    await Promise.all(streams)
-    await waitForEntries(2)
+    await Promise.all([...streams, waitForEntries(2)])
     await eventually('none is open', async () => (await openRequests(meter)) === '')
   })
 
