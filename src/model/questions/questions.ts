@@ -20,6 +20,9 @@ import { json, nothing, plainText, type Question } from './question.js'
 
 export const trafficCheckQuestionSince = '0.5.0'
 
+/** The `sessionWaitMs` of questions for which a command waits. It is short, because the node's daemon may be stopped. */
+const briefSessionWaitMs = 1_000
+
 const question = <Body, Answer>(declaration: Question<Body, Answer>): Question<Body, Answer> => declaration
 
 /**
@@ -32,9 +35,15 @@ const tagReading = json(complete<TagReading>({ digest: text, error: text, retryA
 export const questions = {
   /** The node's time. */
   clock: question({ kind: 'clock', body: nothing, answer: json(fraction) }),
-  doctor: question({ kind: 'doctor', body: nothing, answer: json(host.hostReport, 256 * 1024) }),
+  doctor: question({
+    kind: 'doctor',
+    sessionWaitMs: briefSessionWaitMs,
+    body: nothing,
+    answer: json(host.hostReport, 256 * 1024),
+  }),
   openPorts: question({
     kind: 'open-ports',
+    sessionWaitMs: briefSessionWaitMs,
     since: openPortsSince,
     timeoutMs: 20_000,
     body: nothing,
@@ -50,6 +59,7 @@ export const questions = {
   /** Which of these ports the node would leave to others. A stack is about to replace the project. */
   portHolders: question({
     kind: 'port-holders',
+    sessionWaitMs: briefSessionWaitMs,
     since: '0.5.0',
     timeoutMs: 2_000,
     body: json(
@@ -96,6 +106,7 @@ export const questions = {
   /** The last lines of the log of the container with this id. A rollback waits for the answer. */
   lastOutput: question({
     kind: 'last-output',
+    sessionWaitMs: briefSessionWaitMs,
     since: '0.5.0',
     timeoutMs: 2_000,
     body: plainText,
@@ -112,6 +123,7 @@ export const questions = {
   /** Whether the node's proxy serves this state. The answer comes when it does, or after 10 s. */
   maintenance: question({
     kind: 'maintenance',
+    sessionWaitMs: briefSessionWaitMs,
     since: maintenanceSince,
     timeoutMs: 15_000,
     body: json(complete<MaintenanceState>({ stack: text, digest: text })),
@@ -129,6 +141,7 @@ export const questions = {
   /** The image that a name or id means on the node. A node that is cut off must not hold up a deployment. */
   namedImage: question({
     kind: 'named-image',
+    sessionWaitMs: briefSessionWaitMs,
     timeoutMs: 1_000,
     body: plainText,
     answer: host.namedImage,
@@ -136,12 +149,14 @@ export const questions = {
   /** Has the node get an image, and keep it from being removed. The answer comes when it is there. */
   keepImage: question({
     kind: 'keep-image',
+    sessionWaitMs: 15_000,
     body: json(complete<KeepImageRequest>({ id: text, name: text, service: text })),
     answer: nothing,
   }),
   /** Fails unless the registry gives the image for the login, or has once given it to the stack. */
   checkLogin: question({
     kind: 'check-login',
+    sessionWaitMs: 15_000,
     body: json(complete<LoginCheck>({ stack: text, image: text, registryAuth: text })),
     answer: nothing,
   }),
@@ -170,6 +185,7 @@ export const questions = {
   /** Has the node get an image, and fails unless its policies let the image run. `limit` is that of vulnerabilities. */
   admitImage: question({
     kind: 'admit-image',
+    sessionWaitMs: 15_000,
     body: json(
       complete<ImageQuery & { limit?: string | undefined }>({
         image: text,
@@ -192,6 +208,7 @@ export const questions = {
   /** The names of the node's local volumes that are not empty. */
   filledVolumes: question({
     kind: 'filled-volumes',
+    sessionWaitMs: briefSessionWaitMs,
     timeoutMs: 3_000,
     body: nothing,
     answer: json(listOf(text), 512 * 1024),
@@ -230,6 +247,7 @@ export const questions = {
   /** Returns the path at which the stack mounts this anonymous volume of its former project. Empty for other volumes. */
   inheritedPath: question({
     kind: 'inherited-path',
+    sessionWaitMs: briefSessionWaitMs,
     timeoutMs: 10_000,
     body: json(complete<{ volume: string; stack: string }>({ volume: text, stack: text })),
     answer: json(text, 8192),
@@ -237,6 +255,7 @@ export const questions = {
   /** For each service, warnings about containers of Docker or of projects that have its data. */
   otherWriters: question({
     kind: 'other-writers',
+    sessionWaitMs: briefSessionWaitMs,
     timeoutMs: 2_000,
     body: json(listOf(data.dataWriter)),
     answer: json(listOf(listOf(text)), 512 * 1024),
@@ -253,6 +272,7 @@ export const questions = {
   /** What the volumes with these names are on the node, in the same order. */
   volumeKinds: question({
     kind: 'volume-kinds',
+    sessionWaitMs: briefSessionWaitMs,
     body: json(listOf(text)),
     answer: json(listOf(oneOf('local', 'mounted', 'missing'))),
   }),
@@ -291,6 +311,7 @@ export const questions = {
   /** What the node has of the volume with this name. */
   volumeCopies: question({
     kind: 'volume-copies',
+    sessionWaitMs: briefSessionWaitMs,
     timeoutMs: 15_000,
     body: json(text),
     answer: json(copies.heldCopies, 256 * 1024),
@@ -304,6 +325,7 @@ export const questions = {
   compareStamp: question({ kind: 'compare-stamp', body: json(copies.heldStamp), answer: nothing }),
   volumeBackups: question({
     kind: 'volume-backups',
+    sessionWaitMs: briefSessionWaitMs,
     timeoutMs: 35_000,
     body: json(copies.backupsQuestion),
     answer: json(listOf(copies.listedBackup)),
@@ -321,6 +343,7 @@ export const questions = {
   /** Where a restic repository is stored: `disk` is the node's own, also behind a server, and `share` any other host. */
   repositoryPlace: question({
     kind: 'repository-place',
+    sessionWaitMs: briefSessionWaitMs,
     timeoutMs: 5_000,
     body: json(text),
     answer: json(oneOf('disk', 'share', 'missing')),

@@ -201,7 +201,7 @@ describe('a question to a node', () => {
     }
     const backAtMs = clock.monotonicMs() + 1_000
     const answer = ask({ askNode, clock }, 'n1', questions.pathStates, ['/etc/app.conf'])
-    await assert.rejects(ask({ askNode, clock }, 'n1', questions.namedImage, 'web'), /no session/)
+    await assert.rejects(ask({ askNode, clock }, 'n1', questions.tunnel, 'n2'), /no session/)
     await clock.advance(1_000)
     assert.deepEqual(await answer, ['file'])
   })

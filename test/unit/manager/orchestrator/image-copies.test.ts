@@ -2,6 +2,7 @@ import { strict as assert } from 'node:assert'
 import { StatusError } from '#base/errors.js'
 import { questions } from '#model/questions/questions.js'
 import type { TaskSpec } from '#model/service.js'
+import { noSessionError } from '#manager/dispatcher/node-questions.js'
 import { imageCopiesLoop } from '#manager/orchestrator/image-copies.js'
 import type { StoreLoop } from '#manager/store/store-loop.js'
 import { nodesAnswering } from '#test/support/cluster/asked-nodes.js'
@@ -120,6 +121,13 @@ describe('the copies of an image that no registry has', () => {
     held.add('n1 a')
     await create('a')
     assert.deepEqual(await keptAfterAWhile(), ['n1 a', 'n4 a'])
+  })
+
+  it('go to the chosen node, and to no other, if that begins a new session just then', async () => {
+    failures.set('n2', [noSessionError('its session has ended'), noSessionError('it has no session')])
+    held.add('n1 a')
+    await create('a')
+    assert.deepEqual(await keptAfterAWhile(), ['n1 a', 'n2 a'])
   })
 
   it('are not made before all nodes have reported to a new leader', async () => {
