@@ -30,8 +30,9 @@ describe('a stack that replaces a project', function () {
     check = 'wget -qO- localhost/named/starts',
     bind = './files',
     db = 'blog-db-1',
+    webMonitor = '2s',
   } = {}): void {
-    const common = 'stop_signal: SIGKILL, deploy: {update_config: {monitor: 2s}}'
+    const common = (monitor: string): string => `stop_signal: SIGKILL, deploy: {update_config: {monitor: ${monitor}}}`
     writeFileSync(
       pathOf('compose.yml'),
       `
@@ -40,12 +41,12 @@ services:
     build: {context: ., dockerfile_inline: "FROM busybox\\nVOLUME /image"},
     command: [sh, -c, 'for d in /named /image /unnamed /files; do hostname >>$$d/starts; done; exec httpd -f -h /'],
     healthcheck: {test: "${check}", interval: 300ms, retries: 9000},
-    volumes: ["data:/named", /unnamed, "${bind}:/files"], restart: always, ${common}}
+    volumes: ["data:/named", /unnamed, "${bind}:/files"], restart: always, ${common('2s')}}
   web: {
     image: busybox,
     command: [sh, -c, 'wget -qO- ${db}/named/starts >/index.html && ${beforeWeb} && exec httpd -f -h /'],
     depends_on: {db: {condition: service_healthy}},
-    ports: ["8081:80"], networks: [default, edge], restart: "no", ${common}}
+    ports: ["8081:80"], networks: [default, edge], restart: "no", ${common(webMonitor)}}
 networks: {edge: {external: true}}
 volumes: {data: {}}
 `,
@@ -117,7 +118,8 @@ volumes: {data: {}}
   })
 
   it('starts the project again if the stack fails', async () => {
-    writeFile({ beforeWeb: 'exit 3' })
+    // The failure has to count, however long the request before it takes.
+    writeFile({ beforeWeb: 'exit 3', webMonitor: '1h' })
     const { code, stderr } = await deploy()
     assert.equal(code, 1, stderr)
     assert.match(

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { joinWords, splitWords } from '#base/words.js'
 import { allWell, leaderOf } from '../../lab/faults.js'
@@ -158,6 +158,10 @@ describe('the advice in a swarm with three managers', function () {
     await allWell(first)
     await first.skep('swarm', 'update', '--autolock')
     const input = await first.skep('swarm', 'unlock-key', '-q')
+    // Each manager seals its disk in the background, and a follower may not even have the change yet.
+    await eventually('its disk is sealed', () =>
+      readFileSync(join(first.dataRoot, 'swarm/raft-key.json'), 'utf8').includes('sealedDataKey'),
+    )
     await first.restart()
     const finding = await waitForFinding(first, /locked after its restart/)
     await followAdvice(
