@@ -5,7 +5,7 @@ import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { printLogs, startLab } from '../../lab/swarm.js'
 import { followAdvice } from '../../support/advice.js'
-import { createCheapRepository } from '../../support/data/backup-tools.js'
+import { createCheapRepository, rareSchedules } from '../../support/data/backup-tools.js'
 import { listFindings, readRefusal, waitForProblem, waitUntilResolved } from '../../support/data/data-problems.js'
 import { addLabUser } from '../../support/hosts/lab-users.js'
 
@@ -32,7 +32,10 @@ describe('what skep says about the backups of a stack', function () {
       deploy: { update_config: { monitor: '1s' } },
       'x-backup-check': 'test -e /data/row',
     }
-    writeFileSync(pathOf('project/compose.yml'), JSON.stringify({ services: { db }, volumes: { rows: {} } }))
+    writeFileSync(
+      pathOf('project/compose.yml'),
+      JSON.stringify({ 'x-backup': rareSchedules, services: { db }, volumes: { rows: {} } }),
+    )
   })
   afterEach(async function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab, 10)

@@ -3,11 +3,12 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Lab } from '../../lab/lab.js'
 import { joinSwarm, printLogs, startLab } from '../../lab/swarm.js'
-import { createCheapRepository } from '../../support/data/backup-tools.js'
+import { createCheapRepository, rareSchedules } from '../../support/data/backup-tools.js'
 import { eventually } from '../../support/eventually.js'
 import { addLabUser, type LabUser } from '../../support/hosts/lab-users.js'
 
-const compose = `services:
+const compose = `x-backup: ${JSON.stringify(rareSchedules)}
+services:
   web:
     build: .
     image: shop-web

@@ -6,7 +6,7 @@ import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { programsFolder } from '../../lab/lab-paths.js'
 import { converged, printLogs, startSwarm, type TaskJson } from '../../lab/swarm.js'
-import { createCheapRepository } from '../../support/data/backup-tools.js'
+import { createCheapRepository, rareSchedules } from '../../support/data/backup-tools.js'
 import { eventually } from '../../support/eventually.js'
 import { busyboxArchive } from '../../support/images/busybox-image.js'
 import { postgresImage, postgresPrograms } from '../../support/images/postgres-image.js'
@@ -28,6 +28,7 @@ touch "/files/$who"
 `
 
 const composeFile = (outside: LabHost, files: string): string => `
+x-backup: ${JSON.stringify(rareSchedules)}
 x-caller: &caller
   image: busybox
   command: [sleep, "1000000"]

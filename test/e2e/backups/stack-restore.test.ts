@@ -5,7 +5,7 @@ import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { printLogs, startLab } from '../../lab/swarm.js'
 import { followAdvice } from '../../support/advice.js'
-import { createCheapRepository } from '../../support/data/backup-tools.js'
+import { createCheapRepository, rareSchedules } from '../../support/data/backup-tools.js'
 import { eventually } from '../../support/eventually.js'
 
 /** The tests share one stack and its backup. */
@@ -32,7 +32,12 @@ describe('skep backup restore', function () {
     writeFileSync(pathOf('key'), `key${version}\n`)
     writeFileSync(
       pathOf('compose.yml'),
-      JSON.stringify({ services: { db }, volumes: { data: {} }, secrets: { key: { file: 'key' } } }),
+      JSON.stringify({
+        'x-backup': rareSchedules,
+        services: { db },
+        volumes: { data: {} },
+        secrets: { key: { file: 'key' } },
+      }),
     )
     await host.skep('stack', 'deploy', '--detach=false', '-c', pathOf('compose.yml'), 'shop')
     await host.skep('service', 'exec', 'shop_db', 'sh', '-c', `echo ${day} | tee /data/day /files/day`)
