@@ -6,6 +6,7 @@ import { delimiter, join } from 'node:path'
 import { unmountAll } from '#engine/kernel/mount.js'
 import type { BackupCall } from '#model/data/volume-backup.js'
 import { BackupHost } from '../support/data/backup-host.js'
+import { createCheapRepository } from '../support/data/backup-tools.js'
 import { eventually } from '../support/eventually.js'
 
 const shell = (script: string): string => execFileSync('sh', ['-ec', script], { encoding: 'utf8' }).trim()
@@ -35,6 +36,7 @@ describe('the locks of a repository that two clones of a host share', function (
     clone = await start('clone')
     const { signal } = new AbortController()
     call = { volume: 'data', repository: join(root, 'repository'), credentials: 'RESTIC_PASSWORD=horse', signal }
+    await createCheapRepository(call.repository, { password: 'horse' })
     await host.write('data', randomBytes(2_000_000).toString('base64'))
     for (let n = 0; n < 2; n++) await host.backups.backUp({ ...call, isScheduled: true })
     await clone.volumes.ensure({ name: 'data', labels: host.volumes.labelsOf('data') })

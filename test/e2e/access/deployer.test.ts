@@ -10,6 +10,7 @@ import type { LabHost } from '../../lab/lab-host.js'
 import { programsFolder } from '../../lab/lab-paths.js'
 import { askAs } from '../../support/api/user-requests.js'
 import { BuildKitClient } from '../../support/builds/buildkit-client.js'
+import { createCheapRepository } from '../../support/data/backup-tools.js'
 import { eventually } from '../../support/eventually.js'
 import { addLabUser, type LabUser } from '../../support/hosts/lab-users.js'
 import { converged, printLogs, startSwarm } from '../../lab/swarm.js'
@@ -357,6 +358,7 @@ describe('a deployer', function () {
     let foreignId: string
 
     before(async () => {
+      await createCheapRepository(repository(), { password: 'x' })
       // The volume of the other stack has the name that the deployer's will have.
       await asAdmin(`secret create restic ${folder}/key`)
       await admin.docker('run', '--rm', '--network=none', '-v', 'app_eu_data:/v', 'busybox', 'cp', '/etc/passwd', '/v')

@@ -6,6 +6,7 @@ import { converged, printLogs, startSwarm } from '../../lab/swarm.js'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { busyboxArchive } from '../../support/images/busybox-image.js'
+import { createCheapRepository } from '../../support/data/backup-tools.js'
 import { eventually } from '../../support/eventually.js'
 
 describe('backups that labels schedule', function () {
@@ -43,6 +44,7 @@ describe('backups that labels schedule', function () {
     manager = lab.host(1)
     worker = lab.host(2)
     writeFileSync(pathOf('credentials'), 'RESTIC_PASSWORD=correct horse\n')
+    await createCheapRepository(pathOf('repository'))
     writeFileSync(pathOf('app.tar'), await busyboxArchive([{ name: 'app', command: ['sleep', '1d'] }]))
     await Promise.all(lab.hosts.map((host) => host.docker('load', '-q', '-i', pathOf('app.tar'))))
   })

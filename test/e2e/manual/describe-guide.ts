@@ -1,10 +1,18 @@
-import { readFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { Lab } from '../../lab/lab.js'
+import { builtDaemon } from '../../lab/lab-host.js'
 import { joinSwarm, nodes, printLogs } from '../../lab/swarm.js'
 import { repositoryRoot } from '../../lab/lab-paths.js'
+import { resticScript } from '../../support/data/backup-tools.js'
 import { eventually } from '../../support/eventually.js'
 import { PageLab } from '../../support/manual/page-lab.js'
 import { startWithPublicImages } from '../../support/images/public-images.js'
+
+const resticDirectory = 'cheap-restic'
+/** A daemon starts in its host's directory, which is in the lab's. */
+const preferLabRestic = `PATH=\${PWD%/*}/${resticDirectory}:$PATH exec "$@"`
 
 /** Defines the test of a guide that needs only a swarm. Each guide has its own file, so that they run side by side. */
 export function describeGuide(guide: string): void {
@@ -13,7 +21,7 @@ export function describeGuide(guide: string): void {
     let pages: PageLab
 
     beforeEach(async () => {
-      pages = await PageLab.create()
+      pages = await PageLab.create({ daemon: ['sh', '-c', preferLabRestic, 'sh', ...builtDaemon] })
     })
     afterEach(async function () {
       if (this.currentTest?.state === 'failed') await printLogs(pages.lab, 10)
@@ -23,7 +31,9 @@ export function describeGuide(guide: string): void {
     it(`prints what ${guide} shows`, async () => {
       const { lab } = pages
       const manager = lab.host(1)
-      await startWithPublicImages(lab, readFileSync(join(repositoryRoot, guide), 'utf8'))
+      const text = readFileSync(join(repositoryRoot, guide), 'utf8')
+      if (text.includes('# skep backup setup')) useCheapResticKeys(lab)
+      await startWithPublicImages(lab, text)
       await manager.skep('swarm', 'init')
       for (const worker of lab.hosts.slice(1)) await joinSwarm(worker, manager)
       await eventually('all nodes are ready', async () =>
@@ -32,4 +42,12 @@ export function describeGuide(guide: string): void {
       await pages.follow(guide)
     })
   })
+}
+
+/** Gives the daemons `resticScript` as their restic, because a guide creates its own repository and password. */
+function useCheapResticKeys(lab: Lab): void {
+  const directory = join(lab.folder, resticDirectory)
+  const restic = execFileSync('sh', ['-c', 'command -v restic'], { encoding: 'utf8' }).trim()
+  mkdirSync(directory)
+  writeFileSync(join(directory, 'restic'), resticScript(restic), { mode: 0o755 })
 }

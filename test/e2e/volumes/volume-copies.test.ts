@@ -3,6 +3,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Lab } from '../../lab/lab.js'
 import type { LabHost } from '../../lab/lab-host.js'
+import { createCheapRepository } from '../../support/data/backup-tools.js'
 import { eventually } from '../../support/eventually.js'
 import { converged, printLogs, startLab } from '../../lab/swarm.js'
 
@@ -86,6 +87,7 @@ describe('the copies of an external volume of a stack', function () {
     await deploy('')
     const secret = join(lab.folder, 'secret')
     writeFileSync(secret, 'RESTIC_PASSWORD=x')
+    await createCheapRepository(join(lab.folder, 'repository'), { password: 'x' })
     await manager.docker('secret', 'create', 'restic', secret)
     await manager.skep('volume', 'backup', 'orders', '--to', join(lab.folder, 'repository'), '--secret', 'restic')
     const isReported = async (): Promise<boolean> =>
