@@ -191,9 +191,7 @@ export function leaderLoops({
     stackOutcomeLoop({ ...orchestration, needsLogin: (service) => loginUses.isPending(service) }),
     imageFollowLoop({ ...asking, images: dispatcher.images, allowImage }),
     undoLoop({ ...asking, images: dispatcher.images }),
-    ...(deps.openCatalog
-      ? [stackRestoreLoop({ ...asking, images: dispatcher.images, openCatalog: deps.openCatalog })]
-      : []),
+    stackRestoreLoop({ ...asking, images: dispatcher.images, openCatalog: deps.openCatalog }),
     expiryLoop({ ...asking, images: dispatcher.images }),
     ...(deps.openCatalog ? [drillLoop({ ...asking, openCatalog: deps.openCatalog })] : []),
     pendingPortsLoop(orchestration),

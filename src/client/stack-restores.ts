@@ -1,13 +1,19 @@
 import type { BackupPlace } from '#model/backups/backup-place.js'
 import { recoveryHeaders } from '#model/backups/recovery-file.js'
-import type { RestorePlanJson, RestoreRequestJson, StackRestoreJson } from '#model/backups/restore-requests.js'
+import type {
+  DataRollbackJson,
+  DataRollbackPlanJson,
+  RestorePlanJson,
+  RestoreRequestJson,
+  StackRestoreJson,
+} from '#model/backups/restore-requests.js'
 import { stackBackupsSince } from '#model/backups/stack-backup.js'
 import type { Client } from './client.js'
 import { explainMissing } from './stacks.js'
 
-const pathOf = (stack: string): string => `/skep/v1/stacks/${encodeURIComponent(stack)}/restore`
+const pathOf = (stack: string, action = 'restore'): string => `/skep/v1/stacks/${encodeURIComponent(stack)}/${action}`
 
-/** Not in Docker's API: restores stacks from their backups. `stack` is the one that gets the backup. */
+/** Not in Docker's API: restores stacks from their backups and snapshots. `stack` is the one that gets the data. */
 export class StackRestoresClient {
   constructor(private readonly client: Client) {}
 
@@ -19,6 +25,16 @@ export class StackRestoresClient {
 
   start(stack: string, body: RestoreRequestJson, place?: BackupPlace): Promise<StackRestoreJson> {
     return this.client.json<StackRestoreJson>('POST', pathOf(stack), { body, headers: recoveryHeaders(place) })
+  }
+
+  planRollback(stack: string, body: DataRollbackJson): Promise<DataRollbackPlanJson> {
+    return this.client
+      .json<DataRollbackPlanJson>('POST', pathOf(stack, 'data-rollback/plan'), { body })
+      .catch(explainMissing('cannot roll back data', stackBackupsSince))
+  }
+
+  startRollback(stack: string, body: DataRollbackJson): Promise<StackRestoreJson> {
+    return this.client.json<StackRestoreJson>('POST', pathOf(stack, 'data-rollback'), { body })
   }
 
   inspect(stack: string): Promise<StackRestoreJson> {

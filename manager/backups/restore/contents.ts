@@ -4,7 +4,13 @@ import type { SavedGroup, StackDescription, StackObjects } from '#model/backups/
 import type { RestoreOrder, ServiceSlot } from '#model/backups/stack-restore.js'
 import { renameStack } from '../rules/copy/rename-stack.js'
 import { sealObjects } from '../rules/copy/seal-objects.js'
-import { chooseNewestMembers, findReplicaSet, listOlderMinorities, type MemberChoice } from '../rules/newest-members.js'
+import {
+  chooseNewestMembers,
+  findReplicaSet,
+  listOlderMinorities,
+  listReplicasOfPrimaries,
+  type MemberChoice,
+} from '../rules/newest-members.js'
 import { listUnsavedReplicas, withUnsavedMembers } from './unsaved-volumes.js'
 
 /** A group of the backup, with the names that its data and services have in the restored stack. */
@@ -25,8 +31,8 @@ export const placeNameOf = ({ to }: RestoreTarget): string => to.path ?? to.name
 
 /** What the restored stack consists of. It does not depend on the swarm, so every leader gets the same. */
 export function listContents(order: RestoreOrder, backup: StackDescription, isSealed: boolean): Contents {
-  const description = withUnsavedMembers(backup)
-  const { stack, original, isDrill, recovery } = order
+  const { stack, original, isDrill, recovery, fromSnapshot } = order
+  const description = fromSnapshot ? backup : withUnsavedMembers(backup)
   const copy = stack === original ? undefined : renameStack(description, stack)
   const named = copy?.objects ?? description.objects
   const { objects, changes } = isSealed
@@ -38,8 +44,9 @@ export function listContents(order: RestoreOrder, backup: StackDescription, isSe
       const spec = objects.services.find(({ name }) => name === (copy?.services.get(service) ?? service))
       return spec ? { service: spec.name, slot } : []
     })
-  const choices = chooseNewestMembers(description)
-  const older = listOlderMinorities(description)
+  // A snapshot has all members of a cluster from one moment, so each gets its own data.
+  const choices = fromSnapshot ? [] : chooseNewestMembers(description)
+  const older = fromSnapshot ? listReplicasOfPrimaries(description) : listOlderMinorities(description)
   const groups = description.data.map((saved): DataGroup => {
     const emptied = choices.flatMap((choice) => choice.emptied).filter(({ group }) => group === saved)
     const sources = saved.sources.filter(({ name }) => !recovery?.keptSources.includes(name))
@@ -55,7 +62,7 @@ export function listContents(order: RestoreOrder, backup: StackDescription, isSe
     )
     return { saved, targets, users: rename(saved.users), lateUsers }
   })
-  const ofUnsaved = listUnsavedReplicas(description)
+  const ofUnsaved = (fromSnapshot ? [] : listUnsavedReplicas(description))
     .flatMap(({ sources }) => sources.filter(({ name }) => !backup.leftOut.some(({ source }) => source === name)))
     .map(({ name }) => `${name} is not in the backup, and ${copy ? 'its copy starts empty' : 'stays as it is'}`)
   const ofSeal = isSealed ? [`${stack} is a sealed copy, with no way out and no backups`, ...changes] : []

@@ -37,6 +37,21 @@ export function findHome(tx: ReadTx, stack: string, name: string, users: readonl
   return own.find(isPresent) ?? homes.find(isPresent) ?? own[0]
 }
 
+/** The present home of data that has left all of these nodes. */
+export function findNewHome(
+  tx: ReadTx,
+  stack: string,
+  name: string,
+  users: readonly ServiceSlot[],
+  nodeIds: readonly string[],
+): Home | undefined {
+  const home = findHome(tx, stack, name, users)
+  const hasStayed = listHomes(tx, name).some(
+    (one) => one.serviceName === home?.serviceName && nodeIds.includes(one.nodeId),
+  )
+  return hasStayed ? undefined : home
+}
+
 /** The services outside the stack that have some of the data on the node. */
 export function listOtherUsers(tx: ReadTx, stack: string, nodeId: string, names: readonly string[]) {
   // A mount of a directory further up sees the new data, as that of a monitoring agent does.

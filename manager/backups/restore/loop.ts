@@ -8,6 +8,8 @@ import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { runBackupJob } from '../rules/node-jobs.js'
 import { withOutcome } from '../rules/restores.js'
+import { findSnapshotOf } from './from-snapshot.js'
+import { listUnsettledSnapshots, settleSnapshots } from './settle-snapshots.js'
 import { RestoreSteps, type RestoreDeps } from './steps.js'
 import { advanceRestore, headStartMs } from './transitions.js'
 
@@ -67,13 +69,14 @@ class StackRestorer implements LoopHandler {
     else if (this.stacks.size === 0) return
     else if (change.table === 'task')
       this.isDue ||= this.stacks.has(change.object.serviceAnnotations.labels[stackLabel])
-    else this.isDue ||= change.table === 'node' || change.table === 'stack' || change.table === 'service'
+    else this.isDue ||= ['node', 'stack', 'service', 'stackSnapshot'].includes(change.table)
   }
 
   async run(): Promise<void> {
     if (!this.isDue) return
     this.isDue = false
     const { store } = this.deps
+    if (listUnsettledSnapshots(store.view()).length > 0) await store.update(settleSnapshots)
     const stored = store.view().list('stackRestore')
     this.stacks = new Set(stored.map(({ id }) => id))
     for (const restore of stored) await this.advance(restore)
@@ -107,6 +110,7 @@ class StackRestorer implements LoopHandler {
     for (const { nodeId, restoreId } of restore.leftovers)
       if (isReady(nodeId) || !view.get('node', nodeId))
         this.cleanups.start(`${restoreId} ${nodeId}`, { stack: restore.id, nodeId, restoreId })
+    if (findSnapshotOf(view, restore)?.state === 'taking') return
     const key = workKeyOf(restore)
     // After an election, a plan would find no room on the nodes that have yet to report.
     const isEarly =
@@ -127,7 +131,10 @@ class StackRestorer implements LoopHandler {
     await store.update((tx) => {
       const present = tx.get('stackRestore', restore.id)
       if (!present || workKeyOf(present) !== key) return
-      if (isPreparing(present.phase) && !mayPass)
+      const mayConsume = present.fromSnapshot && !present.consumesSnapshot && present.phase !== 'planning'
+      if (outcome === 'no-room' && mayConsume) tx.update('stackRestore', { ...present, consumesSnapshot: true })
+      // No further attempt brings back a snapshot that is gone, so even a swap has to end.
+      else if (isPreparing(present.phase) ? !mayPass : errorCodeOf(thrown) === 'not-kept')
         tx.update('stackRestore', withOutcome(present, outcome, error, clock.nowMs()))
       // A node needs a moment to remove the containers of stopped tasks, which is not worth a message.
       else if (failures > 2 && present.error !== error) tx.update('stackRestore', { ...present, error })
@@ -146,7 +153,7 @@ class StackRestorer implements LoopHandler {
   }
 }
 
-/** The loop that restores stacks from their backups. Start it while leading. */
+/** The loop that restores stacks from their backups and snapshots. Start it while leading. */
 export function stackRestoreLoop(deps: Deps): StoreLoop<Deps> {
   return new StoreLoop(deps, StackRestorer)
 }

@@ -1,14 +1,15 @@
 import { conflict, messageOf, StatusError, withMessage } from '#base/errors.js'
 import type { BackupPlace } from '#model/backups/backup-place.js'
-import type { RestoreOrder, RestorePart } from '#model/backups/stack-restore.js'
+import { isRollback, nameRestore, type RestoreOrder, type RestorePart } from '#model/backups/stack-restore.js'
 import { slotCountOf } from '#model/data/local-volumes.js'
 import { hasEnded } from '#model/data/volume-move.js'
 import { protectedError } from '#model/access/protection.js'
 import type { AskDeps } from '#model/questions/question.js'
 import { checkStackName } from '#model/stacks/stack.js'
+import { listRunningMigrations, waitForMigration } from '../../orchestrator/rules/migrations.js'
 import { checkMayDeploy } from '../../specs/access/refusal.js'
 import { shownServiceName } from '../../specs/access/shown-names.js'
-import { explainHold } from '../../stacks/rules/hold.js'
+import { explainHold, holdOf } from '../../stacks/rules/hold.js'
 import { membersOf } from '../../stacks/rules/members.js'
 import { isProtected } from '../../stacks/rules/protection.js'
 import { sourceOf } from '../../stacks/rules/source.js'
@@ -17,6 +18,7 @@ import { rightsOf } from '../../users/rules/rights.js'
 import { runBackupJob } from '../rules/node-jobs.js'
 import { findBackupPlace } from '../rules/place.js'
 import { hasMixedData } from '../rules/restore-gates.js'
+import { listSnapshots } from '../rules/snapshots.js'
 import { placeNameOf, type DataGroup } from './contents.js'
 import { findHome, listOtherUsers } from './homes.js'
 
@@ -44,9 +46,23 @@ export function checkMayRestore(tx: ReadTx, order: RestoreOrder): void {
   const exists = membersOf(tx, stack, 'service').length > 0
   if (stack !== original && (exists || sourceOf(tx, stack)))
     throw conflict(`stack ${stack} exists already: choose another name for the copy`)
-  if (exists && isProtected(tx, stack)) throw protectedError(stack, 'a restore cannot replace its data')
+  if (exists && isProtected(tx, stack)) throw protectedError(stack, `a ${nameRestore(order)} cannot replace its data`)
+  if (isRollback(order)) checkDataAtRest(tx, stack)
+  // A rollback holds a followed stack, which must not keep its deployer from undoing it.
+  if (isRollback(order) && !holdOf(tx, stack)?.isByAdmin) return
   const hold = explainHold(tx, stack, actor)
   if (hold !== undefined) throw new StatusError('forbidden', hold)
+}
+
+/** The swap would change the data under a snapshot, and the stopped stack would have to wait for a migration. */
+function checkDataAtRest(tx: ReadTx, stack: string): void {
+  if (listSnapshots(tx, stack).some(({ state }) => state === 'taking'))
+    throw conflict(`a snapshot of stack ${stack} is being taken. Wait until that has ended`)
+  const [migration] = listRunningMigrations(tx, stack)
+  if (migration)
+    throw conflict(
+      `the migration ${migration.spec.name} still runs. Wait for it. ${waitForMigration(migration).remedy}`,
+    )
 }
 
 export function checkNoMoves(tx: ReadTx, groups: readonly DataGroup[]): void {
@@ -75,9 +91,8 @@ export function checkOtherUsers(
       const other = shownServiceName(tx, rights, spec)
       if (slotCountOf(spec) === 0 && rights.role === 'admin') return `${other} also gets the restored ${name}`
       const remedy = rights.role === 'admin' ? 'Scale it to 0 or remove it first' : 'Ask an admin'
-      throw conflict(
-        `${other} also uses ${name}, which the restore would replace. ${remedy}, or restore a copy with --as`,
-      )
+      const orCopy = order.fromSnapshot ? '' : ', or restore a copy with --as'
+      throw conflict(`${other} also uses ${name}, which the ${nameRestore(order)} would replace. ${remedy}${orCopy}`)
     })
   })
 }

@@ -1,6 +1,6 @@
 import { conflict, StatusError, unavailable } from '#base/errors.js'
 import { stackBackupsSince } from '#model/backups/stack-backup.js'
-import type { RestoreOrder, RestorePart, ServiceSlot } from '#model/backups/stack-restore.js'
+import { nameSource, type RestoreOrder, type RestorePart, type ServiceSlot } from '#model/backups/stack-restore.js'
 import { localVolumesOf, slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
 import { keepsData, writtenDataOf } from '#model/data/task-data.js'
 import { NodeState, nodeName, type Node } from '#model/node.js'
@@ -37,12 +37,12 @@ export class DataPlacer {
   readonly notes: string[] = []
   private readonly placer: GroupPlacer
 
-  /** The data of `staged` parts can no longer go elsewhere. */
+  /** The data of `staged` parts is on its node already, and cannot go elsewhere. */
   constructor(
     private readonly before: ReadTx,
     private readonly after: ReadTx,
     private readonly order: RestoreOrder,
-    private readonly staged: readonly RestorePart[],
+    private readonly staged: readonly Pick<RestorePart, 'snapshotId' | 'nodeId'>[],
   ) {
     this.placer = new GroupPlacer(after)
   }
@@ -62,6 +62,10 @@ export class DataPlacer {
     const home = this.findHomeNode(unit)
     const node = staged ? this.before.get('node', staged.nodeId) : (tie?.node ?? home)
     if (!node) return false
+    if (tie && tie.node.id !== node.id && this.order.fromSnapshot)
+      throw conflict(
+        `${tie.name} is on ${nodeName(tie.node)}, but its task also needs ${unit.names.join(', ')} on ${nodeName(node)}. Move it there first`,
+      )
     if (node.status.state !== NodeState.ready && keepsItsFiles(node))
       throw unavailable(
         `${nodeName(node)} may be about to connect. Wait until "skep node ls" shows it as ready or down`,
@@ -107,7 +111,10 @@ export class DataPlacer {
         if (node && keepsItsFiles(node)) return { node, name }
         if (recovery?.keptSources.includes(name)) throw conflict(`${name} is on ${home.nodeName}, which is down`)
         // A recovery makes such a task wait, because nobody has agreed to a plan.
-        if (!recovery) this.notes.push(`${name} starts empty, because the backup lacks it and ${home.nodeName} is lost`)
+        if (!recovery)
+          this.notes.push(
+            `${name} starts empty, because the ${nameSource(this.order)} lacks it and ${home.nodeName} is lost`,
+          )
       }
     }
     return undefined

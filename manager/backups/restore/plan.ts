@@ -10,6 +10,7 @@ import { changeBytesMax } from '../../stacks/record.js'
 import { membersOf } from '../../stacks/rules/members.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { listContents, placeNameOf, type DataGroup } from './contents.js'
+import { checkSnapshotNodes } from './from-snapshot.js'
 import { findHome } from './homes.js'
 import { checkMayRestore, checkNoMoves, checkOtherUsers } from './obstacles.js'
 import { DataPlacer } from './placement.js'
@@ -42,20 +43,23 @@ export async function planRestore(
   const { objects, groups: all, notes } = listContents(order, description, isSealed)
   const groups = all.filter(({ saved }) => decided?.parts.some((part) => part.snapshotId === saved.snapshotId) ?? true)
   checkNoMoves(before, groups)
+  if (order.fromSnapshot) checkSnapshotNodes(before, order, groups)
   const restoration = { order, description, objects, isSealed }
   const copy = deps.store.fork()
   await copy.update(function* (tx) {
     yield* writeRestore(tx, deps, { ...restoration, parts: [] })
     replaceTasks(tx, deps, stack)
   }, Infinity)
-  const placer = new DataPlacer(before, copy.view(), order, decided?.parts ?? [])
+  const staged = order.fromSnapshot ? description.data : (decided?.parts ?? [])
+  const placer = new DataPlacer(before, copy.view(), order, staged)
   placer.place(groups)
   const ofOthers = [...placer.nodes].flatMap(([group, node]) => checkOtherUsers(before, order, group, node.id))
   const parts = [...placer.nodes].map(([group, node]) => describePart(group, node))
   const written = await deps.store
     .fork()
     .update((tx) => writeRestore(tx, deps, { ...restoration, parts }), changeBytesMax)
-  const ofMoves = order.recovery ? [] : parts.flatMap((part) => describeMoves(before, stack, part))
+  const ofMoves =
+    order.recovery || order.fromSnapshot ? [] : parts.flatMap((part) => describeMoves(before, stack, part))
   return {
     ...restoration,
     parts,

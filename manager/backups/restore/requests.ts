@@ -7,7 +7,7 @@ import { chooseStackBackup } from '#model/backups/backup-choice.js'
 import { leftOutReasons } from '#model/backups/left-out.js'
 import type { RestoreControl, RestorePlan, RestoreRequest } from '#model/backups/restore-requests.js'
 import { stackBackupsSince } from '#model/backups/stack-backup.js'
-import { isPreparing, type RestorePart, type StackRestore } from '#model/backups/stack-restore.js'
+import { isPreparing, nameSource, type RestorePart, type StackRestore } from '#model/backups/stack-restore.js'
 import { describeAuthor } from '#model/backups/twin-swarms.js'
 import type { ServiceId } from '#model/ids.js'
 import { ask } from '#model/questions/question.js'
@@ -18,10 +18,11 @@ import { checkMayDeploy } from '../../specs/access/refusal.js'
 import { membersOf } from '../../stacks/rules/members.js'
 import { checkManagersHave } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
-import { cancelRestore, findRunningRestore, restoreFeature, startRestore, withOutcome } from '../rules/restores.js'
+import { cancelRestore, findRunningRestore, replaceRestore, restoreFeature } from '../rules/restores.js'
 import { findHome, isPath } from './homes.js'
 import { checkMayRestore, checkRights, checkStandaloneUsers, choosePlace } from './obstacles.js'
 import { planRestore, type PlannedRestore } from './plan.js'
+import { orderDataRollback, planDataRollback } from './rollback-requests.js'
 
 type Deps = ChangeDeps & { openCatalog?: OpenCatalog | undefined }
 
@@ -30,8 +31,16 @@ const planTimeoutMs = 5 * 60_000
 export function createRestoreControl(deps: Deps): RestoreControl {
   const { store, clock } = deps
   return {
-    planRestore: (request, actor = unknownActor) => describePlan(deps, request, actor),
-    restoreStack: (request, actor = unknownActor) => store.update((tx) => orderRestore(tx, deps, request, actor)),
+    planRestore: (request, actor = unknownActor) =>
+      request.rollback
+        ? planDataRollback(deps, request.stack, request.rollback.revision, actor)
+        : describePlan(deps, request, actor),
+    restoreStack: (request, actor = unknownActor) =>
+      store.update((tx) => {
+        if (request.rollback) orderDataRollback(tx, deps, request.stack, request.rollback, actor)
+        else orderRestore(tx, deps, request, actor)
+        return getRestore(tx, request.stack)
+      }),
     getRestore: async (stack) => getRestore(store.view(), stack),
     cancelRestore: (stack, actor = unknownActor) =>
       store.update((tx) => {
@@ -49,22 +58,13 @@ function getRestore(tx: ReadTx, stack: string): StackRestore {
   return restore
 }
 
-function orderRestore(
-  tx: WriteTx,
-  { clock, ids }: Deps,
-  { at, ...request }: RestoreRequest,
-  actor: Actor,
-): StackRestore {
+function orderRestore(tx: WriteTx, { clock, ids }: Deps, { at, ...request }: RestoreRequest, actor: Actor): void {
   const order = { ...request, actor, backupId: at, isDrill: false }
   checkMayRestore(tx, order)
   if (!/^[0-9a-f]{64}$/.test(at)) throw invalid('At must be the BackupID of a plan')
   const running = findRunningRestore(tx, order.stack)
-  if (running) {
-    checkReplaceable(running)
-    tx.update('stackRestore', withOutcome(running, 'cancelled', '', clock.nowMs()))
-  }
-  startRestore(tx, order, ids.objectId(), clock.nowMs())
-  return getRestore(tx, order.stack)
+  if (running) checkReplaceable(running)
+  replaceRestore(tx, order, ids.objectId(), clock.nowMs())
 }
 
 /** Such a restore can neither go back nor on, as when one of its nodes has died. */
@@ -73,7 +73,7 @@ const isStuck = ({ phase, error }: StackRestore): boolean => !isPreparing(phase)
 function checkReplaceable(running: StackRestore): void {
   if (!isStuck(running) && running.phase !== 'starting')
     throw conflict(
-      `stack ${running.stack} is being restored from backup ${shortId(running.backupId)}. Wait until that has ended`,
+      `stack ${running.stack} is being restored from ${nameSource(running)} ${shortId(running.backupId)}. Wait until that has ended`,
     )
 }
 

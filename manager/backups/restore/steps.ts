@@ -5,6 +5,7 @@ import type { BackupJobKind, JobCall, OrderOf, ResultOf } from '#model/backups/b
 import type { BackupPlace } from '#model/backups/backup-place.js'
 import type { SavedImage, StackDescription } from '#model/backups/stack-backup.js'
 import type { RestorePart, StackRestore } from '#model/backups/stack-restore.js'
+import { snapshotKeptForMs } from '#model/backups/stack-snapshot.js'
 import type { RepositoryAccess } from '#model/data/volume-backup.js'
 import { nodeName } from '#model/node.js'
 import { canAnswer } from '#model/questions/question.js'
@@ -16,13 +17,15 @@ import type { WriteTx } from '../../store/store.js'
 import { rightsOf } from '../../users/rules/rights.js'
 import { runBackupJob } from '../rules/node-jobs.js'
 import { listContents } from './contents.js'
+import { getKeptSnapshot } from './from-snapshot.js'
 import { isPath } from './homes.js'
 import { checkStandaloneUsers, choosePlace } from './obstacles.js'
 import { planRestore } from './plan.js'
+import { findReplacedSnapshot, recordReplaced } from './replaced-data.js'
 import { writeRestore } from './write-restore.js'
 
 export interface RestoreDeps extends ChangeDeps {
-  openCatalog: OpenCatalog
+  openCatalog?: OpenCatalog | undefined
 }
 
 const progressPeriodMs = 2_000
@@ -44,7 +47,7 @@ export class RestoreSteps {
       const { parts, notes, isSealed } = await planRestore(this.deps, this.restore, description)
       await this.update(() => ({ phase: 'staging', parts, notes, isSealed, backupTimeMs: description.timeMs }))
     }
-    await this.loadImages(description.images)
+    if (!this.restore.fromSnapshot) await this.loadImages(description.images)
     await this.stageAll()
     if (!this.restore.isDrill) await checkStandaloneUsers(this.deps, this.restore.parts, this.signal)
     const planned = await planRestore(this.deps, this.restore, description, this.restore)
@@ -56,10 +59,17 @@ export class RestoreSteps {
 
   /** Puts the data in place on all nodes, and then lets the tasks start. */
   async swap(): Promise<void> {
+    await this.swapStaged()
+    // A node may have lost its staged data. If that cannot be mended, it is at least known what the others have done.
     await this.stageAll()
-    const results = await Promise.allSettled(this.listNodeIds('staged').map((nodeId) => this.swapOn(nodeId)))
-    for (const result of results) if (result.status === 'rejected') throw result.reason
+    await this.swapStaged()
     await this.update(() => ({ phase: 'starting', isMixed: false }))
+  }
+
+  private async swapStaged(): Promise<void> {
+    const nodeIds = this.listNodeIds('staged').filter((nodeId) => !this.listNodeIds('planned').includes(nodeId))
+    const results = await Promise.allSettled(nodeIds.map((nodeId) => this.swapOn(nodeId)))
+    for (const result of results) if (result.status === 'rejected') throw result.reason
   }
 
   private *replaceServices(tx: WriteTx, restoration: Parameters<typeof writeRestore>[2]) {
@@ -98,12 +108,12 @@ export class RestoreSteps {
       // Progress is only for display, and the write at the end notices a failure of the store.
       record({ stagedBytes: Math.min(bytes, Math.round(doneBytes)) }).catch(() => undefined)
     }
-    await this.runJob(
-      nodeId,
-      'stage',
-      { ...this.access, restoreId, snapshotId, targets, owner },
-      { signal, onProgress },
-    )
+    const order = { restoreId, targets, owner }
+    const call = { signal, onProgress }
+    if (this.restore.fromSnapshot) {
+      const { keptId } = getKeptSnapshot(this.deps.store.view(), this.restore)
+      await this.runJob(nodeId, 'stageKept', { ...order, keptId, consumes: this.restore.consumesSnapshot }, call)
+    } else await this.runJob(nodeId, 'stage', { ...order, ...this.access, snapshotId }, call)
     await record({ state: 'staged', stagedBytes: bytes })
   }
 
@@ -126,7 +136,12 @@ export class RestoreSteps {
     const withState = (parts: RestorePart[], state: RestorePart['state']): RestorePart[] =>
       parts.map((part) => (part.nodeId === nodeId && part.state === 'staged' ? { ...part, state } : part))
     try {
-      const answer = await this.runJob(nodeId, 'swap', { restoreId: this.restore.restoreId })
+      const { restoreId, stack } = this.restore
+      const keptId = findReplacedSnapshot(this.deps.store.view(), this.restore)?.keptId
+      const keepAs = keptId === undefined ? undefined : { keptId, stack, keepForMs: snapshotKeptForMs }
+      const answer = await this.runJob(nodeId, 'swap', { restoreId, keepAs })
+      const { replaced } = answer
+      if (replaced) await this.deps.store.update((tx) => recordReplaced(tx, this.restore, nodeId, replaced))
       const findPath = (name: string): string | undefined =>
         this.restore.parts.flatMap(({ names }) => names).find((one) => isPath(one) && directoryNameOf(one) === name)
       await this.update(({ parts, kept }) => ({
@@ -183,7 +198,9 @@ export class RestoreSteps {
     return { repository, credentials }
   }
 
-  private readDescription(): Promise<StackDescription> {
+  private async readDescription(): Promise<StackDescription> {
+    if (this.restore.fromSnapshot) return getKeptSnapshot(this.deps.store.view(), this.restore).description
+    if (!this.deps.openCatalog) throw new StatusError('unsupported', 'the leader cannot read backups')
     const catalog = this.deps.openCatalog(this.place, this.signal)
     return (this.description ??= catalog.readStack(this.restore.backupId, { mayReuse: true }))
   }

@@ -25,7 +25,8 @@ export function advanceRestore(tx: ReadTx, restore: StackRestore, nowMs: number)
     return { ...(hasRestoreEnded(phase) ? restore : fail('the stack was removed')), isMixed: false }
   if (phase === 'stopping') return hasTasks(tx, stack) ? restore : { ...restore, phase: 'swapping', changedAtMs: nowMs }
   if (phase === 'swapping') {
-    const error = lost && `${lost.nodeName} is down. Bring it back, or run the restore again to use the other nodes`
+    const other = restore.fromSnapshot ? 'restore a backup' : 'run the restore again'
+    const error = lost && `${lost.nodeName} is down. Bring it back, or ${other} to use the other nodes`
     return error && error !== restore.error ? { ...restore, error } : restore
   }
   const released = parts.map((part) => releaseLateUsers(tx, stack, part, nowMs))

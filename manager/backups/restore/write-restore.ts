@@ -1,6 +1,12 @@
 import { invalid } from '#base/errors.js'
 import type { StackDescription, StackObjects } from '#model/backups/stack-backup.js'
-import type { RestoreOrder, RestorePart } from '#model/backups/stack-restore.js'
+import {
+  isRollback,
+  nameRestore,
+  nameSource,
+  type RestoreOrder,
+  type RestorePart,
+} from '#model/backups/stack-restore.js'
 import type { ApplyResult, ChangeRequest } from '#model/stacks/change-plan.js'
 import { prepareRestore } from '../../changes/deployment.js'
 import { withNewerLogin } from '../../changes/rollback.js'
@@ -17,8 +23,12 @@ import { updateStackRow } from '../../stacks/rules/stack-row.js'
 import type { Steps } from '../../store/steps.js'
 import type { WriteTx } from '../../store/store.js'
 import { adaptHostConstraints } from '../rules/host-constraints.js'
+import { revisionOfSnapshot } from '../rules/snapshot-choice.js'
+import { getKeptSnapshot } from './from-snapshot.js'
 import { listFirstTasks, recordDirectories, takeOverVolumes } from './locations.js'
 import { checkMayRestore } from './obstacles.js'
+import { startReplacedSnapshot } from './replaced-data.js'
+import { listUnfinishedRuns, markAsRollback, skipMigrations } from './write-rollback.js'
 
 export interface Restoration {
   order: RestoreOrder
@@ -53,6 +63,8 @@ export function* writeRestore(
   })
   const services = adapted.map(({ spec }) => spec)
   const isOwn = ({ name }: { name: string }): boolean => !objects.external.includes(name)
+  const rollbackTo = isRollback(order) ? revisionOfSnapshot(getKeptSnapshot(tx, order)) : undefined
+  const unfinished = isRollback(order) ? listUnfinishedRuns(objects) : []
   const request: ChangeRequest = {
     services,
     secrets: objects.secrets.filter(isOwn),
@@ -60,11 +72,16 @@ export function* writeRestore(
     networks: objects.networks.filter(isOwn),
     external: objects.external,
     removedServices: membersOf(tx, stack, 'service').map(({ spec }) => spec.name),
-    firstTasks: listFirstTasks(tx, stack, { ...objects, services }, parts),
+    firstTasks: listFirstTasks(
+      tx,
+      stack,
+      { ...objects, services, completed: [...objects.completed, ...unfinished] },
+      parts,
+    ),
     defaults: objects.hasDefaults,
     ...(objects.commit !== undefined && { commit: objects.commit }),
   }
-  takeOverVolumes(tx, deps, stack, parts, description.timeMs)
+  if (!order.fromSnapshot) takeOverVolumes(tx, deps, stack, parts, description.timeMs)
   // `checkMayRestore` has decided about both. The deployment would take the replaced services for lost ones.
   const { hold, isProtected } = tx.get('stackGrants', stack) ?? {}
   updateStackRow(tx, stack, { hold: undefined, isProtected: undefined })
@@ -72,22 +89,30 @@ export function* writeRestore(
   if (result.errors.length > 0) throw invalid(result.errors.join('\n'))
   if (result.revision === undefined) throw invalid(`stack ${stack} is too large for a history, which a restore needs`)
   updateStackRow(tx, stack, { hold, isProtected })
+  if (rollbackTo !== undefined) {
+    markAsRollback(tx, stack, rollbackTo)
+    startReplacedSnapshot(tx, deps, order, description.data, result.revision)
+  }
+  const ofMigrations = isRollback(order) ? skipMigrations(tx, stack, unfinished) : []
+  const target =
+    rollbackTo === undefined ? `${nameSource(order)} ${order.backupId.slice(0, 8)}` : `revision ${rollbackTo}`
   // A recovered swarm follows nothing until it is resumed, and should then catch up.
-  if (!order.isDrill && !order.recovery)
-    holdAfterRollback(tx, stack, `to backup ${order.backupId.slice(0, 8)}`, actor, nowMs)
+  if (!order.isDrill && !order.recovery) holdAfterRollback(tx, stack, `to ${target}`, actor, nowMs)
   const isHeld = !hold && tx.get('stackGrants', stack)?.hold !== undefined
   recordDirectories(tx, stack, parts)
   const notes = [
     ...adapted.flatMap(({ changes }) => changes),
     ...ofExternal,
-    ...describeChanges(tx, result),
-    ...(isHeld ? [`stack ${stack} is held afterwards, so that following does not undo the restore`] : []),
+    ...describeChanges(tx, result, nameSource(order)),
+    ...ofMigrations,
+    ...(isHeld ? [`stack ${stack} is held afterwards, so that following does not undo the ${nameRestore(order)}`] : []),
   ]
   return { revision: result.revision, notes }
 }
 
 /** Creates what the stack uses without defining it, if the swarm lacks it. Others may depend on one that exists. */
-function createExternals(tx: WriteTx, { ids }: ChangeDeps, { objects, order: { actor } }: Restoration): string[] {
+function createExternals(tx: WriteTx, { ids }: ChangeDeps, { objects, order }: Restoration): string[] {
+  const [{ actor }, source] = [order, nameSource(order)]
   const notes: string[] = []
   const isExternal = ({ name }: { name: string }): boolean => objects.external.includes(name)
   for (const table of ['secret', 'config'] as const)
@@ -96,23 +121,23 @@ function createExternals(tx: WriteTx, { ids }: ChangeDeps, { objects, order: { a
       if (!present) {
         checkFileAccess(tx, actor, table, spec)
         createFile(tx, table, ids.objectId(), spec)
-        notes.push(`the external ${table} ${spec.name} is created from the backup`)
+        notes.push(`the external ${table} ${spec.name} is created from the ${source}`)
       } else if (Buffer.compare(present.spec.data, spec.data) !== 0)
-        notes.push(`the external ${table} ${spec.name} keeps its content, which differs from the backup's`)
+        notes.push(`the external ${table} ${spec.name} keeps its content, which differs from the ${source}'s`)
     }
   for (const spec of objects.networks.filter((one) => isExternal(one) && !tx.byName('network', one.name))) {
     createNetwork(tx, ids.objectId(), spec, actor)
-    notes.push(`the external network ${spec.name} is created from the backup`)
+    notes.push(`the external network ${spec.name} is created from the ${source}`)
   }
   return notes
 }
 
-function describeChanges(tx: WriteTx, { changes }: ApplyResult): string[] {
+function describeChanges(tx: WriteTx, { changes }: ApplyResult, source: string): string[] {
   return changes.flatMap(({ kind, name, action, warnings }) => {
-    if (action === 'update') return [`${kind} ${name} gets the backup's content`, ...warnings]
+    if (action === 'update') return [`${kind} ${name} gets the ${source}'s content`, ...warnings]
     if (action !== 'remove') return []
     const isBack = changes.some((other) => other.kind === kind && other.name === name && other.action === 'create')
-    if (!isBack) return [`service ${name} is removed, because the backup lacks it. Its volumes stay`, ...warnings]
+    if (!isBack) return [`service ${name} is removed, because the ${source} lacks it. Its volumes stay`, ...warnings]
     const hasChosenPort = tx.byName('service', name)?.spec.endpoint?.ports.some(({ publishedPort }) => !publishedPort)
     return [...warnings, ...(hasChosenPort ? [`${name} may get another published port, because it names none`] : [])]
   })

@@ -18,6 +18,8 @@ export interface MemberChoice {
   emptied: (SavedMember & { names: string[] })[]
 }
 
+const keyOf = ({ service, slot, group }: SavedMember): string => `${service} ${slot || group.nodeId}`
+
 /**
  * The members of a cluster are backed up at different moments. If all got their data back, the first to start could become
  * the primary, and rewind the newer ones. So only the primary gets its data, or else the newest member that was not away.
@@ -53,10 +55,20 @@ export function chooseNewestMembers({ objects, data }: Pick<StackDescription, 'o
  */
 export function listOlderMinorities(description: Pick<StackDescription, 'objects' | 'data'>): SavedMember[] {
   const rank = ({ group }: SavedMember): number => (group.role === 'away' ? 0 : group.timeMs)
-  const keyOf = ({ service, slot, group }: SavedMember): string => `${service} ${slot || group.nodeId}`
   return [...groupMembers(description, false).values()].flatMap((all) => {
     const members = [...new Map(all.toSorted((a, b) => rank(b) - rank(a)).map((one) => [keyOf(one), one])).values()]
     return members.slice(Math.floor(members.length / 2) + 1)
+  })
+}
+
+/**
+ * The members that have to start after their primary, if all get their data of one moment. A replica may have been behind
+ * at that moment, and would lose the primary's last writes if it took the lead.
+ */
+export function listReplicasOfPrimaries(description: Pick<StackDescription, 'objects' | 'data'>): SavedMember[] {
+  return [...groupMembers(description, true).values()].flatMap((members) => {
+    const primary = members.find(({ group }) => group.role === 'primary')
+    return primary ? members.filter((member) => keyOf(member) !== keyOf(primary)) : []
   })
 }
 

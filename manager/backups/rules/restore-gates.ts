@@ -1,5 +1,11 @@
 /* What a restore keeps others from doing. */
-import { hasRestoreEnded, isPreparing, type RestorePart } from '#model/backups/stack-restore.js'
+import {
+  describeRepair,
+  hasRestoreEnded,
+  isPreparing,
+  nameRestore,
+  type RestorePart,
+} from '#model/backups/stack-restore.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import type { Task } from '#model/task.js'
 import type { ReadTx } from '../../store/store.js'
@@ -36,7 +42,7 @@ export function explainClaim(tx: ReadTx, nodeId: string, names: readonly string[
   const isClaimed = listClaimedParts(tx).some(
     (part) => part.nodeId === nodeId && part.names.some((name) => names.includes(name)),
   )
-  return isClaimed ? 'its stack is being restored from a backup. Try again when that has ended' : undefined
+  return isClaimed ? 'its stack is being restored. Try again when that has ended' : undefined
 }
 
 /** Why the stack cannot be changed at present. `isUpkeep` stands for a change that keeps it serving while data is downloaded. */
@@ -44,6 +50,8 @@ export function explainRestore(tx: ReadTx, stack: string, isUpkeep: boolean): st
   const restore = tx.get('stackRestore', stack)
   if (!restore || !(restore.isMixed || (isPreparing(restore.phase) && !isUpkeep))) return undefined
   if (hasRestoreEnded(restore.phase))
-    return `the restore of stack ${stack} has broken off, so its nodes may have data of different moments. Restore it again`
+    return `the ${nameRestore(restore)} of stack ${stack} has broken off, so its nodes may have data of different moments. ${describeRepair(restore)}`
+  if (restore.fromSnapshot)
+    return `stack ${stack} is getting the data of a snapshot. Wait until that ${nameRestore(restore)} has ended`
   return `stack ${stack} is being restored from a backup. Wait for that, or run the restore's command again to see how far it is`
 }

@@ -3,6 +3,7 @@ import { stackBackupsSince } from '#model/backups/stack-backup.js'
 import {
   hasRestoreEnded,
   isPreparing,
+  isRollback,
   type RestoreOrder,
   type RestoreOutcome,
   type StackRestore,
@@ -47,12 +48,20 @@ export function startRestore(tx: WriteTx, order: RestoreOrder, restoreId: string
     parts: [],
     isMixed: old?.isMixed ?? false,
     isSealed: false,
+    ...(order.fromSnapshot && !isRollback(order) && { consumesSnapshot: true }),
     notes: [],
     kept: old?.isMixed ? old.kept : [],
     leftovers: old?.leftovers ?? [],
   }
   if (old) tx.update('stackRestore', { ...restore, meta: old.meta })
   else tx.create('stackRestore', restore)
+}
+
+/** Records a restore in place of one that may be under way. */
+export function replaceRestore(tx: WriteTx, order: RestoreOrder, restoreId: string, nowMs: number): void {
+  const running = findRunningRestore(tx, order.stack)
+  if (running) tx.update('stackRestore', withOutcome(running, 'cancelled', '', nowMs))
+  startRestore(tx, order, restoreId, nowMs)
 }
 
 /** Returns false if it is too late, because the services are replaced. A drill's copy is thrown away, so it can always stop. */

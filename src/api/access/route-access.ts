@@ -85,6 +85,8 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'GET /skep/v1/stacks/:name/backup-test': { role: 'deployer', check: 'stack' },
   'PUT /skep/v1/stacks/:name/hold': { role: 'deployer', check: 'stack' },
   'DELETE /skep/v1/stacks/:name/hold': { role: 'deployer', check: 'stack' },
+  'POST /skep/v1/stacks/:name/data-rollback/plan': { role: 'deployer', check: 'stack' },
+  'POST /skep/v1/stacks/:name/data-rollback': { role: 'deployer', check: 'stack' },
   'POST /skep/v1/stacks/:name/restore/plan': { role: 'deployer', check: 'stack' },
   'POST /skep/v1/stacks/:name/restore': { role: 'deployer', check: 'stack' },
   'GET /skep/v1/stacks/:name/restore': { role: 'deployer', check: 'stack' },

@@ -12,7 +12,7 @@ import type { WaitFlags } from './wait-flags.js'
 import { waitedMinMs } from './waiting-reasons.js'
 
 /** As with `timeout` of GNU coreutils. */
-const timeoutCode = 124
+export const timeoutCode = 124
 export const endingSignals: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT']
 /** How long a command goes on asking without an answer. An election or a restart of the daemon is over by then. */
 const silenceMaxMs = 60_000

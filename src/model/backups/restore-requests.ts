@@ -8,9 +8,20 @@ export interface RestoreRequest {
   /** As `--at`, and empty for the newest backup. Only a plan chooses, so a restore needs the backup's full id. */
   at: string
   place?: BackupPlace
+  /** Asks for one of the stack's snapshots instead of a backup. */
+  rollback?: RollbackChoice
+}
+
+export interface RollbackChoice {
+  /** The revision to go back to, or 0 for the default. */
+  revision: number
+  /** Empty in the request for a plan. */
+  planId: string
 }
 
 export interface RestorePlan {
+  /** Only the plan of a rollback has an id. */
+  id?: string
   backupId: string
   /** The moment of the oldest data that comes back. Later writes are dropped. */
   timeMs: number
@@ -55,9 +66,21 @@ export interface RestorePlanJson {
   Notes: string[]
 }
 
+export interface DataRollbackJson {
+  RollbackTo?: number
+  PlanID?: string
+}
+
+export interface DataRollbackPlanJson extends Omit<RestorePlanJson, 'BackupID' | 'Replaces'> {
+  ID: string
+}
+
 export interface StackRestoreJson {
   ID: string
   BackupID: string
+  /** Set for a rollback and a fork. `BackupID` is then the id of their snapshot. */
+  FromSnapshot?: boolean
+  ConsumesSnapshot?: boolean
   Phase: RestorePhase
   Error: string
   /** Empty unless the restore was held up after it had replaced only a part of the data. */
@@ -84,10 +107,16 @@ export function encodeRestorePlan(plan: RestorePlan): RestorePlanJson {
   }
 }
 
+export function encodeRollbackPlan(plan: RestorePlan): DataRollbackPlanJson {
+  const { Time, Revision, IsRunning, Data, Notes } = encodeRestorePlan(plan)
+  return { ID: plan.id ?? '', Time, Revision, IsRunning, Data, Notes }
+}
+
 export function encodeRestore(restore: StackRestore): StackRestoreJson {
   return {
     ID: restore.restoreId,
     BackupID: restore.backupId,
+    ...(restore.fromSnapshot && { FromSnapshot: true, ConsumesSnapshot: restore.consumesSnapshot === true }),
     Phase: restore.phase,
     Error: restore.error,
     Warning: describeHalfRestored(restore) ?? '',

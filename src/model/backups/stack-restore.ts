@@ -15,6 +15,8 @@ export interface RestoreOrder {
   /** The stack of which the backup was made. If it is another one, the result is a copy. */
   original: string
   backupId: string
+  /** Set if `backupId` is the id of a `StackSnapshot`. */
+  fromSnapshot?: boolean
   actor: Actor
   isDrill: boolean
   /** Set for a backup of another swarm, until its data is on the nodes. */
@@ -47,6 +49,8 @@ export interface StackRestore extends RestoreOrder {
    */
   isMixed: boolean
   isSealed: boolean
+  /** Set if the nodes rename the snapshot's data instead of copying it: for a fork, and on a disk without room. */
+  consumesSnapshot?: boolean
   /** Sentences about what comes back differently, or not at all. */
   notes: string[]
   parts: RestorePart[]
@@ -83,6 +87,26 @@ export interface KeptData {
   keptAs: string
 }
 
+type Origin = Pick<RestoreOrder, 'stack' | 'original' | 'fromSnapshot'>
+
+/** Whether a stack gets one of its own snapshots back. */
+export const isRollback = ({ stack, original, fromSnapshot }: Origin): boolean =>
+  fromSnapshot === true && stack === original
+
+/** The word by which users know this restore. */
+export function nameRestore(order: Origin): 'restore' | 'rollback' | 'fork' {
+  if (!order.fromSnapshot) return 'restore'
+  return isRollback(order) ? 'rollback' : 'fork'
+}
+
+export const nameSource = ({ fromSnapshot }: Origin): string => (fromSnapshot ? 'snapshot' : 'backup')
+
+/** The way out of a restore that has broken off during its swap. */
+export function describeRepair(restore: StackRestore): string {
+  if (!restore.fromSnapshot) return 'Restore it again'
+  return isRollback(restore) ? 'Undo the rollback or restore a backup' : 'Remove it and fork again'
+}
+
 export function hasRestoreEnded(phase: RestorePhase): phase is RestoreOutcome {
   return phase === 'done' || phase === 'failed' || phase === 'no-room' || phase === 'cancelled'
 }
@@ -97,7 +121,8 @@ export function isSwitching(phase: RestorePhase): boolean {
 }
 
 /** Says which data a restore has replaced before it was held up. Undefined unless it has replaced some, and not all. */
-export function describeHalfRestored({ stack, parts, kept, error, revision }: StackRestore): string | undefined {
+export function describeHalfRestored(restore: StackRestore): string | undefined {
+  const { stack, parts, kept, error, revision } = restore
   const swapped = parts.filter(({ state }) => state === 'swapped')
   if (error === '' || (revision > 0 && swapped.length === parts.length)) return undefined
   const replaced = new Set([
@@ -105,5 +130,5 @@ export function describeHalfRestored({ stack, parts, kept, error, revision }: St
     ...kept.map(({ name, nodeName }) => `${name} on ${nodeName}`),
   ])
   if (replaced.size === 0) return undefined
-  return `stack ${stack} has data of two moments, because its restore has only replaced ${[...replaced].join(', ')}. Restore it again before you use that data`
+  return `stack ${stack} has data of two moments, because its ${nameRestore(restore)} has only replaced ${[...replaced].join(', ')}. ${describeRepair(restore)} before you use that data`
 }

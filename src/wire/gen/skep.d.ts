@@ -11997,6 +11997,12 @@ export namespace skep {
             /** StackRestore notes. */
             notes: string[];
 
+            /** StackRestore fromSnapshot. */
+            fromSnapshot?: (boolean|null);
+
+            /** StackRestore consumesSnapshot. */
+            consumesSnapshot?: (boolean|null);
+
             /**
              * Creates a new StackRestore instance using the specified properties.
              * @param [properties] Properties to set
@@ -12095,6 +12101,12 @@ export namespace skep {
                 /** StackRestore notes */
                 notes?: (string[]|null);
 
+                /** StackRestore fromSnapshot */
+                fromSnapshot?: (boolean|null);
+
+                /** StackRestore consumesSnapshot */
+                consumesSnapshot?: (boolean|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -12133,6 +12145,9 @@ export namespace skep {
 
             /** RestoreRequest place. */
             place?: (skep.v1.BackupPlace.$Properties|null);
+
+            /** RestoreRequest rollback. */
+            rollback?: (skep.v1.RollbackChoice.$Properties|null);
 
             /**
              * Creates a new RestoreRequest instance using the specified properties.
@@ -12178,12 +12193,86 @@ export namespace skep {
                 /** RestoreRequest place */
                 place?: (skep.v1.BackupPlace.$Properties|null);
 
+                /** RestoreRequest rollback */
+                rollback?: (skep.v1.RollbackChoice.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a RestoreRequest. */
             type $Shape = skep.v1.RestoreRequest.$Properties;
+        }
+
+        /**
+         * Properties of a RollbackChoice.
+         * @deprecated Use skep.v1.RollbackChoice.$Properties instead.
+         */
+        interface IRollbackChoice extends skep.v1.RollbackChoice.$Properties {
+        }
+
+        /** Represents a RollbackChoice. */
+        class RollbackChoice {
+
+            /**
+             * Constructs a new RollbackChoice.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RollbackChoice.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RollbackChoice revision. */
+            revision: number;
+
+            /** RollbackChoice planId. */
+            planId: string;
+
+            /**
+             * Creates a new RollbackChoice instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RollbackChoice instance
+             */
+            static create(properties: skep.v1.RollbackChoice.$Shape): skep.v1.RollbackChoice & skep.v1.RollbackChoice.$Shape;
+            static create(properties?: skep.v1.RollbackChoice.$Properties): skep.v1.RollbackChoice;
+
+            /**
+             * Encodes the specified RollbackChoice message. Does not implicitly {@link skep.v1.RollbackChoice.verify|verify} messages.
+             * @param message RollbackChoice message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RollbackChoice.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RollbackChoice message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RollbackChoice & skep.v1.RollbackChoice.$Shape} RollbackChoice
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RollbackChoice & skep.v1.RollbackChoice.$Shape;
+        }
+
+        namespace RollbackChoice {
+
+            /** Properties of a RollbackChoice. */
+            interface $Properties {
+
+                /** RollbackChoice revision */
+                revision?: (number|null);
+
+                /** RollbackChoice planId */
+                planId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RollbackChoice. */
+            type $Shape = skep.v1.RollbackChoice.$Properties;
         }
 
         /**
@@ -12225,6 +12314,9 @@ export namespace skep {
 
             /** RestorePlan notes. */
             notes: string[];
+
+            /** RestorePlan id. */
+            id?: (string|null);
 
             /**
              * Creates a new RestorePlan instance using the specified properties.
@@ -12278,6 +12370,9 @@ export namespace skep {
 
                 /** RestorePlan notes */
                 notes?: (string[]|null);
+
+                /** RestorePlan id */
+                id?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -18388,6 +18388,22 @@ export const skep = $root.skep = (() => {
             StackRestore.prototype.isMixed = false;
             StackRestore.prototype.isSealed = false;
             StackRestore.prototype.notes = $util.emptyArray;
+            StackRestore.prototype.fromSnapshot = null;
+            StackRestore.prototype.consumesSnapshot = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(StackRestore.prototype, "_fromSnapshot", {
+                get: $util.oneOfGetter($oneOfFields = ["fromSnapshot"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(StackRestore.prototype, "_consumesSnapshot", {
+                get: $util.oneOfGetter($oneOfFields = ["consumesSnapshot"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             StackRestore.create = function(properties) {
                 return new StackRestore(properties);
@@ -18448,6 +18464,10 @@ export const skep = $root.skep = (() => {
                 if (message.notes != null && message.notes.length)
                     for (let i = 0; i < message.notes.length; ++i)
                         writer.uint32(178).string(message.notes[i]);
+                if (message.fromSnapshot != null)
+                    writer.uint32(184).bool(message.fromSnapshot);
+                if (message.consumesSnapshot != null)
+                    writer.uint32(192).bool(message.consumesSnapshot);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -18663,6 +18683,20 @@ export const skep = $root.skep = (() => {
                             message.notes.push(reader.stringVerify());
                             continue;
                         }
+                    case 23: {
+                            if (wireType !== 0)
+                                break;
+                            message.fromSnapshot = reader.bool();
+                            message._fromSnapshot = "fromSnapshot";
+                            continue;
+                        }
+                    case 24: {
+                            if (wireType !== 0)
+                                break;
+                            message.consumesSnapshot = reader.bool();
+                            message._consumesSnapshot = "consumesSnapshot";
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -18696,6 +18730,7 @@ export const skep = $root.skep = (() => {
             RestoreRequest.prototype.original = "";
             RestoreRequest.prototype.at = "";
             RestoreRequest.prototype.place = null;
+            RestoreRequest.prototype.rollback = null;
 
             RestoreRequest.create = function(properties) {
                 return new RestoreRequest(properties);
@@ -18716,6 +18751,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(26).string(message.at);
                 if (message.place != null)
                     $root.skep.v1.BackupPlace.encode(message.place, writer.uint32(34).fork(), _depth + 1).ldelim();
+                if (message.rollback != null)
+                    $root.skep.v1.RollbackChoice.encode(message.rollback, writer.uint32(42).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -18782,6 +18819,12 @@ export const skep = $root.skep = (() => {
                             message.place = $root.skep.v1.BackupPlace.decode(reader, reader.size(), $undefined, _depth + 1, message.place);
                             continue;
                         }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            message.rollback = $root.skep.v1.RollbackChoice.decode(reader, reader.size(), $undefined, _depth + 1, message.rollback);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -18802,6 +18845,104 @@ export const skep = $root.skep = (() => {
             return RestoreRequest;
         })();
 
+        v1.RollbackChoice = (function() {
+
+            const RollbackChoice = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            RollbackChoice.prototype.revision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            RollbackChoice.prototype.planId = "";
+
+            RollbackChoice.create = function(properties) {
+                return new RollbackChoice(properties);
+            };
+
+            RollbackChoice.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.revision != null && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                    writer.uint32(8).uint64(message.revision);
+                if (message.planId != null && message.planId !== "")
+                    writer.uint32(18).string(message.planId);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            RollbackChoice.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.RollbackChoice();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.revision = value;
+                            else
+                                delete message.revision;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.planId = value;
+                            else
+                                delete message.planId;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RollbackChoice;
+        })();
+
         v1.RestorePlan = (function() {
 
             const RestorePlan = function (properties) {
@@ -18820,6 +18961,15 @@ export const skep = $root.skep = (() => {
             RestorePlan.prototype.isRunning = false;
             RestorePlan.prototype.parts = $util.emptyArray;
             RestorePlan.prototype.notes = $util.emptyArray;
+            RestorePlan.prototype.id = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(RestorePlan.prototype, "_id", {
+                get: $util.oneOfGetter($oneOfFields = ["id"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             RestorePlan.create = function(properties) {
                 return new RestorePlan(properties);
@@ -18848,6 +18998,8 @@ export const skep = $root.skep = (() => {
                 if (message.notes != null && message.notes.length)
                     for (let i = 0; i < message.notes.length; ++i)
                         writer.uint32(58).string(message.notes[i]);
+                if (message.id != null)
+                    writer.uint32(66).string(message.id);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -18940,6 +19092,13 @@ export const skep = $root.skep = (() => {
                             if (!(message.notes && message.notes.length))
                                 message.notes = [];
                             message.notes.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            message.id = reader.stringVerify();
+                            message._id = "id";
                             continue;
                         }
                     }

@@ -1,10 +1,9 @@
-import { humanSize } from '#base/byte-size.js'
 import { humanDuration } from '#base/human-duration.js'
 import { asSentence } from '#base/sentence.js'
 import { shortId } from '#base/short-id.js'
 import type { RestorePlanJson, StackRestoreJson } from '#model/backups/restore-requests.js'
-import type { RestorePhase } from '#model/backups/stack-restore.js'
 import { nothingChanged } from '#model/stacks/change-plan.js'
+import { describeRestoredData } from '../../stack/follow-restore.js'
 
 export function describePlan(
   plan: RestorePlanJson,
@@ -18,33 +17,13 @@ export function describePlan(
   const what = plan.Revision > 0 ? `revision ${plan.Revision} of ${original}` : original
   const lines = [
     `Restores ${what}${stack === original ? '' : ` as ${stack}`}, from ${backup}.`,
-    ...plan.Data.map(
-      ({ Names, NodeName, Bytes }) =>
-        `  ${Names.join(', ')} on ${NodeName}: ${Bytes > 0 ? humanSize(Bytes, 3) : 'empty'}`,
-    ),
-    ...plan.Notes.map((note) => `Note: ${note}.`),
+    ...describeRestoredData(plan),
   ]
   if (plan.Replaces) {
     const ofData = plan.Data.length > 0 ? `Writes since ${time} are dropped, and the replaced data is kept. ` : ''
     lines.push(`${ofData}All tasks of ${stack} stop for the switch.`)
   }
   return lines.join('\n')
-}
-
-const activities: Partial<Record<RestorePhase, string>> = {
-  staging: 'Downloading the backup',
-  stopping: 'Stopping the tasks',
-  swapping: 'Putting the data in place',
-  starting: 'Starting the services',
-}
-
-/** A download has a line for each tenth. */
-export function describeProgress({ Phase, Error: error, Data }: StackRestoreJson): string {
-  if (error !== '') return `Waiting: ${error}`
-  const total = Data.reduce((sum, { Bytes }) => sum + Bytes, 0)
-  const tenths = Math.floor((10 * Data.reduce((sum, { StagedBytes }) => sum + StagedBytes, 0)) / total)
-  const share = Phase === 'staging' && tenths > 0 && tenths < 10 ? `: ${tenths * 10}% of ${humanSize(total, 3)}` : ''
-  return Phase === 'staging' && tenths === 10 ? '' : `${activities[Phase] ?? ''}${share}`
 }
 
 export function describeKept({ Kept, Revision }: StackRestoreJson, stack: string): string {

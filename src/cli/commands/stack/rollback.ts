@@ -7,16 +7,20 @@ import { applyChanges, applyFlags, isDetached, printChanges } from '../../stack/
 import { followRollback } from '../../stack/follow-rollback.js'
 import { scopedName } from '../../stack/names.js'
 import { reviewChanges, showsPlan } from '../../stack/review.js'
+import { rollBackData } from './rollback-data.js'
 
 export const rollback = verb({
   name: 'rollback',
   summary: 'Roll a stack back to an earlier revision, with its images, configs and secrets',
+  details:
+    'With --data, the volumes and bound directories also return to the moment at which the stack left that revision. The command then says which writes it drops, asks, and waits unless --detach is given. It keeps the replaced data, so the same command undoes it.',
   usage: 'STACK',
   minArgs: 1,
   // A revision in the place where `history` takes it gets a better error than one about the count.
   maxArgs: 2,
   flags: {
     ...applyFlags,
+    data: flag.bool('Also roll back the data, from the snapshot before the next revision'),
     to: flag.string('Revision to roll back to (default: the latest earlier revision that worked)', {
       valueName: 'revision',
     }),
@@ -26,11 +30,15 @@ export const rollback = verb({
     if (misplaced !== undefined)
       throw invalid(`'skep stack rollback' takes one stack: to name a revision, write --to ${misplaced}`)
     const { api, stdout } = context
-    const changes = await api.stacks.prepareRollback(
-      stack,
-      flags.to === undefined ? undefined : parseRevision(flags.to),
-    )
     const options = { plan: flags.plan, ifPlan: flags['if-plan'], yes: flags.yes }
+    const revision = flags.to === undefined ? undefined : parseRevision(flags.to)
+    if (flags.data)
+      return rollBackData(context, stack, revision, {
+        ...flags,
+        ...options,
+        detach: given.has('detach') && flags.detach,
+      })
+    const changes = await api.stacks.prepareRollback(stack, revision)
     const shown = showsPlan(context, options)
       ? await reviewChanges(context, changes, options, scopedName(stack, ''))
       : undefined

@@ -83,6 +83,7 @@ export class World implements AsyncDisposable {
       images: { isComplete: true, holdersOf: () => [] },
       openCatalog,
     }
+    manager.leaveOut('stack restores')
     this.control = createRestoreControl(this.deps)
     this.loop = stackRestoreLoop(this.deps)
     this.loop.start()

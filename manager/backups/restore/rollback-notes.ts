@@ -1,0 +1,58 @@
+/* Sentences about what a rollback with data does not bring back as a user may expect. */
+import { leftOutReasons } from '#model/backups/left-out.js'
+import type { StackDescription } from '#model/backups/stack-backup.js'
+import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
+import { isWithin } from '#model/data/directory-move.js'
+import { slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
+import { writtenDataOf } from '#model/data/task-data.js'
+import type { ServiceId } from '#model/ids.js'
+import type { ServiceSpec } from '#model/service.js'
+import { limited } from '#model/settings/warnings.js'
+import { objectsAt } from '../../stacks/rules/stack-entries.js'
+import type { ReadTx } from '../../store/store.js'
+import { revisionOfSnapshot } from '../rules/snapshot-choice.js'
+import { listSnapshotData } from '../rules/snapshot-contents.js'
+
+const reasons = { ...leftOutReasons, 'opted-out': 'its snapshots are turned off', unused: 'no task had used it' }
+
+/** Names the data that either of the two revisions writes, and that the snapshot lacks. */
+export function describeStayingData(tx: ReadTx, { stack, objects, data, leftOut }: StackDescription): string[] {
+  const present = listSnapshotData(tx, stack)
+  const isRestored = (source: string, nodeId?: string): boolean =>
+    data
+      .filter((group) => group.nodeId === (nodeId ?? group.nodeId))
+      .some(({ sources }) => sources.some(({ name, path }) => name === source || isWithin(path ?? name, source)))
+  const known = [...leftOut, ...present.leftOut.filter(({ source }) => !isRestored(source))]
+  const explained = known
+    .filter(({ reason }) => reason !== 'system' && reason !== 'read-only')
+    .map(({ service, source, target, reason }) =>
+      source === ''
+        ? `${target} of ${service} starts empty, because it is not in a named volume`
+        : `${source} stays as it is, because ${reasons[reason]}`,
+    )
+  const ofPresent = present.included.flatMap(({ source: { name, path = name }, nodeId, nodeName }) => {
+    if (isRestored(path, nodeId)) return []
+    return isRestored(path) ? `${path} on ${nodeName}` : path
+  })
+  const others = [...ofPresent, ...objects.services.flatMap(listWrittenSources).filter((source) => !isRestored(source))]
+    .filter((name) => !known.some(({ source }) => source === name))
+    .map((name) => `${name} stays as it is, because it is not in the snapshot`)
+  return [...new Set(explained), ...limited([...new Set(others)], 'volumes stay')]
+}
+
+function listWrittenSources(spec: ServiceSpec): string[] {
+  return Array.from({ length: slotCountOf(spec) ?? 1 }, (_, at) => volumeUserOf({ id: '' as ServiceId, spec }, at + 1))
+    .flatMap((user) => writtenDataOf(user))
+    .flatMap(({ source }) => source || [])
+}
+
+/** Beside an update that has failed or not ended, a snapshot has the version that is known to work. */
+export function describeOtherImages(tx: ReadTx, snapshot: StackSnapshot): string[] {
+  const revision = revisionOfSnapshot(snapshot)
+  const recorded = objectsAt(tx, snapshot.stack, 'service', revision)
+  return snapshot.description.objects.services.flatMap(({ name, task }) => {
+    const [image, asked] = [task.container?.image, recorded.get(name)?.service?.task.container?.image]
+    if (asked === undefined || image === asked) return []
+    return `${name} comes back with ${image}, because its update in revision ${revision} had not completed`
+  })
+}

@@ -1,0 +1,135 @@
+/* The plan and the start of `skep stack rollback --data`. */
+import { createHash } from 'node:crypto'
+import { TimeLimit } from '#base/clock.js'
+import { conflict, messageOf, notFound, unavailable, withMessage } from '#base/errors.js'
+import type { Actor } from '#model/access/actor.js'
+import type { RestorePlan, RollbackChoice } from '#model/backups/restore-requests.js'
+import { isRollback, type RestoreOrder } from '#model/backups/stack-restore.js'
+import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
+import type { ServiceId } from '#model/ids.js'
+import { outdatedPlan } from '#model/stacks/change-plan.js'
+import type { ChangeDeps } from '../../control/deps.js'
+import { findOutsideWriters } from '../../control/outside-writers.js'
+import { membersOf } from '../../stacks/rules/members.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
+import { runBackupJob } from '../rules/node-jobs.js'
+import { explainRestore } from '../rules/restore-gates.js'
+import { findRunningRestore, replaceRestore } from '../rules/restores.js'
+import {
+  chooseSnapshot,
+  describeDefaultChoice,
+  describeOtherWays,
+  describeUnusable,
+  revisionOfSnapshot,
+} from '../rules/snapshot-choice.js'
+import { findSnapshotOf } from './from-snapshot.js'
+import { checkMayRestore, checkRights, checkStandaloneUsers } from './obstacles.js'
+import { planRestore } from './plan.js'
+import { describeOtherImages, describeStayingData } from './rollback-notes.js'
+
+const planTimeoutMs = 60_000
+
+function orderOf(stack: string, backupId: string, actor: Actor): RestoreOrder {
+  return { stack, original: stack, backupId, actor, isDrill: false, fromSnapshot: true }
+}
+
+/** Throws whatever would refuse the rollback. `revision` is the one to go back to, or 0 for the default. */
+export async function planDataRollback(
+  deps: ChangeDeps,
+  stack: string,
+  revision: number,
+  actor: Actor,
+): Promise<RestorePlan> {
+  const view = deps.store.view()
+  checkRights(view, orderOf(stack, '', actor))
+  const running = describeRunning(view, stack)
+  if (running && (revision === 0 || revision === running.revision)) return running
+  checkNoOtherRestore(view, stack)
+  if (membersOf(view, stack, 'service').length === 0)
+    throw notFound(`stack ${stack} not found. To bring back a removed stack with its data, leave out --data`)
+  const snapshot = chooseSnapshot(view, stack, revision)
+  const summary = summarize(view, snapshot)
+  const planned = await planRestore(deps, orderOf(stack, snapshot.id, actor), snapshot.description)
+  checkImages(deps, snapshot)
+  using limit = new TimeLimit(deps.clock, planTimeoutMs, () => unavailable('the node does not answer'))
+  await checkStillKept(deps, snapshot, limit.signal)
+  await checkStandaloneUsers(deps, planned.parts, limit.signal)
+  const services = planned.objects.services.map((spec) => ({ id: '' as ServiceId, spec }))
+  const notes = [
+    ...(revision === 0 ? describeDefaultChoice(view, snapshot) : []),
+    ...(snapshot.description.failures ?? []),
+    ...describeStayingData(view, snapshot.description),
+    ...describeOtherImages(view, snapshot),
+    ...planned.notes,
+    ...[...(await findOutsideWriters(deps, services)).values()].flat(),
+  ]
+  return { ...summary, replaces: true, isRunning: false, parts: planned.parts, notes }
+}
+
+/** Throws `conflict` unless the plan is still the same. So a request that is sent twice never undoes itself. */
+export function orderDataRollback(
+  tx: WriteTx,
+  { ids, clock }: ChangeDeps,
+  stack: string,
+  { revision, planId }: RollbackChoice,
+  actor: Actor,
+): void {
+  checkMayRestore(tx, orderOf(stack, '', actor))
+  checkNoOtherRestore(tx, stack)
+  const { id, backupId } = summarize(tx, chooseSnapshot(tx, stack, revision))
+  if (id !== planId) throw outdatedPlan(planId, id)
+  replaceRestore(tx, orderOf(stack, backupId, actor), ids.objectId(), clock.nowMs())
+}
+
+/** The id of a plan stands for the snapshot, and for the revision that it replaces. */
+function summarize(
+  tx: ReadTx,
+  snapshot: StackSnapshot,
+  replaced = tx.get('stack', snapshot.stack)?.revisions.at(-1)?.number,
+) {
+  const id = createHash('sha256').update(`${snapshot.id} ${replaced}`).digest('hex').slice(0, 12)
+  return { id, backupId: snapshot.id, timeMs: snapshot.description.timeMs, revision: revisionOfSnapshot(snapshot) }
+}
+
+function describeRunning(tx: ReadTx, stack: string): RestorePlan | undefined {
+  const running = findRunningRestore(tx, stack)
+  const snapshot = running && isRollback(running) ? findSnapshotOf(tx, running) : undefined
+  if (!running || !snapshot) return undefined
+  const { parts, notes, revision } = running
+  return {
+    ...summarize(tx, snapshot, revision > 0 ? revision - 1 : undefined),
+    replaces: false,
+    isRunning: true,
+    parts,
+    notes,
+  }
+}
+
+/** Even a swap that is stuck has to end first, because only its nodes know whether they have replaced their data. */
+function checkNoOtherRestore(tx: ReadTx, stack: string): void {
+  const obstacle = findRunningRestore(tx, stack) && explainRestore(tx, stack, false)
+  if (obstacle) throw conflict(obstacle)
+}
+
+function checkImages({ images }: ChangeDeps, { description }: StackSnapshot): void {
+  const held = description.images.filter(({ id }) => images.holdersOf(id).length > 0)
+  const missing = description.images.find(({ name }) => !held.some((image) => image.name === name))
+  if (!missing) return
+  if (!images.isComplete)
+    throw unavailable(`no node has reported image ${missing.name} to the new leader yet: try again in a moment`)
+  const build = missing.id.replace('sha256:', '').slice(0, 12)
+  throw conflict(`the snapshot needs build ${build} of image ${missing.name}, which no node has. Load it first`)
+}
+
+/** A node deletes kept data by itself, so the store may not know yet that the snapshot is gone. */
+async function checkStillKept(deps: ChangeDeps, snapshot: StackSnapshot, signal: AbortSignal): Promise<void> {
+  const { stack, keptId, description } = snapshot
+  for (const [nodeId, nodeName] of new Map(description.data.map((group) => [group.nodeId, group.nodeName]))) {
+    const { sets } = await runBackupJob(deps, nodeId, 'listKept', { stack }, { signal }).catch((thrown: unknown) => {
+      throw withMessage(thrown, `on ${nodeName}, ${messageOf(thrown)}`)
+    })
+    if (sets.some(({ id }) => id === keptId)) continue
+    const loss = describeUnusable({ ...snapshot, state: 'gone', error: `${nodeName} has deleted it` })
+    throw conflict(`${loss}. ${describeOtherWays(deps.store.view(), stack, snapshot)}`)
+  }
+}

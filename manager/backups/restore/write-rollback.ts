@@ -1,0 +1,44 @@
+/* The parts of a restore's transaction that make it a rollback. */
+import { must } from '#base/assert.js'
+import type { StackObjects } from '#model/backups/stack-backup.js'
+import { awaitedNamesOf, isJobMode } from '#model/service.js'
+import { runsToEnd } from '../../orchestrator/rules/migrations.js'
+import { recordRollback } from '../../stacks/followed-commit.js'
+import { membersOf } from '../../stacks/rules/members.js'
+import type { WriteTx } from '../../store/store.js'
+
+/** The names of the jobs and migrations that had not completed. Another run would change the data that has come back. */
+export function listUnfinishedRuns({ services, completed }: StackObjects): string[] {
+  const awaited = services.flatMap(awaitedNamesOf)
+  return services
+    .filter((spec) => isJobMode(spec.mode) || (runsToEnd(spec) && awaited.includes(spec.name)))
+    .map(({ name }) => name)
+    .filter((name) => !completed.includes(name))
+}
+
+/** Keeps each `pre_start` from running, and marks the first tasks of the `unfinished` runs as skipped. Returns notes. */
+export function skipMigrations(tx: WriteTx, stack: string, unfinished: readonly string[]): string[] {
+  const notes: string[] = []
+  for (const service of membersOf(tx, stack, 'service')) {
+    const { id, spec, runs, startOrder = { waitsFor: '', followed: {} } } = service
+    if (spec.before?.preStart.length) {
+      tx.update('service', { ...service, startOrder: { ...startOrder, skipsHooks: true } })
+      notes.push(`${spec.name} starts without its pre_start`)
+    }
+    if (runs || !unfinished.includes(spec.name)) continue
+    notes.push(`${spec.name} had not completed at that moment, and does not run again`)
+    // The next deployment repeats a migration whose last run has no node.
+    const place = spec.mode.kind === 'replicated' && { nodeId: '' as const }
+    for (const task of tx.tasksByService(id))
+      tx.update('task', { ...task, ...place, status: { ...task.status, message: 'skipped by a rollback' } })
+  }
+  return notes
+}
+
+/** Shows the newest revision as a rollback in the history, and keeps following from deploying the same commit again. */
+export function markAsRollback(tx: WriteTx, stack: string, rollbackTo: number): void {
+  const record = must(tx.get('stack', stack), 'the restore has made a revision')
+  const newest = must(record.revisions.at(-1), 'the restore has made a revision')
+  tx.update('stack', { ...record, revisions: record.revisions.with(-1, { ...newest, cause: 'rollback', rollbackTo }) })
+  recordRollback(tx, stack, rollbackTo, [])
+}

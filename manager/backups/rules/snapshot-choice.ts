@@ -1,0 +1,85 @@
+/* Decides which snapshot a rollback with data means. If that one is missing, no other takes its place. */
+import { conflict, notFound } from '#base/errors.js'
+import { isUndoActor } from '#model/access/actor.js'
+import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
+import { hasCompleted, type StoredRevision } from '#model/stacks/stack-record.js'
+import type { ReadTx } from '../../store/store.js'
+import { listSnapshots } from './snapshots.js'
+
+/** The revision whose code and data the snapshot has. */
+export const revisionOfSnapshot = ({ beforeRevision }: StackSnapshot): number => beforeRevision - 1
+
+const listRevisionSnapshots = (tx: ReadTx, stack: string): StackSnapshot[] =>
+  listSnapshots(tx, stack).filter(({ beforeRevision }) => beforeRevision > 0)
+
+const findSnapshotBefore = (tx: ReadTx, stack: string, revision: number): StackSnapshot | undefined =>
+  listRevisionSnapshots(tx, stack).findLast(({ beforeRevision }) => beforeRevision === revision)
+
+const hasFailed = (revision: StoredRevision): boolean => revision.outcome !== 'running' && !hasCompleted(revision)
+
+/**
+ * The numbers of the revisions that a rollback without `--to` takes back, the oldest first. That is the newest version, or
+ * all failed attempts in a row. A rollback without data has left their data as it was, so it does not count as a version.
+ */
+function listUndoneRevisions(tx: ReadTx, stack: string): number[] {
+  const versions = (tx.get('stack', stack)?.revisions ?? []).filter((one) => !one.isScaling && !isUndoActor(one.actor))
+  const hasReplacedData = ({ number }: StoredRevision): boolean =>
+    findSnapshotBefore(tx, stack, number)?.cause === 'rollback'
+  const newest = versions.at(-1)
+  if (!newest) return []
+  if (hasReplacedData(newest)) return [newest.number]
+  const { rollbackTo } = newest
+  if (rollbackTo !== undefined) return [versions.find(({ number }) => number > rollbackTo)?.number ?? newest.number]
+  if (!hasFailed(newest)) return [newest.number]
+  const sound = versions.findLastIndex((one) => hasReplacedData(one) || (one.cause !== 'rollback' && !hasFailed(one)))
+  return versions.slice(sound + 1).flatMap(({ number, cause }) => (cause === 'rollback' ? [] : number))
+}
+
+/** It may be gone. A revision whose snapshot has failed has not touched the data, so a later attempt counts instead. */
+export function findDefaultSnapshot(tx: ReadTx, stack: string): StackSnapshot | undefined {
+  const snapshots = listUndoneRevisions(tx, stack).flatMap((number) => findSnapshotBefore(tx, stack, number) ?? [])
+  return snapshots.find(({ state }) => state !== 'failed') ?? snapshots.at(-1)
+}
+
+/** Returns the snapshot from when the stack left the revision, where 0 is the default. Throws unless it is kept. */
+export function chooseSnapshot(tx: ReadTx, stack: string, revision: number): StackSnapshot {
+  const snapshot = revision > 0 ? findSnapshotBefore(tx, stack, revision + 1) : findDefaultSnapshot(tx, stack)
+  if (snapshot?.state === 'kept') return snapshot
+  if (snapshot) throw conflict(`${describeUnusable(snapshot)}. ${describeOtherWays(tx, stack)}`)
+  const [undone = 1] = listUndoneRevisions(tx, stack)
+  const which = revision > 0 ? `with the data of revision ${revision}` : `from before revision ${undone}`
+  throw notFound(`stack ${stack} has no snapshot ${which}. ${describeOtherWays(tx, stack)}`)
+}
+
+export function describeUnusable({ stack, beforeRevision, state, error }: StackSnapshot): string {
+  const subject = `the snapshot of stack ${stack}${beforeRevision > 0 ? ` from before revision ${beforeRevision}` : ''}`
+  if (state === 'taking') return `${subject} is still being taken`
+  return `${subject} ${state === 'failed' ? 'has failed' : 'is gone'}: ${error.replace(/\.$/, '')}`
+}
+
+/** Tells how to reach the stack's other snapshots, or else what remains without one. */
+export function describeOtherWays(tx: ReadTx, stack: string, except?: StackSnapshot): string {
+  const others = listRevisionSnapshots(tx, stack).filter(({ id, state }) => state === 'kept' && id !== except?.id)
+  if (others.length > 0) return `For another snapshot, use ${others.slice(-5).map(describeFlag).join(' or ')}`
+  return 'To roll back only the code, leave out --data. For older data, restore a backup'
+}
+
+/** Notes on a snapshot that skep has chosen, for a user who may have meant another one. */
+export function describeDefaultChoice(tx: ReadTx, { stack, beforeRevision }: StackSnapshot): string[] {
+  const earlier = listUndoneRevisions(tx, stack).filter(
+    (number) => number < beforeRevision && !findSnapshotBefore(tx, stack, number),
+  )
+  const later = listRevisionSnapshots(tx, stack).findLast(
+    (one) => one.state === 'kept' && one.beforeRevision > beforeRevision,
+  )
+  return [
+    ...earlier.map((number) => `the failed revision ${number} has no snapshot, so its changes to the data stay`),
+    ...(later
+      ? [`${describeFlag(later)} drops fewer writes, but keeps what revision ${beforeRevision} has done to the data`]
+      : []),
+  ]
+}
+
+function describeFlag(snapshot: StackSnapshot): string {
+  return `--to ${revisionOfSnapshot(snapshot)} (${new Date(snapshot.description.timeMs).toISOString()})`
+}

@@ -1,0 +1,100 @@
+import { must } from '#base/assert.js'
+import { humanSize } from '#base/byte-size.js'
+import { delay } from '#base/clock.js'
+import { conflict, kindOf, unavailable } from '#base/errors.js'
+import type { RestorePlanJson, StackRestoreJson } from '#model/backups/restore-requests.js'
+import { hasRestoreEnded, type RestorePhase } from '#model/backups/stack-restore.js'
+import type { Context } from '../context.js'
+import { errorText } from '../errors.js'
+import { endingSignals } from '../progress/converge.js'
+import { escapeInLines } from '../terminal-text.js'
+import { waitUntil } from '../wait-until.js'
+
+const pollMs = 100
+/** A daemon may restart, or the managers may elect another leader. */
+const silenceMaxMs = 120_000
+
+export interface FollowOptions {
+  /** Tells the user what happens if the command ends before the restore. */
+  goesOn: string
+  quiet?: boolean | undefined
+}
+
+/** Ctrl-C cancels a restore that has changed nothing yet. Other signals only end the command, as a lost connection does. */
+export async function followRestore(
+  context: Context,
+  stack: string,
+  started: StackRestoreJson,
+  { goesOn, quiet }: FollowOptions,
+): Promise<StackRestoreJson> {
+  const received: NodeJS.Signals[] = []
+  using signals = context.takeSignals((signal) => {
+    if (!endingSignals.includes(signal)) return
+    received.push(signal)
+    signals[Symbol.dispose]()
+  })
+  let [present, shown] = [started, '']
+  while (!hasRestoreEnded(present.Phase)) {
+    const line = describeProgress(present)
+    if (line !== shown && line !== '' && !quiet) context.stdout.write(escapeInLines(`${line}\n`))
+    shown = line
+    await delay(context.clock, pollMs, context.signal)
+    const signal = received.pop()
+    if (signal && !(signal === 'SIGINT' && (await tryToCancel(context, stack))))
+      throw unavailable(`Interrupted. ${goesOn}`)
+    present = await readRestore(context, stack, goesOn)
+    if (present.ID !== started.ID) throw conflict(`another restore or rollback of ${stack} has replaced this one`)
+  }
+  return present
+}
+
+async function tryToCancel({ api }: Context, stack: string): Promise<boolean> {
+  try {
+    await api.restores.cancel(stack)
+    return true
+  } catch (thrown) {
+    if (kindOf(thrown) === 'conflict') return false
+    throw thrown
+  }
+}
+
+async function readRestore(context: Context, stack: string, goesOn: string): Promise<StackRestoreJson> {
+  let answer: StackRestoreJson | undefined
+  const read = async (): Promise<string[]> => {
+    answer = await context.api.restores.inspect(stack)
+    return []
+  }
+  const onWait = (why: string): void => void context.stderr.write(escapeInLines(`Waiting for the managers: ${why}\n`))
+  await waitUntil(context, silenceMaxMs, read, { onWait }).catch((thrown: unknown) => {
+    throw unavailable(`${errorText(thrown)}\n${goesOn}`, thrown)
+  })
+  return must(answer, 'the wait has ended with an answer')
+}
+
+const activities: Partial<Record<RestorePhase, string>> = {
+  staging: 'Downloading the backup',
+  stopping: 'Stopping the tasks',
+  swapping: 'Putting the data in place',
+  starting: 'Starting the services',
+}
+
+/** The staging has a line for each tenth of the data. */
+function describeProgress({ Phase, Error: error, Data, FromSnapshot }: StackRestoreJson): string {
+  if (error !== '') return `Waiting: ${error}`
+  const total = Data.reduce((sum, { Bytes }) => sum + Bytes, 0)
+  const tenths = Math.floor((10 * Data.reduce((sum, { StagedBytes }) => sum + StagedBytes, 0)) / total)
+  const share = Phase === 'staging' && tenths > 0 && tenths < 10 ? `: ${tenths * 10}% of ${humanSize(total, 3)}` : ''
+  const activity = FromSnapshot && Phase === 'staging' ? 'Preparing the data of the snapshot' : activities[Phase]
+  return Phase === 'staging' && tenths === 10 ? '' : `${activity ?? ''}${share}`
+}
+
+/** The lines of a plan about its data and its notes. */
+export function describeRestoredData({ Data, Notes }: Pick<RestorePlanJson, 'Data' | 'Notes'>): string[] {
+  return [
+    ...Data.map(
+      ({ Names, NodeName, Bytes }) =>
+        `  ${Names.join(', ')} on ${NodeName}: ${Bytes > 0 ? humanSize(Bytes, 3) : 'empty'}`,
+    ),
+    ...Notes.map((note) => `Note: ${note}.`),
+  ]
+}
