@@ -46,6 +46,7 @@ export class DrilledSwarm implements AsyncDisposable {
 
   static async start(options: Options = {}): Promise<DrilledSwarm> {
     const manager = await TestManager.lead(1)
+    manager.leaveOut('stack restores')
     manager.agent.container = { ...manager.agent.container, containerId: 'c' }
     await manager.setNode('n1', (node) => ({
       ...node,

@@ -34,6 +34,7 @@ describe('the state of backups', () => {
   let manager: TestManager
   beforeEach(async () => {
     manager = await TestManager.lead(1)
+    manager.leaveOut('stack restores')
     manager.agent.container.data = { imageVolumes: [], directoryMounts: [0] }
     await deploy('shop_db', ['/srv/db', 'rows', '/mnt/share', '/var/run/skep.sock'])
   })
