@@ -7,7 +7,7 @@ import { checkStackName, stackLabel } from '#model/stacks/stack.js'
 import type { ChangeDeps } from '../control/deps.js'
 import { surveyVolumes, type VolumeSurvey } from '../control/empty-volumes.js'
 import { warnOfHeldPorts } from '../control/held-ports.js'
-import { withInheritedVolumes } from '../control/inherited-volumes.js'
+import { withImpliedVolumes } from '../control/implied-volumes.js'
 import { withProjectMounts } from '../specs/project-mounts.js'
 import { runSteps } from '../store/steps.js'
 import { locateFilledVolumes } from './filled-volumes.js'
@@ -37,7 +37,7 @@ export async function prepareDeployment(deps: ChangeDeps, given: ChangeRequest, 
     ))
   else if (stack !== undefined) {
     request = withStackLabels(given, stack)
-    request = { ...request, services: await withInheritedVolumes(deps, request.services) }
+    request = { ...request, services: await withImpliedVolumes(deps, request.services, request.defaults) }
   }
   // The nodes are asked about the volumes that take the place of a new service's binds, too.
   const asStored = (spec: ServiceSpec): ServiceSpec =>

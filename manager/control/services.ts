@@ -9,7 +9,7 @@ import type { Task } from '#model/task.js'
 import type { ControlDeps } from './deps.js'
 import { surveyVolumes, type VolumeSurvey } from './empty-volumes.js'
 import { warnOfHeldPorts } from './held-ports.js'
-import { withInheritedVolumes } from './inherited-volumes.js'
+import { withImpliedVolumes } from './implied-volumes.js'
 import { recordPresentVolumes } from './present-volumes.js'
 import { proceedWithoutMembers, withClusterWarnings } from '../activities/clusters/requests.js'
 import { runNow } from '../activities/schedules/runs.js'
@@ -47,7 +47,7 @@ export class ServiceControl {
 
   async create(given: ServiceSpec, actor: Actor = unknownActor, deployed: string[] = []): Promise<WrittenService> {
     const { ids } = this.deps
-    const [spec = given] = deployed.length > 0 ? await withInheritedVolumes(this.deps, [given]) : []
+    const [spec = given] = deployed.length > 0 ? await withImpliedVolumes(this.deps, [given]) : []
     const id = ids.objectId() as ServiceId
     const survey = await this.survey(id, spec, actor)
     const file = fileOfDeployed(spec, deployed)
@@ -68,7 +68,7 @@ export class ServiceControl {
     actor: Actor = unknownActor,
     deployed: string[] = [],
   ): Promise<WrittenService> {
-    const [spec = given] = deployed.length > 0 ? await withInheritedVolumes(this.deps, [given]) : []
+    const [spec = given] = deployed.length > 0 ? await withImpliedVolumes(this.deps, [given]) : []
     const { id, spec: present, previousSpec = spec } = this.get(ref)
     const survey = await this.survey(id, rollback ? previousSpec : spec, actor)
     const file = fileOfDeployed(spec, deployed)

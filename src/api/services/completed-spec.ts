@@ -1,3 +1,4 @@
+import { withDefaultVolumes } from '#model/data/default-volumes.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { isPinnedForm } from '#model/images/pinned-digest.js'
 import { stackLabel } from '#model/stacks/stack.js'
@@ -37,14 +38,17 @@ export async function completeSpec(
   // A client without notices has heard nothing when it created the service. At its first update, there may be data.
   const wasUntold = !getsNotices && !stored?.previousSpec && stored?.spec.task.container?.mounts.length === 0
   const reader = spec.task.container && new ImageConfigReader(deps, spec.task.container, stored)
-  const uncovered = reader ? await imageVolumeWarnings(deps, reader, spec, stored, wasUntold) : []
   // Only the leader knows whether a single new service gets the defaults. Its image was just read anyway.
   const mayHaveDefaults = stored ? stored.spec.defaults !== undefined : stackLabel in spec.labels
   const needsTraits = reader && !intent.isRollback && (intent.hasDefaults ?? mayHaveDefaults)
+  const completed = needsTraits ? await withImageTraits(spec, stored?.spec, reader) : spec
+  // The leader adds these volumes, so their paths need no warning.
+  const mounted = intent.hasDefaults ? withDefaultVolumes(completed, stored?.spec) : spec
+  const uncovered = reader ? await imageVolumeWarnings(deps, reader, mounted, stored, wasUntold) : []
   // A new service without mounts has no data yet, and no mount that misses the image's volume.
   const isOrdinary = !stored && spec.task.container?.mounts.length === 0
   return {
-    spec: needsTraits ? await withImageTraits(spec, stored?.spec, reader) : spec,
+    spec: completed,
     notices: [...notices, ...(isOrdinary ? uncovered : [])],
     warnings: [
       ...kept.warnings,

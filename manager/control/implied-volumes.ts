@@ -1,0 +1,21 @@
+import { withDefaultVolumes } from '#model/data/default-volumes.js'
+import type { ServiceSpec } from '#model/service.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import type { ChangeDeps } from './deps.js'
+import { withInheritedVolumes } from './inherited-volumes.js'
+import { hasDefaults } from '../stacks/rules/defaults.js'
+
+/** Adds the volumes that a stack's file does not name. Inherited ones come first, because they already have data. */
+export async function withImpliedVolumes(
+  deps: ChangeDeps,
+  specs: readonly ServiceSpec[],
+  getsDefaults = false,
+): Promise<ServiceSpec[]> {
+  const inherited = await withInheritedVolumes(deps, specs)
+  const view = deps.store.view()
+  return inherited.map((spec) =>
+    getsDefaults || hasDefaults(view, spec.labels[stackLabel])
+      ? withDefaultVolumes(spec, view.byName('service', spec.name)?.spec)
+      : spec,
+  )
+}
