@@ -1,8 +1,8 @@
 import { matches, parseConstraints } from '#model/services/constraint.js'
+import { splitImageOf } from '#model/data/databases.js'
 import { volumeUserOf } from '#model/data/local-volumes.js'
 import { describeData, type TaskData } from '#model/data/task-data.js'
 import { deepEqual } from '#model/schema/equality.js'
-import { splitReference } from '#model/images/image-reference.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { limited } from '#model/settings/warnings.js'
 import { stackLabel } from '#model/stacks/stack.js'
@@ -109,7 +109,7 @@ function isJustCreated(tx: ReadTx, { id, meta }: Service, nowMs: number): boolea
 }
 
 /** False if constraints give each service its own node, and so its own data under one name. */
-function mayMeet(tx: ReadTx, { kind }: TaskData, ...specs: ServiceSpec[]): boolean {
+export function mayMeet(tx: ReadTx, { kind }: TaskData, ...specs: ServiceSpec[]): boolean {
   const constraints = specs.flatMap(({ task }) => task.placement?.constraints ?? [])
   if (kind === 'remote' || constraints.length === 0) return true
   const both = parseConstraints(constraints)
@@ -117,5 +117,5 @@ function mayMeet(tx: ReadTx, { kind }: TaskData, ...specs: ServiceSpec[]): boole
 }
 
 const dataOfService = (service: Written): TaskData[] => guardedDataOf(volumeUserOf(service, 1))
-const repositoryOf = ({ task }: ServiceSpec): string => splitReference(task.container?.image ?? '').name
+const repositoryOf = (spec: ServiceSpec): string => splitImageOf(spec).name
 const commandOf = ({ task: { container } }: ServiceSpec): unknown => [container?.command, container?.args]

@@ -13,6 +13,7 @@ import { confinementOf } from './access/services.js'
 import { admit, type Admitted } from './admit.js'
 import { withCanary } from './canaries.js'
 import type { CheckContext } from './check.js'
+import { checkDatabaseWriters } from './defaults/database-writers.js'
 import { withDefaults } from './defaults/fill.js'
 import { withRevival } from './defaults/revival.js'
 import { useServiceFeatures } from './features.js'
@@ -101,6 +102,8 @@ export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Writ
     isFromFile,
     owner,
   })
+  // Rollbacks and restores are ways out of trouble, so they are not refused for a spec that has run before.
+  if (isNewSpec && !isRollback && !origin.isRestore) checkDatabaseWriters(admitted.spec, { tx, id, alongside })
   // Only an admitted spec has the ids of its networks, and can be compared with the stored one.
   if (change.cause === 'update')
     admitted.spec = withRetry(
