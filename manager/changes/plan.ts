@@ -11,6 +11,7 @@ import { sourceOf } from '../stacks/rules/source.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
 import { runSteps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
+import { withDatabaseRisks } from './database-risks.js'
 import { prepareDeployment, type Deployment } from './deployment.js'
 import { chooseVolumeNodes } from './filled-volumes.js'
 import { Forecast } from './forecast.js'
@@ -64,11 +65,16 @@ export async function planDeployment(
       ...(ofPaths.get(change.name) ?? []),
     ],
   }))
+  // An automatic rollback must not stop at an older version: it asks the nodes whether the files have changed.
+  const services =
+    remarks.rollbackTo === undefined
+      ? forecast.map((change) => withDatabaseRisks(before, copy.view(), change))
+      : forecast
   const others = applied
     .flatMap(plannedChangeOf)
     .map((change) => (losesSecret(before, change, stack) ? { ...change, risksData: true } : change))
   const isPruned = ({ action }: PlannedChange): boolean => action === 'remove'
-  const changes = [...others.filter((change) => !isPruned(change)), ...forecast, ...others.filter(isPruned)]
+  const changes = [...others.filter((change) => !isPruned(change)), ...services, ...others.filter(isPruned)]
   const volumeNodes = chooseVolumeNodes(future.homes, deployment.request)
   const id = planIdOf(before, deployment.request, changes, errors)
   return {

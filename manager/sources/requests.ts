@@ -12,6 +12,7 @@ import { failureOfRevision } from '#model/monitoring/failure-of.js'
 import { describeRevisionFailure } from '#model/monitoring/failure-text.js'
 import { namedSubmodulesSince, type StackSource } from '#model/stacks/stack-source.js'
 import { cancelBuild } from './builds.js'
+import { keepVariables, takeKeptVariables } from './kept-variables.js'
 import { changeSettings } from './settings.js'
 import { isGranted } from '../specs/access/owners.js'
 import { checkMayDeploy, deployerRights, lackOf, Refusal } from '../specs/access/refusal.js'
@@ -35,7 +36,8 @@ export function changeSource(tx: WriteTx, change: SourceChange, actor: Actor): S
   const { stack } = change
   checkMayChoose(tx, stack, actor)
   const old = sourceOf(tx, stack)
-  const settings = changeSettings(old?.settings, change, deployerRights(tx, actor) === undefined)
+  const isAdmin = deployerRights(tx, actor) === undefined
+  const settings = changeSettings(old?.settings, change, isAdmin, takeKeptVariables(tx, stack))
   if (!deepEqual(old?.settings, settings)) checkNotHeld(tx, stack, actor)
   if (change.removedVariables.length > 0 && isProtected(tx, stack))
     throw protectedError(stack, 'its stored variables cannot be deleted')
@@ -83,9 +85,10 @@ export function syncSource(tx: WriteTx, { stack, force, approvedPlan }: SyncRequ
 }
 
 export function removeSource(tx: WriteTx, stack: string, actor: Actor): void {
-  findSource(tx, stack, actor)
+  const { settings } = findSource(tx, stack, actor)
   if (isProtected(tx, stack)) throw protectedError(stack, 'its source and stored variables cannot be deleted')
   checkNotHeld(tx, stack, actor)
+  keepVariables(tx, stack, settings.variables)
   tx.remove('stackSource', stack)
   endDefaultsIfRemoved(tx, stack)
 }

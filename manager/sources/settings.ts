@@ -12,6 +12,7 @@ export function changeSettings(
   old: SourceSettings | undefined,
   change: SourceChange,
   isAdmin: boolean,
+  keptVariables: Record<string, string> = {},
 ): SourceSettings {
   const { branch = old?.branch ?? '', directory = old?.directory ?? '' } = change
   // git-check-ref-format(1)
@@ -27,7 +28,7 @@ export function changeSettings(
     branch,
     directory,
     files: change.files.length > 0 ? change.files : (old?.files ?? []),
-    variables: changeVariables(old?.variables ?? {}, change),
+    variables: changeVariables(old?.variables ?? keptVariables, change),
   }
   if (JSON.stringify(settings).length > settingsCharsMax)
     throw invalid(`the variables and certificates of a stack may have ${settingsCharsMax} characters: use secrets`)

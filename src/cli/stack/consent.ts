@@ -20,3 +20,16 @@ export async function confirm(
   stdout.write(escapeInLines(`${statement}\n`))
   return yes || askYesNo(context, question)
 }
+
+/** The `--yes` of a script was written before the slip in the file, so only a person who sees the plan can agree. */
+export async function confirmEmptyDatabase(
+  context: Context,
+  { yes }: { yes: boolean },
+  statement: string,
+): Promise<boolean> {
+  if (yes || !(context.stdout.isTTY && context.stdin.isTTY))
+    throw invalid(
+      `${statement}\nA database would start empty, and --yes does not agree to that. If you mean it, run the command with --plan, and then with the --if-plan that it prints. ${nothingChanged}`,
+    )
+  return confirm(context, { yes }, statement, 'Deploy this?')
+}

@@ -5,7 +5,7 @@ import { needsConsent, planLines, planText } from '#model/stacks/plan-text.js'
 import type { Context, OutputStream } from '../context.js'
 import { askYesNo } from '../prune.js'
 import { escapeInLines } from '../terminal-text.js'
-import { confirm } from './consent.js'
+import { confirm, confirmEmptyDatabase } from './consent.js'
 import type { ReplacedProject } from './takeover/project.js'
 
 /** Sentences about a plan. The user has to agree to the concerns. */
@@ -99,6 +99,8 @@ async function reviewBriefly(
   else print(context.stdout, [...(plan.Changes.length === 0 ? ['Nothing has changed.'] : []), ...lines])
   if (concerns.length === 0) return true
   // With --if-plan, the user has seen the plan and agreed to it.
+  if (ifPlan === undefined && changes.some(({ EmptiesDatabase }) => EmptiesDatabase))
+    return confirmEmptyDatabase(context, { yes }, concerns.join('\n'))
   return confirm(context, { yes: yes || ifPlan !== undefined }, concerns.join('\n'), 'Deploy this?')
 }
 

@@ -18,6 +18,8 @@ export interface Stack {
   /** Until then, further requests for single objects may join the newest revision. */
   openUntilMs: number
   origin?: StackOrigin
+  /** The variables from when it last followed a repository. They are secret, and no answer has them. */
+  unfollowed?: { variables: Record<string, string> }
 }
 
 export interface StoredRevision extends Omit<Revision, 'summary'> {

@@ -11465,6 +11465,9 @@ export namespace skep {
             /** Stack origin. */
             origin?: (skep.v1.StackOrigin.$Properties|null);
 
+            /** Stack unfollowed. */
+            unfollowed?: (skep.v1.UnfollowedSource.$Properties|null);
+
             /**
              * Creates a new Stack instance using the specified properties.
              * @param [properties] Properties to set
@@ -11512,12 +11515,80 @@ export namespace skep {
                 /** Stack origin */
                 origin?: (skep.v1.StackOrigin.$Properties|null);
 
+                /** Stack unfollowed */
+                unfollowed?: (skep.v1.UnfollowedSource.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Stack. */
             type $Shape = skep.v1.Stack.$Properties;
+        }
+
+        /**
+         * Properties of an UnfollowedSource.
+         * @deprecated Use skep.v1.UnfollowedSource.$Properties instead.
+         */
+        interface IUnfollowedSource extends skep.v1.UnfollowedSource.$Properties {
+        }
+
+        /** Represents an UnfollowedSource. */
+        class UnfollowedSource {
+
+            /**
+             * Constructs a new UnfollowedSource.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.UnfollowedSource.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** UnfollowedSource variables. */
+            variables: { [k: string]: string };
+
+            /**
+             * Creates a new UnfollowedSource instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns UnfollowedSource instance
+             */
+            static create(properties: skep.v1.UnfollowedSource.$Shape): skep.v1.UnfollowedSource & skep.v1.UnfollowedSource.$Shape;
+            static create(properties?: skep.v1.UnfollowedSource.$Properties): skep.v1.UnfollowedSource;
+
+            /**
+             * Encodes the specified UnfollowedSource message. Does not implicitly {@link skep.v1.UnfollowedSource.verify|verify} messages.
+             * @param message UnfollowedSource message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.UnfollowedSource.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an UnfollowedSource message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.UnfollowedSource & skep.v1.UnfollowedSource.$Shape} UnfollowedSource
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UnfollowedSource & skep.v1.UnfollowedSource.$Shape;
+        }
+
+        namespace UnfollowedSource {
+
+            /** Properties of an UnfollowedSource. */
+            interface $Properties {
+
+                /** UnfollowedSource variables */
+                variables?: ({ [k: string]: string }|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an UnfollowedSource. */
+            type $Shape = skep.v1.UnfollowedSource.$Properties;
         }
 
         /**
@@ -29374,6 +29445,9 @@ export namespace skep {
             /** PlannedChange risksData. */
             risksData?: (boolean|null);
 
+            /** PlannedChange emptiesDatabase. */
+            emptiesDatabase?: (boolean|null);
+
             /** PlannedChange defaults. */
             defaults?: (string|null);
 
@@ -29456,6 +29530,9 @@ export namespace skep {
 
                 /** PlannedChange risksData */
                 risksData?: (boolean|null);
+
+                /** PlannedChange emptiesDatabase */
+                emptiesDatabase?: (boolean|null);
 
                 /** PlannedChange defaults */
                 defaults?: (string|null);

@@ -17589,6 +17589,7 @@ export const skep = $root.skep = (() => {
             Stack.prototype.revisions = $util.emptyArray;
             Stack.prototype.openUntilMs = 0;
             Stack.prototype.origin = null;
+            Stack.prototype.unfollowed = null;
 
             Stack.create = function(properties) {
                 return new Stack(properties);
@@ -17612,6 +17613,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(33).double(message.openUntilMs);
                 if (message.origin != null)
                     $root.skep.v1.StackOrigin.encode(message.origin, writer.uint32(90).fork(), _depth + 1).ldelim();
+                if (message.unfollowed != null)
+                    $root.skep.v1.UnfollowedSource.encode(message.unfollowed, writer.uint32(378).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -17683,6 +17686,12 @@ export const skep = $root.skep = (() => {
                             message.origin = $root.skep.v1.StackOrigin.decode(reader, reader.size(), $undefined, _depth + 1, message.origin);
                             continue;
                         }
+                    case 47: {
+                            if (wireType !== 2)
+                                break;
+                            message.unfollowed = $root.skep.v1.UnfollowedSource.decode(reader, reader.size(), $undefined, _depth + 1, message.unfollowed);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -17701,6 +17710,121 @@ export const skep = $root.skep = (() => {
             };
 
             return Stack;
+        })();
+
+        v1.UnfollowedSource = (function() {
+
+            const UnfollowedSource = function (properties) {
+                this.variables = {};
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            UnfollowedSource.prototype.variables = $util.emptyObject;
+
+            UnfollowedSource.create = function(properties) {
+                return new UnfollowedSource(properties);
+            };
+
+            UnfollowedSource.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.variables != null)
+                    for (let keys = $Object.keys(message.variables), i = 0; i < keys.length; ++i)
+                        writer.uint32(10).fork().uint32(10).string(keys[i]).uint32(18).string(message.variables[keys[i]]).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            UnfollowedSource.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, key, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.UnfollowedSource();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (message.variables === $util.emptyObject)
+                                message.variables = {};
+                            let end2 = reader.size() + reader.pos;
+                            if (end2 > reader.len)
+                                throw $RangeError("index out of range");
+                            reader.len = end2;
+                            key = "";
+                            value = "";
+                            while (reader.pos < end2) {
+                                let tag2 = reader.tag();
+                                wireType = tag2 & 7;
+                                switch (tag2 >>>= 3) {
+                                case 1:
+                                    if (wireType !== 2)
+                                        break;
+                                    key = reader.stringVerify();
+                                    continue;
+                                case 2:
+                                    if (wireType !== 2)
+                                        break;
+                                    value = reader.stringVerify();
+                                    continue;
+                                }
+                                reader.skipType(wireType, _depth, tag2);
+                            }
+                            if (reader.pos !== end2)
+                                throw $RangeError("index out of range");
+                            reader.len = end;
+                            if (key === "__proto__")
+                                $util.makeProp(message.variables, key);
+                            message.variables[key] = value;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return UnfollowedSource;
         })();
 
         v1.StackOrigin = (function() {
@@ -45255,6 +45379,7 @@ export const skep = $root.skep = (() => {
             PlannedChange.prototype.afterCanary = null;
             PlannedChange.prototype.startsEmpty = null;
             PlannedChange.prototype.risksData = null;
+            PlannedChange.prototype.emptiesDatabase = null;
             PlannedChange.prototype.defaults = null;
 
             let $oneOfFields;
@@ -45274,6 +45399,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(PlannedChange.prototype, "_risksData", {
                 get: $util.oneOfGetter($oneOfFields = ["risksData"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(PlannedChange.prototype, "_emptiesDatabase", {
+                get: $util.oneOfGetter($oneOfFields = ["emptiesDatabase"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -45330,6 +45461,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(128).bool(message.risksData);
                 if (message.defaults != null)
                     writer.uint32(242).string(message.defaults);
+                if (message.emptiesDatabase != null)
+                    writer.uint32(376).bool(message.emptiesDatabase);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -45497,6 +45630,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.risksData = reader.bool();
                             message._risksData = "risksData";
+                            continue;
+                        }
+                    case 47: {
+                            if (wireType !== 0)
+                                break;
+                            message.emptiesDatabase = reader.bool();
+                            message._emptiesDatabase = "emptiesDatabase";
                             continue;
                         }
                     case 30: {

@@ -25,7 +25,9 @@ const deployFlags = {
   profile: flag.list('Also deploy the services of this profile'),
   quiet: flag.bool('Print only questions, warnings, failures and the addresses', { short: 'q' }),
   ...waitFlags,
-  yes: flag.bool('Answer each question with yes', { short: 'y' }),
+  yes: flag.bool('Answer each question with yes, unless a database would start empty on its present image', {
+    short: 'y',
+  }),
 } as const
 
 export const deploy = verb({

@@ -32,7 +32,7 @@ export const follow = verb({
   name: 'follow',
   summary: 'Deploy a stack from a git repository, and again after each push',
   details: [
-    'The swarm looks for new commits each minute, and deploys as "stack deploy --build --prune" does, if the rendered stack or the input of a build has changed. It has the rights of a deployer of the stack. A change waits for "skep stack approve" if it removes a secret or a service with data, leaves data behind, or starts an empty volume after the first deployment.',
+    'The swarm looks for new commits each minute, and deploys as "stack deploy --build --prune" does, if the rendered stack or the input of a build has changed. It has the rights of a deployer of the stack. A change waits for "skep stack approve" if it removes a secret or a service with data, leaves data behind, gives a database another major version, or starts an empty volume after the first deployment.',
     'For a stack that follows already, it changes what is given and keeps the rest. A new URL drops the token, and gets a new deploy key.',
     'The token or deploy key is used only for the URL and for each --submodule. Another token needs these named again. Only an admin can add one for a stored token or key. A submodule that cannot be fetched for lack of rights stops only a stack that reads it.',
     'Stored variables replace those of .env in the Compose file. If the repository has no .env, "env_file: .env" gives a service all of them but DOCKER_AUTH_CONFIG. SKEP_COMMIT is the commit.',
@@ -95,7 +95,7 @@ export const unfollow = verb({
   name: 'unfollow',
   summary: 'Stop following the repositories of stacks',
   details:
-    'The services keep running. The stored variables, the token and the deploy key are deleted. A protected stack refuses this, and a held one allows it only to admins.',
+    'The services keep running. The token and the deploy key are deleted. A deployed stack with the defaults of "skep deploy" keeps its stored variables for the next "stack follow", and any other loses them. A protected stack refuses this, and a held one allows it only to admins.',
   usage: 'STACK [STACK...]',
   minArgs: 1,
   maxArgs: Infinity,

@@ -172,6 +172,34 @@ describe('the loop that follows git repositories', () => {
     assert.deepEqual([await countLooks(), shop.faults()], [1, []])
   })
 
+  it("waits for approval of a database's next major version", async () => {
+    await using shop = await startFollowing()
+    const mounts =
+      specOf(volume('shop_data', {}, 'shop'), 'shop').task.container?.mounts.map((mount) => ({
+        ...mount,
+        target: '/var/lib/mysql',
+      })) ?? []
+    for (const image of ['mysql:8', 'mysql:9']) {
+      shop.git.push(url, image, () => [member('db', image, {}, { mounts })])
+      await shop.sync()
+    }
+    const { summary, message } = await shop.source()
+    assert.deepEqual([summary.state, shop.running('db')], ['waiting for approval', ['mysql:8']])
+    assert.match(message, /from version 8 to 9[^]*puts data of shop_db at risk/)
+  })
+
+  it('keeps the variables of a stack that stops following, until it follows again', async () => {
+    await using shop = await startFollowing()
+    await shop.follow({ variables: { KEY: 'only-copy', TAG: '1' } })
+    await shop.control.removeSource('shop', admin)
+    await shop.deploy({ services: [member('web', 'web:2')] })
+    assert.doesNotMatch(JSON.stringify(await shop.control.getStack('shop')), /only-copy/)
+    await shop.follow({ url, variables: { TAG: '2' } })
+    const view = shop.store.view()
+    assert.deepEqual(view.get('stackSource', 'shop')?.settings.variables, { KEY: 'only-copy', TAG: '2' })
+    assert.equal(view.get('stack', 'shop')?.unfollowed, undefined)
+  })
+
   it('restarts a service that keeps its volume, and waits if it would leave its data behind', async () => {
     await using shop = await startFollowing()
     const added = [{ kind: 'volume', value: 'uploads' } as const]

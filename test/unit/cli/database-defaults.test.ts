@@ -1,0 +1,167 @@
+import { strict as assert } from 'node:assert'
+import { Client } from '#client/client.js'
+import { EngineApi } from '#client/engine.js'
+import { localVolumesOf } from '#model/data/local-volumes.js'
+import { questions } from '#model/questions/questions.js'
+import { serveManager, type ManagerDaemon } from '#test/support/api/manager-daemon.js'
+import { TestManager } from '#test/support/cluster/manager-loops.js'
+import { nodesAnswering } from '#test/support/cluster/asked-nodes.js'
+import { controlFixture } from '../manager/control/fixture.js'
+import { runLine } from './support/run-line.js'
+
+const path = '/var/lib/postgresql/data'
+const db = { image: 'postgres:17', volumes: [`data:${path}`] }
+const startFirst = { order: 'start-first' }
+
+describe('the defaults for databases', () => {
+  let manager: TestManager
+  let daemon: ManagerDaemon
+  beforeEach(async () => {
+    manager = await TestManager.lead(2)
+    const { store, raft, clock, ids } = manager
+    const askNode = nodesAnswering(questions.volumeKinds, (nodeId, names) => {
+      const present = store.view().tasksByNode(nodeId).flatMap(localVolumesOf)
+      return names.map((name) => (present.some((one) => one.name === name) ? 'local' : 'missing'))
+    })
+    daemon = await serveManager(manager, controlFixture({ store, cluster: raft, clock, ids }, { askNode }).control)
+    const { images, system } = daemon.backends
+    const version = { ...(await system.version()), Platform: { Name: 'skep' } }
+    system.version = async () => version
+    const volumes = {
+      'postgres:17': path,
+      'postgres:17.2': path,
+      'postgres:18': '/var/lib/postgresql',
+      'app:1': '/app/data',
+    }
+    for (const [name, volume] of Object.entries(volumes)) {
+      const Config = { Cmd: ['serve'], ExposedPorts: { '5432/tcp': {} }, Volumes: { [volume]: {} } }
+      images.add(name)
+      images.images.set(name, { ...images.images.get(name)!, Config })
+    }
+    images.declaredConfig = async (image) => images.images.get(image.replace(/@.*/, ''))?.Config ?? {}
+  })
+  afterEach(async () => {
+    await daemon[Symbol.asyncDispose]()
+    await manager[Symbol.asyncDispose]()
+  })
+
+  async function run(line: string, services = {}): Promise<{ code: number; output: string }> {
+    const stdin = JSON.stringify({ services, volumes: { data: {}, other: {}, each: { name: 'db-{{.Task.Slot}}' } } })
+    const environment = { DOCKER_CONFIG: '/nowhere' }
+    const { code, stdout, stderr } = await runLine(line, { host: daemon.host, stdin, environment })
+    await manager.pass(20_000, 2_000)
+    return { code, output: stdout + stderr }
+  }
+  const stackDeploy = 'stack deploy --resolve-image never -c - shop'
+  async function deploy(services: object): Promise<string> {
+    const { code, output } = await run(stackDeploy, services)
+    assert.equal(code, 0, output)
+    return output
+  }
+  /** The manager's clock stands still during a command, so the wait ends with its timeout. */
+  const skepDeploy = async (flags: string, services: object): Promise<string> =>
+    (await run(`deploy --timeout=1s -f - shop ${flags}`.trim(), services)).output
+  const turnOn = (): Promise<unknown> =>
+    new EngineApi(new Client({ host: daemon.host })).plans.apply({
+      Stack: 'shop',
+      Defaults: true,
+      Networks: [{ Name: 'shop_default', Driver: 'overlay' }],
+    })
+  const findService = (name: string) => manager.store.view().byName('service', `shop_${name}`)
+  const listVolumes = (name: string) => findService(name)?.spec.task.container?.mounts.map(({ source }) => source)
+
+  it("name an image's volume that has a database or lies below a named volume, and keep it", async () => {
+    const services = {
+      bare: { image: db.image },
+      parent: { ...db, volumes: ['data:/var/lib/postgresql'] },
+      app: { image: 'app:1', volumes: ['other:/app'] },
+    }
+    const expected = [
+      ['shop_bare-var-lib-postgresql-data'],
+      ['shop_data', 'shop_parent-var-lib-postgresql-data'],
+      ['shop_other', 'shop_app-app-data'],
+    ]
+    const output = await skepDeploy('', services)
+    assert.doesNotMatch(output, /no mount of/)
+    assert.deepEqual(Object.keys(services).map(listVolumes), expected, output)
+    assert.match(await skepDeploy('--plan', services), /Nothing to do/)
+    await deploy({ ...services, bare: { image: 'postgres:17.2', command: 'wrapper' } })
+    assert.deepEqual(Object.keys(services).map(listVolumes), expected)
+  })
+
+  it('name no volume for a client, a cache, replicas, or files that are elsewhere', async () => {
+    await turnOn()
+    const services = {
+      client: { image: db.image, command: 'psql' },
+      cache: { image: 'app:1' },
+      many: { image: db.image, deploy: { replicas: 2 } },
+      moved: { image: db.image, environment: { PGDATA: '/srv' } },
+      below: { image: 'postgres:18', volumes: db.volumes },
+    }
+    await deploy(services)
+    assert.deepEqual(Object.keys(services).flatMap(listVolumes), ['shop_data'])
+  })
+
+  it('do not hide the files of a database that already runs without a named volume', async () => {
+    await deploy({ db: { image: db.image } })
+    await turnOn()
+    for (let round = 0; round < 2; round++) await deploy({ db: { image: db.image } })
+    assert.deepEqual(listVolumes('db'), [])
+  })
+
+  for (const [what, services] of Object.entries({
+    'start-first': { db: { ...db, deploy: { update_config: startFirst } } },
+    'start-first in rollbacks': { db: { ...db, deploy: { rollback_config: startFirst } } },
+    'two replicas': { db: { ...db, deploy: { replicas: 2 } } },
+    'two services': { db, copy: db },
+  }))
+    it(`refuse a second writer by ${what}, which a stack without them may have`, async () => {
+      assert.match(
+        await skepDeploy('--yes', services),
+        /would open the database in the volume shop_data at the same time/,
+      )
+      assert.equal(findService('db'), undefined)
+      await deploy(services)
+    })
+
+  it('refuse to scale a database, but allow tools, separate data and declared sharing', async () => {
+    await turnOn()
+    await deploy({
+      db,
+      tool: { ...db, command: 'back-up' },
+      each: { ...db, volumes: [`each:${path}`], deploy: { replicas: 2 } },
+      apart: { ...db, volumes: [`other:${path}`], deploy: { replicas: 2, placement: { max_replicas_per_node: 1 } } },
+      meant: { ...db, deploy: { update_config: startFirst, labels: { 'skep.shares-volumes': 'true' } } },
+    })
+    assert.match((await run('service scale -d shop_db=2')).output, /the replicas of shop_db would open the database/)
+  })
+
+  for (const [what, name, volumes] of [
+    ['a renamed volume', 'db', [`other:${path}`]],
+    ['a renamed service and volume', 'postgres', [`other:${path}`]],
+    ['a dropped mount', 'db', []],
+    ['a mount of the parent directory', 'db', ['data:/var/lib/postgresql']],
+  ] as const)
+    it(`take --if-plan but not --yes for a database that starts empty after ${what}`, async () => {
+      await skepDeploy('', { db })
+      const services = { [name]: { ...db, volumes } }
+      assert.match(
+        await skepDeploy('--yes', services),
+        /mount the volume shop_data at \S+data\n[^]*--yes does not agree/,
+      )
+      assert.deepEqual(listVolumes('db'), ['shop_data'])
+      await skepDeploy(/--if-plan \w+/.exec(await skepDeploy('--plan', services))?.[0] ?? '', services)
+      assert.ok(listVolumes(name)?.some((volume) => volume !== 'shop_data'))
+    })
+
+  it('take --yes for the next major version, on the same volume or a new one', async () => {
+    await skepDeploy('', { db })
+    assert.doesNotMatch(await skepDeploy('--plan', { db: { ...db, image: 'postgres:17.2' } }), /major|at risk/)
+    const next = { db: { ...db, image: 'postgres:18' } }
+    assert.match(await skepDeploy('', next), /from version 17 to 18[^]*puts data of shop_db at risk[^]*add --yes/)
+    await skepDeploy('--yes', next)
+    assert.match(findService('db')?.spec.task.container?.image ?? '', /^postgres:18/)
+    await skepDeploy('--yes', { db: { ...db, volumes: [`other:${path}`] } })
+    assert.deepEqual(listVolumes('db'), ['shop_other'])
+  })
+})
