@@ -66,6 +66,7 @@ import { rootRenewalLoop } from './trust/ca/renewal-loop.js'
 import { rotationLoop } from './trust/ca/rotation-loop.js'
 import { signingLoop } from './trust/ca/signing-loop.js'
 import { drillLoop } from './backups/drill/drill-loop.js'
+import { snapshotLoop } from './backups/snapshots/loop.js'
 
 export interface LeaderLoopDeps extends LoopDeps {
   identity: IdentitySource
@@ -190,6 +191,7 @@ export function leaderLoops({
     stopWaitLoop(orchestration),
     stackOutcomeLoop({ ...orchestration, needsLogin: (service) => loginUses.isPending(service) }),
     imageFollowLoop({ ...asking, images: dispatcher.images, allowImage }),
+    snapshotLoop(asking),
     undoLoop({ ...asking, images: dispatcher.images }),
     stackRestoreLoop({ ...asking, images: dispatcher.images, openCatalog: deps.openCatalog }),
     expiryLoop({ ...asking, images: dispatcher.images }),

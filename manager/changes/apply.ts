@@ -43,8 +43,13 @@ export async function applyChanges(
     if (planned.plan.errors.length > 0) return { changes: [], errors: planned.plan.errors }
     if (planned.plan.id !== planId) throw outdatedPlan(planId, planned.plan.id)
   }
+  // Only a client that names the plan has seen that it takes no snapshot.
+  const skipsSnapshot = planned?.plan.snapshot?.extent === 'none'
   function* decide(tx: WriteTx): Steps<ApplyResult> {
-    const { bases, ...result } = yield* writeChanges(tx, deployment, deps, { actor, nowMs: deps.clock.nowMs() })
+    const { bases, ...result } = yield* writeChanges(tx, { ...deployment, skipsSnapshot }, deps, {
+      actor,
+      nowMs: deps.clock.nowMs(),
+    })
     if (result.errors.length > 0) throw new Refusal(result.errors)
     // Others have had their turns while the plan was made.
     if (planned && !deepEqual(bases, planned.bases)) throw outdatedPlan(planned.plan.id)

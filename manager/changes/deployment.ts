@@ -21,6 +21,8 @@ export interface Deployment extends VolumeSurvey {
   newServiceIds: ReadonlyMap<string, ServiceId>
   /** By the names of the services. */
   portWarnings: ReadonlyMap<string, string[]>
+  /** A risky revision starts without a snapshot. */
+  skipsSnapshot?: boolean
 }
 
 /** Throws `invalid` for a malformed request. */

@@ -16,6 +16,7 @@ import { prepareDeployment, type Deployment } from './deployment.js'
 import { chooseVolumeNodes } from './filled-volumes.js'
 import { Forecast } from './forecast.js'
 import { forecastPaths } from './path-forecast.js'
+import { forecastSnapshot } from './snapshot-forecast.js'
 import { writeChanges, type Outcome } from './write-changes.js'
 
 /**
@@ -41,7 +42,11 @@ export async function planDeployment(
   let outcome: Outcome = { changes: [], errors: [], bases: {} }
   try {
     await copy.update(function* (tx) {
-      outcome = yield* writeChanges(tx, deployment, deps, { actor, nowMs: deps.clock.nowMs() })
+      // An impossible snapshot would refuse the change. The plan asks about it instead.
+      outcome = yield* writeChanges(tx, { ...deployment, skipsSnapshot: true }, deps, {
+        actor,
+        nowMs: deps.clock.nowMs(),
+      })
     }, changeBytesMax)
   } catch (thrown) {
     if (!(thrown instanceof TransactionTooLargeError)) throw thrown
@@ -76,9 +81,17 @@ export async function planDeployment(
   const isPruned = ({ action }: PlannedChange): boolean => action === 'remove'
   const changes = [...others.filter((change) => !isPruned(change)), ...services, ...others.filter(isPruned)]
   const volumeNodes = chooseVolumeNodes(future.homes, deployment.request)
-  const id = planIdOf(before, deployment.request, changes, errors)
+  const snapshot = errors.length > 0 ? undefined : await forecastSnapshot(deps, before, copy.view(), deployment.request)
+  const id = planIdOf(before, deployment.request, changes, snapshot ? [snapshot.extent] : errors)
   return {
-    plan: { id, changes, errors, ...remarks, ...(Object.keys(volumeNodes).length > 0 && { volumeNodes }) },
+    plan: {
+      id,
+      changes,
+      errors,
+      ...remarks,
+      ...(snapshot && { snapshot }),
+      ...(Object.keys(volumeNodes).length > 0 && { volumeNodes }),
+    },
     bases,
   }
 }
@@ -113,7 +126,7 @@ function losesSecret(before: ReadTx, { kind, action, name }: PlannedChange, stac
   return !variables.some((value) => Buffer.from(value).equals(secret.spec.data))
 }
 
-function planIdOf(before: ReadTx, request: ChangeRequest, changes: PlannedChange[], errors: string[]): string {
+function planIdOf(before: ReadTx, request: ChangeRequest, changes: PlannedChange[], verdicts: string[]): string {
   // Versions tell that somebody else has changed a service since, even if the changes to make are the same.
   const versions = changes.map(({ kind, name }) =>
     kind === 'service' ? before.byName(kind, name)?.specVersion : before.byName(kind, name)?.id,
@@ -122,7 +135,7 @@ function planIdOf(before: ReadTx, request: ChangeRequest, changes: PlannedChange
   const services = request.services.map((spec) => ({ ...spec, task: withoutTagTime(withoutCredentials(spec.task)) }))
   // The id covers the content of secrets, and ends up in logs: without the key nobody can test guesses against it.
   const digest = createHmac('sha256', before.list('cluster')[0]?.rootCa.joinTokens.manager ?? '')
-  digest.update(JSON.stringify([changes, versions, errors, services]))
+  digest.update(JSON.stringify([changes, versions, verdicts, services]))
   for (const { data } of [...request.secrets, ...request.configs]) digest.update(`${data.length} `).update(data)
   return digest.digest('hex').slice(0, 12)
 }

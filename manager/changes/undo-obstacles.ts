@@ -8,6 +8,8 @@ import { hasActivity } from '#model/services/activity.js'
 import { leavesFailureToStack } from '#model/services/service-defaults.js'
 import type { ChangePlan, PlannedChange } from '#model/stacks/change-plan.js'
 import { buildInputsLabel } from '#model/stacks/stack-source.js'
+import { awaitsSnapshot } from '../backups/rules/snapshot-waiters.js'
+import { listSnapshots } from '../backups/rules/snapshots.js'
 import { isMigration } from '../orchestrator/rules/migrations.js'
 import { isOfVersion } from '../stacks/rules/failed-deployment.js'
 import { membersOf } from '../stacks/rules/members.js'
@@ -40,8 +42,13 @@ export async function listObstacles(
 ): Promise<Obstacle[]> {
   const migrations = listFailedMigrations(tx, failure)
   const atTarget = objectsAt(tx, failure.stack, 'service', rollbackTo ?? 0)
+  const hasSnapshotFailed = listSnapshots(tx, failure.stack).some(
+    ({ state, description }) => state === 'failed' && description.revision === failure.target,
+  )
   const findReason = async (change: PlannedChange): Promise<string | undefined> => {
     const service = change.kind === 'service' ? tx.byName('service', change.name) : undefined
+    // No version after the target has started, so none has touched the data.
+    if (hasSnapshotFailed && awaitsSnapshot(service)) return undefined
     const plain = findPlainReason(change, service)
     if (plain !== undefined || change.kind !== 'service' || change.action === 'remove') return plain
     const earlier = rollbackTo === undefined ? service?.previousSpec : atTarget.get(change.name)?.service

@@ -109,6 +109,7 @@ export function* writeChanges(
   const revision = yield* recordChanges(tx, origin, {
     deployment: stack === undefined ? undefined : { stack, commit, subject, rollbackTo, lifetime },
     rolledBackServices: request.rolledBackServices,
+    skipsSnapshot: deployment.skipsSnapshot,
   })
   if (stack !== undefined) recordOrigin(tx, stack, deployment.request.origin)
   const notes = [

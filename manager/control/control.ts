@@ -37,6 +37,7 @@ import { refuseSignIn, signIn } from '../users/sign-in.js'
 import { UserControl } from '../users/user-control.js'
 import { readDrill, requestDrill } from '../backups/rules/drills.js'
 import { checkMayDeploy } from '../specs/access/refusal.js'
+import { confirmSnapshotBefore } from '../backups/rules/snapshot-losses.js'
 
 /**
  * The control API on the leader. It checks requests against the store and writes them there. Loops that watch the store
@@ -99,8 +100,10 @@ export function createControl(deps: ControlDeps): Control {
 
     listStacks: () => read(listStacks(store.view(), clock.nowMs())),
     getStack: (name) => read(describeStack(store.view(), name, clock.nowMs())),
-    getRevision: (stack, number) =>
-      read(describeRevision(store.view(), stack, number, { nowMs: clock.nowMs(), isHeld })),
+    async getRevision(stack, number) {
+      await confirmSnapshotBefore(deps, stack, number)
+      return read(describeRevision(store.view(), stack, number, { nowMs: clock.nowMs(), isHeld }))
+    },
     listGrants: async (actor) => listGrants(store.view(), actor),
     changeGrants: (change, actor) => store.update((tx) => changeGrants(tx, change, actor, clock.nowMs())),
     setMaintenance: (change, actor = unknownActor) =>

@@ -1,4 +1,6 @@
 import { notFound } from '#base/errors.js'
+import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
+import type { RevisionSnapshot } from '#model/stacks/revision-snapshot.js'
 import type { ServiceSpec } from '#model/service.js'
 import { ownVolumesOf, shortName } from '#model/stacks/stack.js'
 import type { RevisionChange, RevisionDetails, StackDetails } from '#model/stacks/stack-history.js'
@@ -18,6 +20,7 @@ import { summarizeSource } from './rules/source-summary.js'
 import { routeDifferences } from '#model/services/spec-differences.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
+import { listSnapshots } from '../backups/rules/snapshots.js'
 
 const summaryLengthMax = 100
 
@@ -47,6 +50,7 @@ export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<S
     revisions[revisions.length - 1] = judged.outcome === 'running' ? { ...judged, message: verdict.message } : judged
   }
   const changes = changesByRevision(tx, name)
+  const snapshots = new Map(listSnapshots(tx, name).map((one) => [one.beforeRevision, summarizeSnapshot(one)]))
   const namesOf = (kind: MemberKind): string[] =>
     membersOf(tx, name, kind)
       .map(({ spec }) => spec.name)
@@ -77,11 +81,21 @@ export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<S
     revisions: revisions.map(({ isScaling: _, undoesFailure: _own, ...revision }) => {
       const summary = summarize(name, changes.get(revision.number)) || 'no changes'
       const { rollbackTo: target } = revision
-      return { ...revision, summary: target === undefined ? summary : `rollback to ${target}: ${summary}` }
+      const snapshot = snapshots.get(revision.number)
+      return {
+        ...revision,
+        ...(snapshot && { snapshot }),
+        summary: target === undefined ? summary : `rollback to ${target}: ${summary}`,
+      }
     }),
     ...(rollbackTo !== undefined && { rollbackTo }),
     ...(whyNoHistory !== undefined && { whyNoHistory }),
   }
+}
+
+/** The description has the contents of secrets, so no answer may have it. */
+function summarizeSnapshot({ state, error, expiresAtMs, pauseMs, description }: StackSnapshot): RevisionSnapshot {
+  return { state, error, expiresAtMs, pauseMs, timeMs: description.timeMs, bytes: description.bytes }
 }
 
 /** `isHeld` tells whether some node has the image with a digest. */

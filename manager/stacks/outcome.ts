@@ -20,6 +20,7 @@ import {
 import { isOutdatedMigration } from '../orchestrator/start-order/earlier-migrations.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
+import { awaitsSnapshot } from '../backups/rules/snapshot-waiters.js'
 
 /** The worst verdict of a service is its stack's. */
 const ranks: Record<Verdict['outcome'], number> = { completed: 0, running: 1, failed: 2, rolled_back: 3 }
@@ -50,9 +51,11 @@ export function* judge(
     const message = failure ? revisionMessage(withoutOutput(failure)) : verdict.message
     const name = shortName(stack, service.spec.name)
     const isChanged = !entry || (entry.revision === revision.number && entry.action !== 'unchanged')
-    // A service that an earlier revision changed may still wait for a migration. This revision is judged by it too.
+    // A service that an earlier revision changed may still wait for a migration or a snapshot. This revision is judged by it too.
     const isInherited =
-      entry !== undefined && entry.revision >= firstOpen && (followsMigration(service.spec) || isMigration(tx, service))
+      entry !== undefined &&
+      entry.revision >= firstOpen &&
+      (awaitsSnapshot(service) || followsMigration(service.spec) || isMigration(tx, service))
     if (isChanged || isInherited || verdict.outcome === 'rolled_back' || hasRolloutSince(service, revision.timeMs)) {
       isUp &&= verdict.outcome === 'completed' || verdict.isUp === true
       if (verdict.outcome === 'completed' && message !== '') remark ||= `${name}: ${message}`

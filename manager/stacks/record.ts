@@ -17,6 +17,7 @@ import { dropOldRevisions, removeStack } from './retention.js'
 import { endDefaultsIfRemoved } from './rules/defaults.js'
 import { sourceOf } from './rules/source.js'
 import { entriesOf } from './rules/stack-entries.js'
+import { gateOnSnapshot } from './snapshot-gate.js'
 import { steerStack } from './steering.js'
 import type { Origin } from '../specs/write-spec.js'
 import { finishSteps, type Steps } from '../store/steps.js'
@@ -52,6 +53,8 @@ export interface Intent {
   rolledBackServices?: readonly string[] | undefined
   /** It is one of the requests with which Docker's client deploys a stack. */
   isFromFile?: boolean
+  /** The user has agreed to a plan by which no snapshot can be taken. */
+  skipsSnapshot?: boolean | undefined
 }
 
 /** What a transaction has done to a stack. */
@@ -80,7 +83,7 @@ export function updateAndRecord<T>(
 
 /**
  * The last step of a user's transaction: gives each stack that it has changed a revision, and ends the history of those
- * that are removed. Returns the revision that the deployment has made. Throws as `steerStack` does.
+ * that are removed. Returns the revision that the deployment has made. Throws as `steerStack` and `gateOnSnapshot` do.
  */
 export function* recordChanges(tx: WriteTx, origin: Origin, intent: Intent = {}): Steps<number | undefined> {
   const { deployment } = intent
@@ -98,6 +101,8 @@ export function* recordChanges(tx: WriteTx, origin: Origin, intent: Intent = {})
     const own = deployment?.stack === name ? deployment : undefined
     const isRollback = origin.isRestore || own?.rollbackTo !== undefined || Boolean(intent.rolledBackServices?.length)
     const revision = yield* recordStack(tx, name, touched, origin, own, !isRollback && hasDefaults(tx, name))
+    if (hasDefaults(tx, name))
+      gateOnSnapshot(tx, name, origin, { isRollback, skipsSnapshot: intent.skipsSnapshot === true })
     if (own) deployed = revision
   }
   return deployed

@@ -58,7 +58,7 @@ export function advanceReport(tx: WriteTx & { nowMs: number }, report: Deploymen
     rollback && describeRollback(rollback),
     stayed.length > 0 && `The changes to ${listSome(stayed, namedMax)} ${isOvertaken ? 'were' : 'are'} still in place.`,
     own?.whyNotRolledBack,
-    own?.actor.kind !== 'follower' && !isOvertaken && describeAftermath(tx, report.stack),
+    !isOvertaken && describeAftermath(tx, report.stack, own?.actor.kind === 'follower'),
     own?.hasWorked && 'Its tasks run nevertheless.',
     isOvertaken && overtaken,
   )
@@ -71,9 +71,9 @@ function explain(revision: StoredRevision): string {
 }
 
 /** Says what runs, and what a person can do, unless the whole stack is back. */
-function describeAftermath(tx: ReadTx, stack: string): string {
+function describeAftermath(tx: ReadTx, stack: string, isFollowed: boolean): string {
   const found = findFailedDeployment(tx, stack)
-  if (!found?.reason) return ''
+  if (!found || (found.dataTarget === undefined && (isFollowed || found.reason === ''))) return ''
   const failed = encodeFailedDeployment(found)
   return joinSentences(describeLeftServices(failed), describeChoices(stack, failed))
 }

@@ -8,6 +8,7 @@ import { listFailedDigests, sourceOf } from './rules/source.js'
 import { entriesOf } from './rules/stack-entries.js'
 import { findBase, listKnownRevisions } from './rules/running.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
+import { listSnapshots } from '../backups/rules/snapshots.js'
 
 export function historyLimitOf(tx: ReadTx): number {
   return tx.list('cluster')[0]?.spec.stackHistoryLimit ?? defaults.stackHistoryLimit
@@ -31,12 +32,20 @@ export function lastGoodRevision(revisions: readonly StoredRevision[]): StoredRe
   return good.find(hasCompleted) ?? only
 }
 
-/** Drops the revisions beyond the limit with their entries, scalings first. No row of failures pushes out the last good one. */
+/**
+ * Drops the revisions beyond the limit with their entries: scalings first, and those with a snapshot last. No row of failures
+ * pushes out the last good one.
+ */
 export function dropOldRevisions(tx: WriteTx, stack: Stack): void {
   const excess = stack.revisions.length - historyLimitOf(tx)
   if (excess <= 0) return
   const good = lastGoodRevision(stack.revisions)
-  const worthOf = (revision: StoredRevision): number => (revision === good ? 2 : revision.isScaling ? 0 : 1)
+  const snapshots = listSnapshots(tx, stack.id).filter(({ state }) => state === 'kept' || state === 'taking')
+  const worthOf = (revision: StoredRevision): number => {
+    if (revision === good) return 3
+    if (snapshots.some(({ beforeRevision }) => beforeRevision === revision.number)) return 2
+    return revision.isScaling ? 0 : 1
+  }
   const dropped = stack.revisions
     .slice(0, -1)
     .sort((a, b) => worthOf(a) - worthOf(b))

@@ -9,6 +9,7 @@ import { TaskState } from '#model/task-state.js'
 import { withoutOutput } from '#model/monitoring/failure.js'
 import { failureMessage } from '#model/monitoring/failure-message.js'
 import { failureOfStartOrder, failureOfUpdate } from '#model/monitoring/failure-of.js'
+import { awaitsSnapshot } from '../backups/rules/snapshot-waiters.js'
 import { budgetOf, membersIn } from '../orchestrator/rules/stop-budget.js'
 import { findUnmet } from '../orchestrator/start-order/conditions.js'
 import { hasSurplusMembers } from '../orchestrator/wanted-stops.js'
@@ -28,6 +29,8 @@ export function judgeService(tx: ReadTx, service: Service, watch: Watch, waiters
   const { spec, updateStatus } = service
   const failure = hasActivity(service, 'failed') ? failureOfUpdate(service) : undefined
   if (failure) return { outcome: 'failed', message: updateStatus?.message ?? '', failure }
+  // A copy takes as long as it takes. If it fails, the update is paused.
+  if (awaitsSnapshot(service)) return { outcome: 'running', message: service.startOrder?.waitsFor ?? '' }
   if (service.runs || isAsleep(spec)) return service.canary ? waitsAtCanary : completed
   if (hasActivity(service, 'held')) return judgeHeld(tx, service, watch, waiters)
   if (service.canary) return waitsAtCanary

@@ -6,6 +6,7 @@ import { isTerminal, TaskState } from '#model/task-state.js'
 import { beginRecovery, type RecoverySource } from '../backups/recovery/begin-recovery.js'
 import { prepareRestoredSwarm } from '../data/restore/restore-step.js'
 import type { WriteTx } from '../store/store.js'
+import { dropSnapshot } from '../backups/rules/snapshots.js'
 
 export interface RestoreContext {
   backupTimeMs: number
@@ -61,6 +62,7 @@ function retireNode({ managerStatus: _, ...node }: Node): Node {
 /** The backups, restores and recovery that were under way need the old swarm's nodes, and must not go on. */
 function prepareRecovery(tx: WriteTx, context: RestoreContext): string[] {
   for (const { id } of tx.list('stackRestore')) tx.remove('stackRestore', id)
+  for (const { id, state } of tx.list('stackSnapshot')) if (state === 'taking') dropSnapshot(tx, id)
   for (const { progress: _, ...record } of tx.list('stackBackup'))
     tx.update('stackBackup', { ...record, served: record.requested })
   if (context.recovery) beginRecovery(tx, context.recovery, context)

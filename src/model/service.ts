@@ -422,6 +422,8 @@ export interface StartOrder {
   skipsRun?: boolean
   /** Its `pre_start` has run for an earlier version with the same tasks. Without replicas, no task shows that. */
   skipsHooks?: boolean
+  /** The versions after `readyVersion` wait until the stack's data is in a snapshot. */
+  awaitsSnapshot?: boolean
 }
 
 /** The names of the services that have to complete before this one starts. */
@@ -434,7 +436,7 @@ export function awaitedNamesOf({ before }: ServiceSpec): string[] {
 /** Whether the service's tasks of this version of its spec may start: nothing has to happen before, or it has. */
 export function mayStart({ spec, startOrder }: Pick<Service, 'spec' | 'startOrder'>, specVersion: number): boolean {
   const { dependsOn = [], preStart = [] } = spec.before ?? {}
-  const isHeld = startOrder?.skipsRun === true || startOrder?.failure?.kind === 'migration-running'
+  const isHeld = startOrder?.skipsRun || startOrder?.awaitsSnapshot || startOrder?.failure?.kind === 'migration-running'
   if (dependsOn.length === 0 && preStart.length === 0 && !isHeld) return true
   return startOrder?.readyVersion !== undefined && specVersion <= startOrder.readyVersion
 }

@@ -135,6 +135,7 @@ const layers: Record<string, readonly string[]> = {
   'manager/activities/balance': [...onOrchestrator, 'manager/data'],
   'manager/backups': onStore,
   'manager/backups/schedule': onStore,
+  'manager/backups/snapshots': [...onStore, 'manager/stacks'],
   'manager/backups/drill': [...onStore, 'manager/stacks'],
   'manager/data/backups': [...onStore, 'manager/backups/schedule'],
   'manager/data': onOrchestrator,

@@ -1,18 +1,35 @@
 import { groupBy } from '#base/group.js'
-import type { SavedGroup, StackDescription } from '#model/backups/stack-backup.js'
+import type { LeftOut, SavedGroup, StackDescription } from '#model/backups/stack-backup.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
 import { scheduleOff } from '#model/data/backup-labels.js'
 import { cleanPath } from '#model/data/task-data.js'
-import type { ServiceSpec } from '#model/service.js'
+import type { Service, ServiceSpec } from '#model/service.js'
 import { backupSettings } from '#model/settings/backup-settings.js'
 import { valueOf } from '#model/settings/setting.js'
+import type { SkippedSource } from '#model/backups/backup-jobs.js'
+import { listSavedMounts } from '#model/backups/saved-mounts.js'
+import { partWithin } from '#model/data/directory-move.js'
 import { findOwnerToCheck, findRole, groupData, listOptedOut, listUsers } from './groups.js'
 import { listOptedOutParts, listSavedServices } from './policy.js'
+import { awaitsSnapshot } from './snapshot-waiters.js'
 import { listChosenData, type StackData } from './stack-data.js'
 import { describeStackObjects, listSavedImages } from './stack-objects.js'
 import type { ReadTx } from '../../store/store.js'
 
 export type SnapshotContents = Pick<StackSnapshot, 'description' | 'limits'>
+
+/** These limit what a node can report as left out. */
+const skippedMax = 50
+const pathLengthMax = 1_000
+
+/** The services of a stack without the versions that wait for a snapshot, which have never touched its data. */
+export function listStartedServices(tx: ReadTx, stack: string): Service[] {
+  return listSavedServices(tx, stack).flatMap((service) => {
+    if (!awaitsSnapshot(service)) return service
+    const { previousSpec: spec, startOrder } = service
+    return spec && startOrder?.readyVersion !== undefined ? { ...service, spec } : []
+  })
+}
 
 /**
  * Sorts the mounts of a stack for a snapshot. `after` is the store with the deployment that needs the snapshot. Its
@@ -24,7 +41,7 @@ export function listSnapshotData(tx: ReadTx, stack: string, after = tx): StackDa
     const findSource = ({ task }: ServiceSpec) => task.container?.mounts.find((one) => one.target === target)?.source
     return next && findSource(next) === findSource(spec) ? { ...spec, labels: next.labels } : spec
   }
-  return listChosenData(tx, stack, listSavedServices(tx, stack), {
+  return listChosenData(tx, stack, listStartedServices(tx, stack), {
     findSchedule: (spec, { target }) => (isOptedOut(withNewLabels(spec, target), target) ? scheduleOff : ''),
     listOptedOutParts: (spec, mount) =>
       listOptedOutParts(withNewLabels(spec, mount.target), mount, backupSettings.snapshotPaths),
@@ -41,8 +58,9 @@ export function describeForSnapshot(
   tx: ReadTx,
   stack: string,
   { included, leftOut } = listSnapshotData(tx, stack),
+  services = listStartedServices(tx, stack),
 ): SnapshotContents {
-  const objects = describeStackObjects(tx, stack)
+  const objects = describeStackObjects(tx, stack, services)
   const data = groupData(included, '').map((group, index): SavedGroup => {
     const { nodeId, nodeName } = group
     const role = findRole(tx, group)
@@ -67,4 +85,21 @@ export function describeForSnapshot(
     return { nodeId, optedOut: listOptedOut({ mounts }), ...(owner !== undefined && { owner }) }
   })
   return { description, limits }
+}
+
+/** The mounts, and the paths inside them, that a node has left out. */
+export function listSkippedMounts(
+  description: StackDescription,
+  nodeId: string,
+  skipped: readonly SkippedSource[],
+): LeftOut[] {
+  const mounts = description.objects.services.flatMap((spec) => listSavedMounts(description, spec))
+  return skipped.slice(0, skippedMax).flatMap(({ name, reason }) =>
+    mounts.flatMap(({ service, mount, target, group, source }) => {
+      const part = group.nodeId === nodeId ? partWithin(source.name, name.slice(0, pathLengthMax)) : undefined
+      if (part === undefined) return []
+      const inner = part && `/${part}`
+      return { service, source: `${mount.source}${inner}`, target: `${target}${inner}`, reason }
+    }),
+  )
 }

@@ -3,6 +3,7 @@ import { conflict } from '#base/errors.js'
 import { stackBackupsSince, type StackDescription } from '#model/backups/stack-backup.js'
 import { removalKeptForMs, snapshotKeptForMs, type StackSnapshot } from '#model/backups/stack-snapshot.js'
 import { describeForSnapshot } from './snapshot-contents.js'
+import { failWaiters } from './snapshot-waiters.js'
 import { useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 
@@ -22,6 +23,12 @@ export function listSnapshots(tx: ReadTx, stack: string): StackSnapshot[] {
     .list('stackSnapshot')
     .filter((snapshot) => snapshot.stack === stack && !isDropped(snapshot))
     .sort((a, b) => a.description.timeMs - b.description.timeMs || a.beforeRevision - b.beforeRevision)
+}
+
+export function listSnapshotNodes({
+  description,
+}: Pick<StackSnapshot, 'description'>): { nodeId: string; nodeName: string }[] {
+  return [...new Map(description.data.map(({ nodeId, nodeName }) => [nodeId, { nodeId, nodeName }])).values()]
 }
 
 /**
@@ -60,6 +67,7 @@ export function explainTooLarge({ objects, ...rest }: StackDescription): string 
 export function dropSnapshot(tx: WriteTx, id: string): void {
   const snapshot = tx.get('stackSnapshot', id)
   if (!snapshot || isDropped(snapshot)) return
+  if (snapshot.state === 'taking') failWaiters(tx, snapshot, 'it was given up')
   if (snapshot.keptId === '') tx.remove('stackSnapshot', id)
   else tx.update('stackSnapshot', { ...withLoss(snapshot, 'gone', 'it was deleted'), expiresAtMs: 0 })
 }

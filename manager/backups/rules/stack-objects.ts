@@ -25,8 +25,7 @@ export function savedSpecOf(service: Service): ServiceSpec {
 }
 
 /** The objects of a stack as they are now. References to secrets and configs have no ids, and networks go by name. */
-export function describeStackObjects(tx: ReadTx, stack: string): StackObjects {
-  const services = listSavedServices(tx, stack)
+export function describeStackObjects(tx: ReadTx, stack: string, services = listSavedServices(tx, stack)): StackObjects {
   const specs = services.map(savedSpecOf)
   const namedSecrets = services.flatMap((service) => {
     const spec = savedSpecOf(service)

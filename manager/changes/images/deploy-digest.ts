@@ -62,13 +62,13 @@ export async function deployDigest(
   if (errors.length > 0) throw conflict(errors.join('\n'))
 }
 
-/** The user has agreed to restarts by the setting, but not to a service without its data or without a node. */
-function checkPlan({ errors, changes }: ChangePlan): void {
+/** The user has agreed to restarts by the setting, but not to a service without its data, a node or a snapshot. */
+function checkPlan({ errors, changes, snapshot }: ChangePlan): void {
   const concerns = changes.flatMap(({ name, problem, startsEmpty }) => [
     ...(problem === '' ? [] : [`new tasks of ${name} could not start: ${problem}`]),
     ...(startsEmpty ? [`${name} would start with an empty volume`] : []),
   ])
-  const [reason] = [...errors, ...concerns]
+  const [reason] = [...errors, ...concerns, ...(snapshot && snapshot.extent !== 'whole' ? [snapshot.text] : [])]
   if (reason !== undefined) throw conflict(reason)
 }
 

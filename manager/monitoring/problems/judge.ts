@@ -133,7 +133,9 @@ export function judgeService(tx: ReadTx, nodes: readonly Node[], service: Servic
     restarts: tx.get('serviceRestarts', service.id)?.recent ?? [],
     wasDown: down !== undefined && isOpenProblem(down),
     awaitsWork:
-      failureOfStartOrder(service.startOrder)?.kind === 'pre-start-running' || dependencies?.some(isBusy) === true,
+      service.startOrder?.awaitsSnapshot === true ||
+      failureOfStartOrder(service.startOrder)?.kind === 'pre-start-running' ||
+      dependencies?.some(isBusy) === true,
     findMissingNode: (slot) => findMissingNode(tx, nodes, slot),
     primaryPeers: listPrimaryPeers(tx, service.id),
   }

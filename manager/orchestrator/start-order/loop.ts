@@ -98,6 +98,7 @@ class StartOrderLoop implements LoopHandler {
       if (job && preStartOwnerOf(job) === id) this.removeWhenEnded(tx, job, id)
       return this.followers.has(id) ? this.followUpdates(tx, service) : undefined
     }
+    if (service.startOrder?.awaitsSnapshot) return
     if (service.startOrder?.skipsRun) {
       if (isRunningMigration(tx, service)) return void this.awaitingEnd.add(id)
       return skipRun(tx, service, { ids: this.deps.ids, nowMs: () => this.deps.clock.nowMs() })

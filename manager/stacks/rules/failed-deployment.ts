@@ -7,7 +7,9 @@ import type { FailedDeployment, RollbackState, ServiceAfterFailure } from '#mode
 import { hasCompleted, type StoredRevision } from '#model/stacks/stack-record.js'
 import { TaskState } from '#model/task-state.js'
 import { isWanted, type Task } from '#model/task.js'
-import { isMigration } from '../../orchestrator/rules/migrations.js'
+import { findSnapshotBeforeFailures } from '../../backups/rules/snapshot-retention.js'
+import { listSnapshots } from '../../backups/rules/snapshots.js'
+import { followsMigration, isMigration } from '../../orchestrator/rules/migrations.js'
 import type { ReadTx } from '../../store/store.js'
 import { isSameRevision, membersOf } from './members.js'
 import { objectsAt } from './stack-entries.js'
@@ -34,13 +36,27 @@ export function findFailedDeployment(tx: ReadTx, stack: string): FailedDeploymen
     ...removed.map((name): ServiceAfterFailure => ({ name, version: 'new', state: 'removed' })),
   ]
   const reason = revisions.at(-1)?.whyNotRolledBack ?? ''
+  const rollback = isRollingBack(tx, stack) ? 'pending' : judgeRollback(undo, reason, present)
+  const hasMigration = [...(failed?.values() ?? [])].some(({ service }) => service && followsMigration(service))
+  // Without a migration, the leader rolls back only if it finds the data unchanged.
+  const mayHaveWritten = hasMigration || reason !== '' || rollback === 'failed'
+  const dataTarget = mayHaveWritten ? findDataTarget(tx, stack, target ?? 0) : undefined
   return {
     revision: failure.number,
-    rollback: isRollingBack(tx, stack) ? 'pending' : judgeRollback(undo, reason, present),
+    rollback,
+    ...(dataTarget !== undefined && { dataTarget }),
     ...(target !== undefined && { target }),
     reason,
     services: services.sort((a, b) => (a.name < b.name ? -1 : 1)),
   }
+}
+
+/** Undefined unless a revision after `target` has begun with a snapshot. */
+function findDataTarget(tx: ReadTx, stack: string, target: number): number | undefined {
+  const wasRisky = listSnapshots(tx, stack).some(
+    ({ state, beforeRevision }) => state === 'kept' && beforeRevision > target,
+  )
+  return wasRisky ? findSnapshotBeforeFailures(tx, stack)?.description.revision : undefined
 }
 
 /** Whether the task runs what the spec asks for. A restart or a new login makes no other version. */

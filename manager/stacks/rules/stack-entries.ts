@@ -28,9 +28,14 @@ export function objectsAt(tx: ReadTx, stack: string, kind: Kind, revision: numbe
   return found
 }
 
-/** The specs to which a rollback of some stack may lead, with the ids that their services had. */
+/** The specs to which a rollback of some stack may lead, with the ids that their services had. A snapshot has no ids. */
 export function keptServices(tx: ReadTx): { id: string; spec: ServiceSpec }[] {
-  return tx.list('stackEntry').flatMap(({ objectId, service }) => (service ? { id: objectId, spec: service } : []))
+  return [
+    ...tx.list('stackEntry').flatMap(({ objectId, service }) => (service ? { id: objectId, spec: service } : [])),
+    ...tx
+      .list('stackSnapshot')
+      .flatMap(({ description }) => description.objects.services.map((spec) => ({ id: '', spec }))),
+  ]
 }
 
 /** Ids of the secrets and configs that revisions keep: their stack's own, except versions of one that a user has removed. */

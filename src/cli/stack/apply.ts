@@ -11,7 +11,7 @@ import { followChanges, type WaitOptions } from '../progress/converge.js'
 import { waitFlags, type WaitFlags } from '../progress/wait-flags.js'
 import { routeLines } from '../route-urls.js'
 import { followWithUndo } from './follow-undo.js'
-import type { ReviewOptions } from './review.js'
+import { showsPlan, type ReviewOptions } from './review.js'
 
 export const applyFlags = {
   detach: flag.bool('Exit immediately instead of waiting for the stack services to converge', {
@@ -26,15 +26,18 @@ export const applyFlags = {
 
 /** Has the managers make all of the changes or none. `shown` is the plan that the user has just seen. */
 export async function applyChanges(
-  { api }: Context,
+  context: Context,
   changes: Changes,
   shown: ChangePlanJson | undefined,
-  { ifPlan, yes, brief }: ReviewOptions,
+  options: ReviewOptions,
 ): Promise<AppliedChangesJson> {
+  const { ifPlan, yes, brief } = options
   const wasAsked = shown && (brief ? !yes && brief.examine(shown).concerns.length > 0 : needsConsent(shown))
+  // The managers go on without a snapshot only if the plan is named, so the user must have seen that one.
+  const namesPlan = shown && (shown.Snapshot?.Extent === 'none' ? showsPlan(context, options) : wasAsked)
   try {
     // A user who was asked has agreed to that plan, and to no other.
-    return await api.plans.apply(changes, wasAsked ? shown.Id : ifPlan)
+    return await context.api.plans.apply(changes, namesPlan ? shown.Id : ifPlan)
   } catch (thrown) {
     // A refusal reads the same as after a plan, without a word on who has found it.
     if (errorCodeOf(thrown) === 'changes-refused')

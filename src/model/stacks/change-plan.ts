@@ -107,6 +107,15 @@ export interface ChangePlan extends StackRemarks {
   errors: string[]
   /** For the request's `filledVolumes`, the id of the one node that would run their tasks, if there is one. */
   volumeNodes?: Record<string, string>
+  /** Present if the revision is risky. Without any snapshot, it is only applied together with this plan's id. */
+  snapshot?: PlannedSnapshot
+}
+
+export interface PlannedSnapshot {
+  /** How much of the stack's data is kept before the revision starts. */
+  extent: 'whole' | 'partial' | 'none'
+  /** Says why a snapshot is needed, and what stands in its way. */
+  text: string
 }
 
 export interface PlannedChange {
@@ -145,8 +154,9 @@ export interface PlannedChange {
 type Capitalized<T> = { [K in keyof T as Capitalize<K & string>]: T[K] }
 
 /** A `ChangePlan` in the API's JSON. */
-export interface ChangePlanJson extends Capitalized<Omit<ChangePlan, 'changes'>> {
+export interface ChangePlanJson extends Capitalized<Omit<ChangePlan, 'changes' | 'snapshot'>> {
   Changes: Capitalized<PlannedChange>[]
+  Snapshot?: Capitalized<PlannedSnapshot>
 }
 
 /** The changes of an `ApplyResult` in the API's JSON. Errors are the answer's status and message. */
@@ -155,8 +165,12 @@ export interface AppliedChangesJson extends Capitalized<Omit<ApplyResult, 'chang
 }
 
 /** The plan as JSON. */
-export function encodeChangePlan({ changes, ...plan }: ChangePlan): ChangePlanJson {
-  return { ...capitalizeKeys(plan), Changes: changes.map(capitalizeKeys) }
+export function encodeChangePlan({ changes, snapshot, ...plan }: ChangePlan): ChangePlanJson {
+  return {
+    ...capitalizeKeys(plan),
+    Changes: changes.map(capitalizeKeys),
+    ...(snapshot && { Snapshot: capitalizeKeys(snapshot) }),
+  }
 }
 
 export function encodeAppliedChanges({ changes, errors: _, ...result }: ApplyResult): AppliedChangesJson {

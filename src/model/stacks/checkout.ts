@@ -1,7 +1,7 @@
 /** The messages between the leader and the `skep` process that it runs on a checkout. */
 import type { ErrorKind } from '#base/errors.js'
 import type { ChangePlanJson } from './change-plan.js'
-import { planLines } from './plan-text.js'
+import { lacksSnapshot, planLines } from './plan-text.js'
 
 /** The hidden verb of `skep stack`. It reads a `CheckoutOrder`, and prints a line for each `CheckoutEvent`, and then a `CheckoutReply` without a newline. */
 export const checkoutVerb = 'deploy-checkout'
@@ -54,10 +54,12 @@ export type CheckoutReply = (RenderedStack & { result?: DeployResult }) | { erro
  * what a push asks for, and so is the removal of something that has none.
  */
 export function listConcerns(plan: ChangePlanJson, isFirst = false): string[] {
-  return plan.Changes.flatMap(({ Action: action, Kind: kind, Name: name, ...change }) => [
+  const concerns = plan.Changes.flatMap(({ Action: action, Kind: kind, Name: name, ...change }) => [
     ...(change.RisksData ? [action === 'remove' ? `removes the ${kind} ${name}` : `puts data of ${name} at risk`] : []),
     ...(change.StartsEmpty && !isFirst ? [`starts ${name} with an empty volume`] : []),
   ])
+  if (!lacksSnapshot(plan)) return concerns
+  return [...concerns, `has no snapshot of ${plan.Snapshot?.Extent === 'none' ? 'the' : 'some'} data to go back to`]
 }
 
 /** Undefined if the plan may be applied without asking. */

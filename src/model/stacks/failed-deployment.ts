@@ -1,4 +1,5 @@
 /** Describes a stack after a failed deployment, in the words that commands, problems and alerts share. */
+import { dataRollbackCommand } from './revision-snapshot.js'
 
 /**
  * The leader's rollback:
@@ -22,6 +23,8 @@ export interface FailedDeployment {
   rollback: RollbackState
   /** The revision to go back to. Absent if none has worked. */
   target?: number
+  /** Set if the deployment may have changed data, and a snapshot leads back to this revision. */
+  dataTarget?: number
   /** Sentences that say why services have not gone back. Empty if all have. */
   reason: string
   /** The services that are meant to run all the time. */
@@ -33,6 +36,7 @@ export interface FailedDeploymentJson {
   Revision: number
   Rollback: 'pending' | 'completed' | 'failed' | 'none'
   Target?: number
+  DataTarget?: number
   Reason: string
   Services: {
     Name: string
@@ -46,6 +50,7 @@ export function encodeFailedDeployment(failed: FailedDeployment): FailedDeployme
     Revision: failed.revision,
     Rollback: failed.rollback,
     ...(failed.target !== undefined && { Target: failed.target }),
+    ...(failed.dataTarget !== undefined && { DataTarget: failed.dataTarget }),
     Reason: failed.reason,
     Services: failed.services.map(({ name, version, state }) => ({ Name: name, Version: version, State: state })),
   }
@@ -73,9 +78,12 @@ export function describeLeftServices({ Services: services }: FailedDeploymentJso
   return [...left.slice(0, namedMax).map(describeService), ...more].join(' ')
 }
 
-/** Advises on the services that have not gone back. Empty if all have, or the leader is not done. */
-export function describeChoices(stack: string, { Rollback, Target, Reason }: FailedDeploymentJson): string {
-  if (Rollback === 'pending' || Reason === '') return ''
+/** Advises on the data and the services that have not gone back. Empty if all have, or the leader is not done. */
+export function describeChoices(stack: string, { Rollback, Target, DataTarget, Reason }: FailedDeploymentJson): string {
+  if (Rollback === 'pending') return ''
+  if (DataTarget !== undefined)
+    return `The failed version may have changed the data. To return code and data to the moment before it, which drops all later writes, run "${dataRollbackCommand(stack, DataTarget)}".`
+  if (Reason === '') return ''
   if (Target === undefined) return 'Deploy a corrected version.'
   return `Deploy a corrected version, or go back anyway with "skep stack rollback --to ${Target} ${stack}". That undoes no changes to data, so restore a backup first if the earlier version cannot read it.`
 }

@@ -26,7 +26,8 @@ export function planText(plan: ChangePlanJson, prefix = ''): string {
 }
 
 /** The changes, warnings and errors of `planText`. */
-export function planLines({ Changes: changes, Errors: errors }: ChangePlanJson, prefix: string): string[] {
+export function planLines(plan: ChangePlanJson, prefix: string): string[] {
+  const { Changes: changes, Errors: errors, Snapshot: snapshot } = plan
   const stripPrefix = (text: string): string => (prefix === '' ? text : text.replaceAll(prefix, ''))
   // Managers of 0.1.0 give no warnings.
   const warnings = changes.flatMap((change) => change.Warnings ?? []).map((warning) => `warning: ${warning}`)
@@ -36,13 +37,22 @@ export function planLines({ Changes: changes, Errors: errors }: ChangePlanJson, 
       ...(change.Defaults ? [`  defaults: ${change.Defaults}`] : []),
     ]),
     ...warnings,
+    ...(snapshot ? [`${lacksSnapshot(plan) ? 'warning' : 'note'}: ${snapshot.Text}`] : []),
     ...errors.map((error) => stripPrefix(`error: ${error}`)),
   ]
 }
 
-/** Whether a person should agree first: tasks with volumes are replaced or stopped, or something is removed. */
-export function needsConsent({ Changes: changes }: ChangePlanJson): boolean {
-  return changes.some(({ Action: action, HasVolumes: hasVolumes }) => action === 'remove' || hasVolumes)
+/** Whether a risky revision would start although some of the data, or all of it, is in no snapshot. */
+export function lacksSnapshot({ Snapshot: snapshot }: ChangePlanJson): boolean {
+  return snapshot !== undefined && snapshot.Extent !== 'whole'
+}
+
+/** Whether a person should agree first: tasks with volumes are replaced or stopped, something is removed, or a snapshot is missing. */
+export function needsConsent(plan: ChangePlanJson): boolean {
+  return (
+    lacksSnapshot(plan) ||
+    plan.Changes.some(({ Action: action, HasVolumes: hasVolumes }) => action === 'remove' || hasVolumes)
+  )
 }
 
 /** The problem keeps its full names, because it may contain a command to paste. */

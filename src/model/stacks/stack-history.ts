@@ -1,6 +1,7 @@
 import { describeActor, type Actor } from '../access/actor.js'
 import type { PlannedChange } from './change-plan.js'
 import { encodeFailedDeployment, type FailedDeployment, type FailedDeploymentJson } from './failed-deployment.js'
+import { encodeRevisionSnapshot, type RevisionSnapshot, type RevisionSnapshotJson } from './revision-snapshot.js'
 import { encodeHold, type StackHold, type StackHoldJson } from './stack-hold.js'
 import { encodeExpiry, type Expiry, type ExpiryJson } from './stack-lifetime.js'
 import { encodeMaintenance, type StackMaintenance, type StackMaintenanceJson } from './stack-maintenance.js'
@@ -54,6 +55,7 @@ export interface Revision {
    * Empty if nothing was left to roll back. Absent until the leader has decided, and after a rollback of the whole stack.
    */
   whyNotRolledBack?: string
+  snapshot?: RevisionSnapshot
   /** The changes in one short line. */
   summary: string
 }
@@ -115,6 +117,8 @@ export interface RevisionJson {
   HasWorked?: boolean
   /** The reason why the leader has rolled back only a part of this failed revision, or none of it. */
   WhyNotRolledBack?: string
+  /** The data from just before it. Only a request for this one revision asks the nodes whether they still have it. */
+  Snapshot?: RevisionSnapshotJson
   Summary: string
 }
 
@@ -201,6 +205,7 @@ function encodeRevision(revision: Revision): RevisionJson {
     ...(endedAtMs !== undefined && { EndedAt: new Date(endedAtMs).toISOString() }),
     ...(revision.hasWorked && { HasWorked: true }),
     ...(revision.whyNotRolledBack && { WhyNotRolledBack: revision.whyNotRolledBack }),
+    ...(revision.snapshot && { Snapshot: encodeRevisionSnapshot(revision.snapshot) }),
     Summary: revision.summary,
   }
 }

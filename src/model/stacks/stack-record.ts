@@ -22,7 +22,7 @@ export interface Stack {
   unfollowed?: { variables: Record<string, string> }
 }
 
-export interface StoredRevision extends Omit<Revision, 'summary'> {
+export interface StoredRevision extends Omit<Revision, 'summary' | 'snapshot'> {
   /**
    * Single requests that have changed only replicas, or a commit that has found the services as it wants them. Users do not
    * think of those as a version of their stack.

@@ -2511,6 +2511,9 @@ export namespace skep {
             /** StartOrder skipsHooks. */
             skipsHooks?: (boolean|null);
 
+            /** StartOrder awaitsSnapshot. */
+            awaitsSnapshot?: (boolean|null);
+
             /**
              * Creates a new StartOrder instance using the specified properties.
              * @param [properties] Properties to set
@@ -2560,6 +2563,9 @@ export namespace skep {
 
                 /** StartOrder skipsHooks */
                 skipsHooks?: (boolean|null);
+
+                /** StartOrder awaitsSnapshot */
+                awaitsSnapshot?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -11735,6 +11741,9 @@ export namespace skep {
             /** Revision undoesFailure. */
             undoesFailure?: (boolean|null);
 
+            /** Revision snapshot. */
+            snapshot?: (skep.v1.RevisionSnapshot.$Properties|null);
+
             /**
              * Creates a new Revision instance using the specified properties.
              * @param [properties] Properties to set
@@ -11815,12 +11824,110 @@ export namespace skep {
                 /** Revision undoesFailure */
                 undoesFailure?: (boolean|null);
 
+                /** Revision snapshot */
+                snapshot?: (skep.v1.RevisionSnapshot.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Revision. */
             type $Shape = skep.v1.Revision.$Properties;
+        }
+
+        /**
+         * Properties of a RevisionSnapshot.
+         * @deprecated Use skep.v1.RevisionSnapshot.$Properties instead.
+         */
+        interface IRevisionSnapshot extends skep.v1.RevisionSnapshot.$Properties {
+        }
+
+        /** Represents a RevisionSnapshot. */
+        class RevisionSnapshot {
+
+            /**
+             * Constructs a new RevisionSnapshot.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RevisionSnapshot.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RevisionSnapshot state. */
+            state: string;
+
+            /** RevisionSnapshot timeMs. */
+            timeMs: number;
+
+            /** RevisionSnapshot expiresAtMs. */
+            expiresAtMs: number;
+
+            /** RevisionSnapshot bytes. */
+            bytes: number;
+
+            /** RevisionSnapshot pauseMs. */
+            pauseMs: number;
+
+            /** RevisionSnapshot error. */
+            error: string;
+
+            /**
+             * Creates a new RevisionSnapshot instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RevisionSnapshot instance
+             */
+            static create(properties: skep.v1.RevisionSnapshot.$Shape): skep.v1.RevisionSnapshot & skep.v1.RevisionSnapshot.$Shape;
+            static create(properties?: skep.v1.RevisionSnapshot.$Properties): skep.v1.RevisionSnapshot;
+
+            /**
+             * Encodes the specified RevisionSnapshot message. Does not implicitly {@link skep.v1.RevisionSnapshot.verify|verify} messages.
+             * @param message RevisionSnapshot message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RevisionSnapshot.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RevisionSnapshot message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RevisionSnapshot & skep.v1.RevisionSnapshot.$Shape} RevisionSnapshot
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RevisionSnapshot & skep.v1.RevisionSnapshot.$Shape;
+        }
+
+        namespace RevisionSnapshot {
+
+            /** Properties of a RevisionSnapshot. */
+            interface $Properties {
+
+                /** RevisionSnapshot state */
+                state?: (string|null);
+
+                /** RevisionSnapshot timeMs */
+                timeMs?: (number|null);
+
+                /** RevisionSnapshot expiresAtMs */
+                expiresAtMs?: (number|null);
+
+                /** RevisionSnapshot bytes */
+                bytes?: (number|null);
+
+                /** RevisionSnapshot pauseMs */
+                pauseMs?: (number|null);
+
+                /** RevisionSnapshot error */
+                error?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RevisionSnapshot. */
+            type $Shape = skep.v1.RevisionSnapshot.$Properties;
         }
 
         /**
@@ -29546,6 +29653,77 @@ export namespace skep {
         }
 
         /**
+         * Properties of a PlannedSnapshot.
+         * @deprecated Use skep.v1.PlannedSnapshot.$Properties instead.
+         */
+        interface IPlannedSnapshot extends skep.v1.PlannedSnapshot.$Properties {
+        }
+
+        /** Represents a PlannedSnapshot. */
+        class PlannedSnapshot {
+
+            /**
+             * Constructs a new PlannedSnapshot.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.PlannedSnapshot.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** PlannedSnapshot extent. */
+            extent: string;
+
+            /** PlannedSnapshot text. */
+            text: string;
+
+            /**
+             * Creates a new PlannedSnapshot instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns PlannedSnapshot instance
+             */
+            static create(properties: skep.v1.PlannedSnapshot.$Shape): skep.v1.PlannedSnapshot & skep.v1.PlannedSnapshot.$Shape;
+            static create(properties?: skep.v1.PlannedSnapshot.$Properties): skep.v1.PlannedSnapshot;
+
+            /**
+             * Encodes the specified PlannedSnapshot message. Does not implicitly {@link skep.v1.PlannedSnapshot.verify|verify} messages.
+             * @param message PlannedSnapshot message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.PlannedSnapshot.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a PlannedSnapshot message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.PlannedSnapshot & skep.v1.PlannedSnapshot.$Shape} PlannedSnapshot
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.PlannedSnapshot & skep.v1.PlannedSnapshot.$Shape;
+        }
+
+        namespace PlannedSnapshot {
+
+            /** Properties of a PlannedSnapshot. */
+            interface $Properties {
+
+                /** PlannedSnapshot extent */
+                extent?: (string|null);
+
+                /** PlannedSnapshot text */
+                text?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a PlannedSnapshot. */
+            type $Shape = skep.v1.PlannedSnapshot.$Properties;
+        }
+
+        /**
          * Properties of a ChangePlan.
          * @deprecated Use skep.v1.ChangePlan.$Properties instead.
          */
@@ -29581,6 +29759,9 @@ export namespace skep {
 
             /** ChangePlan volumeNodes. */
             volumeNodes: { [k: string]: string };
+
+            /** ChangePlan snapshot. */
+            snapshot?: (skep.v1.PlannedSnapshot.$Properties|null);
 
             /**
              * Creates a new ChangePlan instance using the specified properties.
@@ -29631,6 +29812,9 @@ export namespace skep {
 
                 /** ChangePlan volumeNodes */
                 volumeNodes?: ({ [k: string]: string }|null);
+
+                /** ChangePlan snapshot */
+                snapshot?: (skep.v1.PlannedSnapshot.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -29835,6 +30019,9 @@ export namespace skep {
             /** FailedDeployment services. */
             services: skep.v1.ServiceAfterFailure.$Properties[];
 
+            /** FailedDeployment dataTarget. */
+            dataTarget?: (number|null);
+
             /**
              * Creates a new FailedDeployment instance using the specified properties.
              * @param [properties] Properties to set
@@ -29881,6 +30068,9 @@ export namespace skep {
 
                 /** FailedDeployment services */
                 services?: (skep.v1.ServiceAfterFailure.$Properties[]|null);
+
+                /** FailedDeployment dataTarget */
+                dataTarget?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

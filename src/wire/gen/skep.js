@@ -3682,6 +3682,7 @@ export const skep = $root.skep = (() => {
             StartOrder.prototype.failure = null;
             StartOrder.prototype.skipsRun = null;
             StartOrder.prototype.skipsHooks = null;
+            StartOrder.prototype.awaitsSnapshot = null;
 
             let $oneOfFields;
 
@@ -3700,6 +3701,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(StartOrder.prototype, "_skipsHooks", {
                 get: $util.oneOfGetter($oneOfFields = ["skipsHooks"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(StartOrder.prototype, "_awaitsSnapshot", {
+                get: $util.oneOfGetter($oneOfFields = ["awaitsSnapshot"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -3727,6 +3734,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(40).bool(message.skipsRun);
                 if (message.skipsHooks != null)
                     writer.uint32(48).bool(message.skipsHooks);
+                if (message.awaitsSnapshot != null)
+                    writer.uint32(56).bool(message.awaitsSnapshot);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3830,6 +3839,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.skipsHooks = reader.bool();
                             message._skipsHooks = "skipsHooks";
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            message.awaitsSnapshot = reader.bool();
+                            message._awaitsSnapshot = "awaitsSnapshot";
                             continue;
                         }
                     }
@@ -17962,6 +17978,7 @@ export const skep = $root.skep = (() => {
             Revision.prototype.subject = null;
             Revision.prototype.whyNotRolledBack = null;
             Revision.prototype.undoesFailure = null;
+            Revision.prototype.snapshot = null;
 
             let $oneOfFields;
 
@@ -18062,6 +18079,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(322).string(message.whyNotRolledBack);
                 if (message.undoesFailure != null)
                     writer.uint32(328).bool(message.undoesFailure);
+                if (message.snapshot != null)
+                    $root.skep.v1.RevisionSnapshot.encode(message.snapshot, writer.uint32(338).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -18215,6 +18234,12 @@ export const skep = $root.skep = (() => {
                             message._undoesFailure = "undoesFailure";
                             continue;
                         }
+                    case 42: {
+                            if (wireType !== 2)
+                                break;
+                            message.snapshot = $root.skep.v1.RevisionSnapshot.decode(reader, reader.size(), $undefined, _depth + 1, message.snapshot);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -18233,6 +18258,152 @@ export const skep = $root.skep = (() => {
             };
 
             return Revision;
+        })();
+
+        v1.RevisionSnapshot = (function() {
+
+            const RevisionSnapshot = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            RevisionSnapshot.prototype.state = "";
+            RevisionSnapshot.prototype.timeMs = 0;
+            RevisionSnapshot.prototype.expiresAtMs = 0;
+            RevisionSnapshot.prototype.bytes = 0;
+            RevisionSnapshot.prototype.pauseMs = 0;
+            RevisionSnapshot.prototype.error = "";
+
+            RevisionSnapshot.create = function(properties) {
+                return new RevisionSnapshot(properties);
+            };
+
+            RevisionSnapshot.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.state != null && message.state !== "")
+                    writer.uint32(10).string(message.state);
+                if (message.timeMs != null && !$Object.is(message.timeMs, 0))
+                    writer.uint32(17).double(message.timeMs);
+                if (message.expiresAtMs != null && !$Object.is(message.expiresAtMs, 0))
+                    writer.uint32(25).double(message.expiresAtMs);
+                if (message.bytes != null && !$Object.is(message.bytes, 0))
+                    writer.uint32(33).double(message.bytes);
+                if (message.pauseMs != null && !$Object.is(message.pauseMs, 0))
+                    writer.uint32(41).double(message.pauseMs);
+                if (message.error != null && message.error !== "")
+                    writer.uint32(50).string(message.error);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            RevisionSnapshot.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.RevisionSnapshot();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.state = value;
+                            else
+                                delete message.state;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.timeMs = value;
+                            else
+                                delete message.timeMs;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.expiresAtMs = value;
+                            else
+                                delete message.expiresAtMs;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.bytes = value;
+                            else
+                                delete message.bytes;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.pauseMs = value;
+                            else
+                                delete message.pauseMs;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.error = value;
+                            else
+                                delete message.error;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RevisionSnapshot;
         })();
 
         v1.Actor = (function() {
@@ -45666,6 +45837,104 @@ export const skep = $root.skep = (() => {
             return PlannedChange;
         })();
 
+        v1.PlannedSnapshot = (function() {
+
+            const PlannedSnapshot = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            PlannedSnapshot.prototype.extent = "";
+            PlannedSnapshot.prototype.text = "";
+
+            PlannedSnapshot.create = function(properties) {
+                return new PlannedSnapshot(properties);
+            };
+
+            PlannedSnapshot.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.extent != null && message.extent !== "")
+                    writer.uint32(10).string(message.extent);
+                if (message.text != null && message.text !== "")
+                    writer.uint32(18).string(message.text);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            PlannedSnapshot.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.PlannedSnapshot();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.extent = value;
+                            else
+                                delete message.extent;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.text = value;
+                            else
+                                delete message.text;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return PlannedSnapshot;
+        })();
+
         v1.ChangePlan = (function() {
 
             const ChangePlan = function (properties) {
@@ -45685,6 +45954,7 @@ export const skep = $root.skep = (() => {
             ChangePlan.prototype.rollbackTo = null;
             ChangePlan.prototype.notes = $util.emptyArray;
             ChangePlan.prototype.volumeNodes = $util.emptyObject;
+            ChangePlan.prototype.snapshot = null;
 
             let $oneOfFields;
 
@@ -45721,6 +45991,8 @@ export const skep = $root.skep = (() => {
                 if (message.volumeNodes != null)
                     for (let keys = $Object.keys(message.volumeNodes), i = 0; i < keys.length; ++i)
                         writer.uint32(410).fork().uint32(10).string(keys[i]).uint32(18).string(message.volumeNodes[keys[i]]).ldelim();
+                if (message.snapshot != null)
+                    $root.skep.v1.PlannedSnapshot.encode(message.snapshot, writer.uint32(482).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -45828,6 +46100,12 @@ export const skep = $root.skep = (() => {
                             if (key === "__proto__")
                                 $util.makeProp(message.volumeNodes, key);
                             message.volumeNodes[key] = value;
+                            continue;
+                        }
+                    case 60: {
+                            if (wireType !== 2)
+                                break;
+                            message.snapshot = $root.skep.v1.PlannedSnapshot.decode(reader, reader.size(), $undefined, _depth + 1, message.snapshot);
                             continue;
                         }
                     }
@@ -46149,12 +46427,19 @@ export const skep = $root.skep = (() => {
             FailedDeployment.prototype.target = null;
             FailedDeployment.prototype.reason = "";
             FailedDeployment.prototype.services = $util.emptyArray;
+            FailedDeployment.prototype.dataTarget = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(FailedDeployment.prototype, "_target", {
                 get: $util.oneOfGetter($oneOfFields = ["target"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(FailedDeployment.prototype, "_dataTarget", {
+                get: $util.oneOfGetter($oneOfFields = ["dataTarget"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -46180,6 +46465,8 @@ export const skep = $root.skep = (() => {
                 if (message.services != null && message.services.length)
                     for (let i = 0; i < message.services.length; ++i)
                         $root.skep.v1.ServiceAfterFailure.encode(message.services[i], writer.uint32(42).fork(), _depth + 1).ldelim();
+                if (message.dataTarget != null)
+                    writer.uint32(48).uint64(message.dataTarget);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -46253,6 +46540,13 @@ export const skep = $root.skep = (() => {
                             if (!(message.services && message.services.length))
                                 message.services = [];
                             message.services.push($root.skep.v1.ServiceAfterFailure.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            message.dataTarget = reader.uint64();
+                            message._dataTarget = "dataTarget";
                             continue;
                         }
                     }

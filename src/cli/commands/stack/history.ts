@@ -12,6 +12,7 @@ import type { RevisionDetailsJson, RevisionJson } from '#model/stacks/stack-hist
 import { checkStackName } from '#model/stacks/stack.js'
 import { describeRevisionMessage, failureOfRevisionJson } from '#model/monitoring/failure-of-json.js'
 import { outputOf } from '#model/monitoring/failure.js'
+import { describeSnapshot } from '#model/stacks/revision-snapshot.js'
 import { verb } from '../../command.js'
 import { ExitError } from '../../errors.js'
 import { listFormatHelp, printListing, printOne, type Listing } from '../../formatter.js'
@@ -34,19 +35,24 @@ export const history = verb({
   async run({ context, args: [stack = '', number], flags }) {
     checkStackName(stack)
     const { api, clock } = context
-    const listing = revisionListing(clock.nowMs(), flags['no-trunc'])
+    const printRows = (rows: RevisionJson[]) =>
+      printListing(context, rows, revisionListing(clock.nowMs(), flags['no-trunc'], rows), flags)
     if (number === undefined) {
       const { Revisions: revisions, WhyNoHistory: why } = await api.stacks.inspect(stack)
       if (revisions.length === 0) throw new ExitError(1, `stack ${stack} has no history${why ? `: ${why}` : ''}`)
-      return printListing(context, revisions, listing, flags)
+      // Only the request for one revision finds out that a node has deleted its snapshot.
+      const confirm = async (one: RevisionJson): Promise<RevisionJson> =>
+        one.Snapshot?.State === 'kept' ? api.stacks.revision(stack, one.Number) : one
+      return printRows(await Promise.all(revisions.map(confirm)))
     }
     const revision = await api.stacks.revision(stack, parseRevision(number))
-    if (flags.quiet || /^table\b/.test(flags.format ?? '')) printListing(context, [revision], listing, flags)
+    if (flags.quiet || /^table\b/.test(flags.format ?? '')) printRows([revision])
     else printOne(context, revision, flags.format, () => revisionText(stack, revision, clock.nowMs()))
   },
 })
 
-function revisionListing(nowMs: number, isWhole: boolean): Listing<RevisionJson> {
+function revisionListing(nowMs: number, isWhole: boolean, rows: readonly RevisionJson[]): Listing<RevisionJson> {
+  const ofSnapshots = rows.some((row) => row.Snapshot) ? ['Snapshot'] : []
   return {
     columns: {
       Number: { header: 'REVISION', value: (row) => String(row.Number) },
@@ -57,13 +63,14 @@ function revisionListing(nowMs: number, isWhole: boolean): Listing<RevisionJson>
       Commit: { header: 'COMMIT', value: (row) => row.Commit ?? '', ...(!isWhole && { cell: shortCommit }) },
       Outcome: { header: 'OUTCOME', value: (row) => row.Outcome, cell: describeOutcome },
       Message: { header: 'MESSAGE', value: (row) => row.Message },
+      Snapshot: { header: 'SNAPSHOT', value: (row) => row.Snapshot?.State ?? '' },
       Summary: {
         header: 'SUMMARY',
         value: (row) => row.Summary,
         ...(!isWhole && { cell: (row: RevisionJson) => ellipsis(row.Summary, summaryLengthMax) }),
       },
     },
-    table: ['Number', 'CreatedSince', 'By', 'Commit', 'Outcome', 'Summary'],
+    table: ['Number', 'CreatedSince', 'By', 'Commit', 'Outcome', ...ofSnapshots, 'Summary'],
     quiet: 'Number',
   }
 }
@@ -80,6 +87,9 @@ function revisionText(stack: string, revision: RevisionDetailsJson, nowMs: numbe
     `By:        ${revision.Actor.Text}`,
     ...(commit === undefined ? [] : [`Commit:    ${commit}`]),
     `Outcome:   ${describeOutcome(revision)}${message === '' ? '' : `: ${message}`}`,
+    ...(revision.Snapshot
+      ? [`Snapshot:  ${escapeInLines(describeSnapshot(stack, revision.Number, revision.Snapshot))}`]
+      : []),
     ...section('Not rolled back', revision.WhyNotRolledBack ? [revision.WhyNotRolledBack] : []),
     ...section('Output', output ? escapeInLines(output).split('\n') : []),
     ...section('Changes', describeChanges(stack, revision)),

@@ -1,7 +1,7 @@
 import './plan.css'
 import type { ComponentChildren, VNode } from 'preact'
 import type { ChangePlanJson } from '#model/stacks/change-plan.js'
-import { changeLine } from '#model/stacks/plan-text.js'
+import { changeLine, lacksSnapshot } from '#model/stacks/plan-text.js'
 import { ErrorNote } from './layout.js'
 
 interface PlanProps {
@@ -30,6 +30,11 @@ export function Plan({ plan, error, summary = 'Nothing to do.', hint }: PlanProp
           {note}
         </p>
       ))}
+      {plan?.Snapshot && (
+        <p class={lacksSnapshot(plan) ? 'error-note' : 'muted'} data-tone={lacksSnapshot(plan) ? 'warning' : undefined}>
+          {plan.Snapshot.Text}
+        </p>
+      )}
       {warnings.map((warning) => (
         <p key={warning} class="error-note" data-tone="warning">
           {warning}

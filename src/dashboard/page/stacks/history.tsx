@@ -11,6 +11,7 @@ import type { RevisionJson, RevisionOutcome } from '#model/stacks/stack-history.
 import { describeRevisionMessage, failureOfRevisionJson } from '#model/monitoring/failure-of-json.js'
 import type { Tone } from '#model/monitoring/health.js'
 import { outputOf } from '#model/monitoring/failure.js'
+import { describeSnapshot } from '#model/stacks/revision-snapshot.js'
 import { ErrorNote, Facts, Loading, Section } from '../components/layout.js'
 import { Badge } from '../components/status.js'
 import { Table, type Column } from '../components/table.js'
@@ -25,6 +26,12 @@ const tones: Readonly<Record<RevisionOutcome, Tone>> = {
   failed: 'bad',
   rolled_back: 'warning',
   superseded: 'idle',
+}
+
+const snapshotColumn: Column<RevisionJson> = {
+  title: 'Snapshot',
+  isOptional: true,
+  render: (row) => row.Snapshot?.State ?? '–',
 }
 
 /** The revisions, the latest first. Each links to its details. */
@@ -42,6 +49,7 @@ export function History(props: { stack: string; revisions: readonly RevisionJson
     { title: 'Created', render: (row) => <Time at={row.CreatedAt} /> },
     { title: 'By', isOptional: true, render: authorOf },
     { title: 'Commit', isOptional: true, render: (row) => <code title={row.Commit}>{shortCommit(row) || '–'}</code> },
+    ...(props.revisions.some((row) => row.Snapshot) ? [snapshotColumn] : []),
     { title: 'Summary', isOptional: true, render: (row) => row.Summary },
   ]
   const rows = props.revisions.toReversed()
@@ -68,6 +76,7 @@ export function Revision({ stack, revision, children }: RevisionProps): VNode {
     Subject: revision.Subject,
     Outcome: `${describeOutcome(revision)}${revision.Message && `: ${describeRevisionMessage(revision)}`}`,
     'Not rolled back': revision.WhyNotRolledBack,
+    Snapshot: details?.Snapshot && describeSnapshot(stack, details.Number, details.Snapshot),
     Output: outputOf(failureOfRevisionJson(revision)),
     Changes: listLines(details ? describeChanges(stack, details) : []),
     Images: listLines(images.map(([name, image]) => `${withoutStack(stack, name)}: ${formatImage(image)}`)),

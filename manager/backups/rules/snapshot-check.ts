@@ -1,0 +1,87 @@
+import { TimeLimit } from '#base/clock.js'
+import { messageOf, unavailable } from '#base/errors.js'
+import type { KeepSelection } from '#model/backups/backup-jobs.js'
+import { stackBackupsSince, type LeftOut } from '#model/backups/stack-backup.js'
+import { NodeState } from '#model/node.js'
+import type { AskDeps } from '#model/questions/question.js'
+import { runsAtLeast } from '#model/release.js'
+import { runBackupJob } from './node-jobs.js'
+import { awaitsRecovery } from './recovery.js'
+import { hasMixedData } from './restore-gates.js'
+import { describeForSnapshot, listSkippedMounts, listSnapshotData, type SnapshotContents } from './snapshot-contents.js'
+import { listExpendable } from './snapshot-retention.js'
+import { explainTooLarge, listSnapshotNodes } from './snapshots.js'
+import type { IncludedData } from './stack-data.js'
+import type { ReadTx, Store } from '../../store/store.js'
+
+/** A plan waits this long for a node that is still counting files. The snapshot itself checks the room again. */
+const checkTimeoutMs = 10_000
+const nodeErrorLengthMax = 250
+
+export interface SnapshotCheck {
+  /** Each says why no snapshot can be taken. */
+  obstacles: string[]
+  leftOut: LeftOut[]
+  bytes: number
+}
+
+/** Asks the nodes whether a snapshot of the stack fits, and changes nothing. */
+export async function checkSnapshot(
+  deps: AskDeps & { store: Store },
+  stack: string,
+  data = listSnapshotData(deps.store.view(), stack),
+): Promise<SnapshotCheck> {
+  const view = deps.store.view()
+  const contents = describeForSnapshot(view, stack, data)
+  const check = { obstacles: listKnownObstacles(view, contents, data.included), leftOut: [...data.leftOut], bytes: 0 }
+  if (check.obstacles.length > 0) return check
+  using limit = new TimeLimit(deps.clock, checkTimeoutMs, () => unavailable('the node is still measuring'))
+  const { signal } = limit
+  await Promise.all(
+    listSnapshotNodes(contents).map(async ({ nodeId, nodeName }) => {
+      try {
+        const result = await runBackupJob(deps, nodeId, 'checkKeep', selectSources(view, contents, nodeId), { signal })
+        check.bytes += result.bytes
+        check.leftOut.push(...listSkippedMounts(contents.description, nodeId, result.skipped))
+      } catch (thrown) {
+        if (!signal.aborted) check.obstacles.push(explainNodeError(nodeName, thrown))
+      }
+    }),
+  )
+  return check
+}
+
+export function explainNodeError(nodeName: string, thrown: unknown): string {
+  return `on ${nodeName}, ${messageOf(thrown).slice(0, nodeErrorLengthMax).replace(/\.$/, '')}`
+}
+
+/** The reasons against a snapshot for which no node has to be asked. */
+export function listKnownObstacles(
+  tx: ReadTx,
+  contents: SnapshotContents,
+  included: readonly IncludedData[] = [],
+): string[] {
+  const { stack } = contents.description
+  if (hasMixedData(tx, stack) || awaitsRecovery(tx, stack)) return ['its data has yet to be restored']
+  const ofNodes = listSnapshotNodes(contents).map(({ nodeId, nodeName }) => {
+    const node = tx.get('node', nodeId)
+    if (!node) return `node ${nodeName} was removed`
+    if (node.status.state === NodeState.down) return `node ${nodeName} is down`
+    return runsAtLeast(node, stackBackupsSince) ? undefined : `node ${nodeName} needs skep ${stackBackupsSince}`
+  })
+  const ofMounts = included.map(({ obstacle }) => obstacle)
+  return [explainTooLarge(contents.description), ...ofNodes, ...ofMounts].filter((text) => text !== undefined)
+}
+
+/** The part of a snapshot that one node has to keep. */
+export function selectSources(tx: ReadTx, { description, limits }: SnapshotContents, nodeId: string): KeepSelection {
+  const own = limits.filter((one) => one.nodeId === nodeId)
+  return {
+    sources: description.data
+      .flatMap((group) => (group.nodeId === nodeId ? group.sources : []))
+      .map(({ name, path }) => ({ name, path })),
+    optedOut: own.flatMap(({ optedOut }) => optedOut),
+    owner: own.find(({ owner }) => owner !== undefined)?.owner,
+    expendableIds: listExpendable(tx, nodeId).map(({ keptId }) => keptId),
+  }
+}

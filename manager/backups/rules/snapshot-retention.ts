@@ -1,0 +1,55 @@
+/* Decides which snapshots may go before they expire. */
+import { groupBy } from '#base/group.js'
+import { hasRestoreEnded } from '#model/backups/stack-restore.js'
+import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
+import { hasCompleted } from '#model/stacks/stack-record.js'
+import { listSnapshots } from './snapshots.js'
+import type { ReadTx } from '../../store/store.js'
+
+/** A stack has at most this many snapshots with the same cause and state. */
+const snapshotsMax = 5
+const expendableMax = 100
+
+export function isUsedByRestore(tx: ReadTx, { id }: StackSnapshot): boolean {
+  return tx
+    .list('stackRestore')
+    .some(
+      ({ backupId, restoreId, phase, isMixed }) =>
+        (backupId === id || restoreId === id) && (isMixed || !hasRestoreEnded(phase)),
+    )
+}
+
+/**
+ * The snapshot from before the first of the risky deployments that have failed in a row. The later ones have data that a
+ * failed migration may have damaged, so they must not push it out.
+ */
+export function findSnapshotBeforeFailures(tx: ReadTx, stack: string): StackSnapshot | undefined {
+  const worked = new Set(tx.get('stack', stack)?.revisions.flatMap((one) => (hasCompleted(one) ? one.number : [])))
+  const all = listSnapshots(tx, stack)
+  const lastWorked = Math.max(0, ...all.map(({ beforeRevision }) => beforeRevision).filter((one) => worked.has(one)))
+  return all.find((one) => isKeptForDeployment(one) && one.beforeRevision > lastWorked)
+}
+
+const isKeptForDeployment = ({ cause, state }: StackSnapshot): boolean => cause === 'deployment' && state === 'kept'
+
+function mayGo(tx: ReadTx, snapshot: StackSnapshot): boolean {
+  return !isUsedByRestore(tx, snapshot) && findSnapshotBeforeFailures(tx, snapshot.stack)?.id !== snapshot.id
+}
+
+/** The snapshots that a node may delete to make room for a new one, the oldest first. */
+export function listExpendable(tx: ReadTx, nodeId: string): StackSnapshot[] {
+  return tx
+    .list('stackSnapshot')
+    .filter((one) => isKeptForDeployment(one) && one.description.data.some((group) => group.nodeId === nodeId))
+    .sort((a, b) => a.description.timeMs - b.description.timeMs)
+    .slice(0, expendableMax)
+    .filter((one) => mayGo(tx, one))
+}
+
+/** The oldest snapshots of a stack that has too many. */
+export function listSurplus(tx: ReadTx, stack: string): StackSnapshot[] {
+  const ended = listSnapshots(tx, stack).filter(({ state }) => state !== 'taking')
+  return [...groupBy(ended, ({ cause, state }) => `${cause} ${state}`).values()].flatMap((alike) =>
+    alike.length > snapshotsMax ? alike.filter((one) => mayGo(tx, one)).slice(0, alike.length - snapshotsMax) : [],
+  )
+}

@@ -1,0 +1,144 @@
+import { anySignal } from '#base/abort.js'
+import { humanSize } from '#base/byte-size.js'
+import { conflict, errorCodeOf, kindOf, StatusError, unavailable } from '#base/errors.js'
+import type { BackupJobKind, OrderOf, ResultOf } from '#model/backups/backup-jobs.js'
+import { snapshotKeptForMs, type StackSnapshot } from '#model/backups/stack-snapshot.js'
+import type { BackupProgress } from '#model/data/volume-backup.js'
+import type { AskDeps } from '#model/questions/question.js'
+import { findDelay, withPresentPlaces } from './places.js'
+import { withResults, type NodeResult } from './results.js'
+import type { LoopDeps } from '../../store/store-loop.js'
+import type { WriteTx } from '../../store/store.js'
+import { runBackupJob } from '../rules/node-jobs.js'
+import { explainNodeError, listKnownObstacles, selectSources } from '../rules/snapshot-check.js'
+import { releaseWaiters, showProgress } from '../rules/snapshot-waiters.js'
+import { listSnapshotNodes } from '../rules/snapshots.js'
+import { changeBytesMax } from '../../stacks/record.js'
+
+export type SnapshotDeps = LoopDeps & AskDeps
+
+const progressPeriodMs = 2_000
+
+/** One attempt to have all nodes keep a stack's data from the same moment. */
+export class SnapshotAttempt {
+  private readonly progress = new Map<string, BackupProgress>()
+  private reported: { atMs: number; text: string }
+
+  constructor(
+    private readonly deps: SnapshotDeps,
+    private snapshot: StackSnapshot,
+    private readonly signal: AbortSignal,
+  ) {
+    this.reported = { atMs: deps.clock.monotonicMs(), text: '' }
+  }
+
+  async run(): Promise<void> {
+    // An earlier leader may have left containers frozen, and a copy that takes the room.
+    await this.discard()
+    this.snapshot = await this.update((tx, present) => this.begin(tx, present))
+    const { results, timeMs } = await this.keep().catch(async (thrown: unknown) => {
+      await this.discard()
+      throw thrown
+    })
+    await this.update((tx, present) => this.finish(tx, present, results, timeMs))
+  }
+
+  private begin(tx: WriteTx, present: StackSnapshot): StackSnapshot {
+    const begun = { ...withPresentPlaces(tx, present), keptId: this.deps.ids.objectId(), error: '', copiedBytes: 0 }
+    const [obstacle] = listKnownObstacles(tx, begun)
+    if (obstacle !== undefined) throw conflict(obstacle)
+    tx.update('stackSnapshot', begun)
+    if (present.error !== '') showProgress(tx, begun, '')
+    return begun
+  }
+
+  private async keep(): Promise<{ results: NodeResult[]; timeMs: number }> {
+    const { snapshot, deps } = this
+    const { keptId, stack } = snapshot
+    const keepAs = { keptId, stack, keepForMs: snapshotKeptForMs }
+    await this.runOnAll('prepareKeep', (nodeId) => ({
+      ...selectSources(deps.store.view(), snapshot, nodeId),
+      ...keepAs,
+    }))
+    const askedAtMs = deps.clock.nowMs()
+    // No node thaws before all have frozen, so no part has a write that depends on one that another part lacks.
+    if (listSnapshotNodes(snapshot).length > 1) await this.runOnAll('freezeKeep', () => ({ keptId }))
+    const results = await this.runOnAll('finishKeep', () => ({ keptId }))
+    // The nodes know the moment best, but their clocks may be wrong.
+    const frozenAtMs = Math.max(askedAtMs, ...results.map(({ timeMs }) => timeMs))
+    return { results, timeMs: Math.floor(Math.min(frozenAtMs, deps.clock.nowMs())) }
+  }
+
+  private finish(tx: WriteTx, present: StackSnapshot, results: readonly NodeResult[], timeMs: number): void {
+    const { stack, cause, description } = present
+    const placed = withPresentPlaces(tx, present)
+    const hasMoved = placed.description.data.some(({ nodeId }, at) => nodeId !== description.data[at]?.nodeId)
+    const delay = hasMoved ? 'its data has moved meanwhile' : findDelay(tx, present)
+    if (delay !== undefined) throw unavailable(delay)
+    // A fork must not get the earlier code with migrated data, and it is no reason to hold up the original's deployment.
+    const later = tx.get('stack', stack)?.revisions.find((one) => one.number > description.revision && !one.isScaling)
+    if (cause === 'fork' && later)
+      throw conflict(`stack ${stack} has got revision ${later.number} meanwhile. Try again`)
+    tx.update('stackSnapshot', withResults(placed, results, timeMs))
+    releaseWaiters(tx, present)
+  }
+
+  /** Thaws the containers and frees the room at once. A node that misses this does both by itself later. */
+  private async discard(): Promise<void> {
+    const { snapshot, deps, signal } = this
+    if (snapshot.keptId === '' || signal.aborted) return
+    const order = { keptIds: [snapshot.keptId] }
+    await Promise.allSettled(
+      listSnapshotNodes(snapshot).map(({ nodeId }) => runBackupJob(deps, nodeId, 'dropKept', order, { signal })),
+    )
+  }
+
+  /** Rejects with the first failure, and then stops asking the other nodes. */
+  private async runOnAll<Kind extends BackupJobKind>(
+    kind: Kind,
+    makeOrder: (nodeId: string) => OrderOf<Kind>,
+  ): Promise<(ResultOf<Kind> & { nodeId: string })[]> {
+    const failure = new AbortController()
+    using signal = anySignal(this.signal, failure.signal)
+    return await Promise.all(
+      listSnapshotNodes(this.snapshot).map(async ({ nodeId, nodeName }) => {
+        const onProgress = (progress: BackupProgress): void => this.report(nodeId, progress)
+        try {
+          return { ...(await runBackupJob(this.deps, nodeId, kind, makeOrder(nodeId), { signal, onProgress })), nodeId }
+        } catch (thrown) {
+          failure.abort()
+          // An attempt that the node has given up, as after its restart, is worth another one.
+          const errorKind = errorCodeOf(thrown) === 'not-kept' ? 'unavailable' : kindOf(thrown)
+          throw new StatusError(errorKind, explainNodeError(nodeName, thrown), { cause: thrown })
+        }
+      }),
+    )
+  }
+
+  private report(nodeId: string, progress: BackupProgress): void {
+    const all = [...this.progress.set(nodeId, progress).values()]
+    const copiedBytes = all.reduce((sum, { doneBytes = 0 }) => sum + doneBytes, 0)
+    const bytes = all.reduce((sum, { totalBytes = 0 }) => sum + totalBytes, 0)
+    const waitsFor = all.find((one) => one.waitsFor)?.waitsFor
+    const error = waitsFor ? `it waits for ${waitsFor.slice(0, 100)}` : ''
+    // Steps of 5% bound the writes to the store, however long the copy takes.
+    const percent = Math.min(100, Math.floor((20 * copiedBytes) / bytes) * 5)
+    const text = error || (bytes > 0 ? `${percent}% of ${humanSize(bytes, 3)}` : '')
+    const atMs = this.deps.clock.monotonicMs()
+    if (text === this.reported.text || atMs - this.reported.atMs < progressPeriodMs) return
+    this.reported = { atMs, text }
+    this.update((tx, present) => {
+      tx.update('stackSnapshot', { ...present, error, copiedBytes, description: { ...present.description, bytes } })
+      showProgress(tx, present, text)
+    }).catch((err: unknown) => this.deps.log.debug('cannot record the progress of a snapshot', { err }))
+  }
+
+  private update<T>(decide: (tx: WriteTx, present: StackSnapshot) => T): Promise<T> {
+    return this.deps.store.update((tx) => {
+      this.signal.throwIfAborted()
+      const present = tx.get('stackSnapshot', this.snapshot.id)
+      if (present?.state !== 'taking') throw conflict('the snapshot is no longer needed')
+      return decide(tx, present)
+    }, changeBytesMax)
+  }
+}

@@ -1,0 +1,134 @@
+import { kindOf, messageOf } from '#base/errors.js'
+import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
+import { NodeState } from '#model/node.js'
+import { SnapshotAttempt, type SnapshotDeps } from './attempt.js'
+import { deleteLeftovers, expireSnapshot, hasLeftovers } from './cleanup.js'
+import { findDelay } from './places.js'
+import type { Jobs } from '../../store/loop-jobs.js'
+import type { Loop } from '../../store/loop-scope.js'
+import { StoreLoop, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
+import type { WriteTx } from '../../store/store.js'
+import { isUsedByRestore, listSurplus } from '../rules/snapshot-retention.js'
+import { failWaiters, showProgress } from '../rules/snapshot-waiters.js'
+import { dropSnapshot, listSnapshotNodes, withLoss } from '../rules/snapshots.js'
+import { changeBytesMax } from '../../stacks/record.js'
+
+/** Each attempt may freeze the stack's containers, so there are few. */
+const attemptsMax = 3
+
+/** The snapshot of a rollback is made by its restore. */
+const isToTake = ({ state, cause }: StackSnapshot): boolean => state === 'taking' && cause !== 'rollback'
+
+/** Takes the snapshots of deployments and forks, and deletes all snapshots in their time. */
+class SnapshotKeeper implements LoopHandler {
+  readonly name = 'stack snapshots'
+  private readonly attempts: Jobs<StackSnapshot>
+  private readonly cleanups: Jobs<StackSnapshot>
+  private isDue = false
+  /** Set while a snapshot waits for something that any change may end. */
+  private isDelayed = false
+  private readonly markDue = (): void => void (this.isDue = true)
+
+  constructor(
+    private readonly deps: SnapshotDeps,
+    private readonly loop: Loop,
+  ) {
+    this.attempts = loop.jobs<StackSnapshot>({
+      run: (snapshot, signal) => new SnapshotAttempt(deps, snapshot, signal).run(),
+      onFailure: (snapshot, thrown) => this.recordFailure(snapshot, thrown),
+      pauseMs: (failures) => 500 * failures,
+      onEnd: this.markDue,
+    })
+    this.cleanups = loop.jobs<StackSnapshot>({
+      run: (one, signal) => (hasLeftovers(one) ? deleteLeftovers(deps, one, signal) : expireSnapshot(deps, one)),
+      onFailure: ({ stack }, err) => deps.log.info('cannot delete a snapshot yet', { stack, err }),
+      pauseMs: (failures) => Math.min(3_600_000, 500 * 2 ** failures),
+      onEnd: this.markDue,
+    })
+  }
+
+  reset(): void {
+    this.markDue()
+  }
+
+  clockWasSet(): void {
+    this.markDue()
+  }
+
+  observe(change: StoreChange): void {
+    this.isDue ||= this.isDelayed || change.table === 'stackSnapshot' || change.table === 'stackRestore'
+    if (change.table !== 'node') return
+    const { id, status } = change.object
+    const isBack = status.state === NodeState.ready && change.old?.status.state !== NodeState.ready
+    if (!isBack && change.action !== 'remove') return
+    // This ends the pause of the cleanups that the node has held up.
+    this.cleanups.cancelWhere((one) => listSnapshotNodes(one).some(({ nodeId }) => nodeId === id))
+    this.markDue()
+  }
+
+  async run(): Promise<void> {
+    if (!this.isDue) return
+    this.isDue = this.isDelayed = false
+    const { store } = this.deps
+    const snapshots = store.view().list('stackSnapshot')
+    this.attempts.cancelWhere(({ id }) => !snapshots.some((one) => one.id === id && isToTake(one)))
+    for (const snapshot of snapshots) {
+      if (this.attempts.has(snapshot.id)) continue
+      if (isToTake(snapshot)) await this.take(snapshot)
+      else if (!isUsedByRestore(store.view(), snapshot)) await this.tidy(snapshot)
+    }
+    for (const stack of new Set(snapshots.map((one) => one.stack)))
+      if (listSurplus(store.view(), stack).length > 0)
+        await store.update((tx) => {
+          for (const { id } of listSurplus(tx, stack)) dropSnapshot(tx, id)
+        })
+  }
+
+  private async take(snapshot: StackSnapshot): Promise<void> {
+    const delay = findDelay(this.deps.store.view(), snapshot)
+    if (delay === undefined) return this.attempts.start(snapshot.id, snapshot)
+    this.isDelayed = true
+    if (snapshot.error !== delay)
+      await this.updateInSameState(snapshot, (tx, present) => {
+        tx.update('stackSnapshot', { ...present, error: delay })
+        showProgress(tx, present, delay)
+      })
+  }
+
+  private async tidy(snapshot: StackSnapshot): Promise<void> {
+    const { store, clock } = this.deps
+    const leftMs = snapshot.expiresAtMs - clock.nowMs()
+    if (hasLeftovers(snapshot) || leftMs <= 0) return this.cleanups.start(snapshot.id, snapshot)
+    this.loop.wakeWithin('expiry', leftMs, this.markDue)
+    const removed = listSnapshotNodes(snapshot).find(({ nodeId }) => !store.view().get('node', nodeId))
+    if (removed && snapshot.keptId !== '')
+      await this.updateInSameState(snapshot, (tx, present) =>
+        tx.update('stackSnapshot', withLoss(present, 'gone', `node ${removed.nodeName} was removed`)),
+      )
+  }
+
+  private async recordFailure(snapshot: StackSnapshot, thrown: unknown): Promise<void> {
+    this.deps.log.warn('cannot take a snapshot', { stack: snapshot.stack, err: thrown })
+    const mayPass = ['unavailable', 'deadline'].includes(kindOf(thrown))
+    if (mayPass && this.attempts.failuresOf(snapshot.id) < attemptsMax) return
+    await this.updateInSameState(snapshot, (tx, present) => {
+      tx.update('stackSnapshot', withLoss(present, 'failed', messageOf(thrown)))
+      failWaiters(tx, present, messageOf(thrown))
+    })
+  }
+
+  private updateInSameState(
+    { id, state }: StackSnapshot,
+    write: (tx: WriteTx, present: StackSnapshot) => void,
+  ): Promise<void> {
+    return this.deps.store.update((tx) => {
+      const present = tx.get('stackSnapshot', id)
+      if (present?.state === state) write(tx, present)
+    }, changeBytesMax)
+  }
+}
+
+/** The loop that takes and deletes the snapshots of stacks. Start it while leading. */
+export function snapshotLoop(deps: SnapshotDeps): StoreLoop<SnapshotDeps> {
+  return new StoreLoop(deps, SnapshotKeeper)
+}

@@ -1,0 +1,43 @@
+/* A snapshot is described before it is taken, and its data may change its node or its role in between. */
+import { conflict } from '#base/errors.js'
+import type { SavedGroup } from '#model/backups/stack-backup.js'
+import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
+import { hasEnded } from '#model/data/volume-move.js'
+import { NodeState } from '#model/node.js'
+import { listRunningMigrations, waitForMigration } from '../../orchestrator/rules/migrations.js'
+import type { ReadTx } from '../../store/store.js'
+import { describeForSnapshot } from '../rules/snapshot-contents.js'
+
+/** Says what has to end before the snapshot can be taken. Undefined if nothing has to. */
+export function findDelay(tx: ReadTx, { stack, description: { data } }: StackSnapshot): string | undefined {
+  const [migration] = listRunningMigrations(tx, stack)
+  if (migration) return `the migration ${migration.spec.name} has to end first. ${waitForMigration(migration).remedy}`
+  const moving = data.flatMap(({ sources }) => sources).find(({ name }) => !tx.movesOfVolume(name).every(hasEnded))
+  if (moving) return `the move of ${moving.name} has to end first`
+  const silent = data.find(({ nodeId }) => tx.get('node', nodeId)?.status.state === NodeState.unknown)
+  return silent && `${silent.nodeName} has yet to report`
+}
+
+/** Gives the snapshot's groups their present nodes and roles. The data of a service that was removed stays where it was. */
+export function withPresentPlaces(tx: ReadTx, snapshot: StackSnapshot): StackSnapshot {
+  const present = describeForSnapshot(tx, snapshot.stack).description.data
+  const limits = [...snapshot.limits]
+  const data = snapshot.description.data.map((group): SavedGroup => {
+    const homes = group.sources.map(({ name }) => findHome(present, group, name) ?? group)
+    const [{ nodeId, nodeName, role } = group] = homes
+    if (homes.some((home) => home.nodeId !== nodeId)) throw conflict(`a part of its data has left ${group.nodeName}`)
+    if (nodeId !== group.nodeId)
+      limits.push(...snapshot.limits.flatMap((one) => (one.nodeId === group.nodeId ? { ...one, nodeId } : [])))
+    return { ...group, nodeId, nodeName, ...(group.role && role && { role }) }
+  })
+  return { ...snapshot, limits, description: { ...snapshot.description, data } }
+}
+
+function findHome(present: readonly SavedGroup[], group: SavedGroup, source: string): SavedGroup | undefined {
+  const candidates = present.filter(({ sources }) => sources.some(({ name }) => name === source))
+  const isOfSameSlot = ({ users }: SavedGroup): boolean =>
+    users.some(
+      ({ service, slot }) => slot > 0 && group.users.some((one) => one.service === service && one.slot === slot),
+    )
+  return candidates.find(({ nodeId }) => nodeId === group.nodeId) ?? candidates.find(isOfSameSlot)
+}

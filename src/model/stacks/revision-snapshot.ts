@@ -1,0 +1,45 @@
+import { humanSize } from '#base/byte-size.js'
+
+/** The snapshot with the stack's data from just before a revision. */
+export interface RevisionSnapshot {
+  state: RevisionSnapshotJson['State']
+  timeMs: number
+  expiresAtMs: number
+  bytes: number
+  pauseMs: number
+  error: string
+}
+
+/** A `RevisionSnapshot` in the API's JSON. Times are in RFC 3339. */
+export interface RevisionSnapshotJson {
+  State: 'taking' | 'kept' | 'failed' | 'gone'
+  TakenAt: string
+  ExpiresAt: string
+  Bytes: number
+  /** How long the stack's containers were frozen. */
+  PauseMs: number
+  /** Why it has failed or is gone, or what holds it up. */
+  Error: string
+}
+
+export function encodeRevisionSnapshot(snapshot: RevisionSnapshot): RevisionSnapshotJson {
+  return {
+    State: snapshot.state,
+    TakenAt: new Date(snapshot.timeMs).toISOString(),
+    ExpiresAt: new Date(snapshot.expiresAtMs).toISOString(),
+    Bytes: snapshot.bytes,
+    PauseMs: snapshot.pauseMs,
+    Error: snapshot.error,
+  }
+}
+
+export const dataRollbackCommand = (stack: string, target: number): string =>
+  `skep stack rollback ${stack} --data --to ${target}`
+
+/** Describes the snapshot from before the revision `number`, with the command that brings it back. */
+export function describeSnapshot(stack: string, number: number, snapshot: RevisionSnapshotJson): string {
+  const { State: state, Error: error } = snapshot
+  if (state !== 'kept') return `${state}${error && `: ${error}`}`
+  const until = `${snapshot.ExpiresAt.slice(0, 16).replace('T', ' ')} UTC`
+  return `${humanSize(snapshot.Bytes, 3)} from before this revision, kept until ${until}. Go back to it with "${dataRollbackCommand(stack, number - 1)}"`
+}
