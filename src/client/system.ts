@@ -1,4 +1,5 @@
 import { errorCodeOf, StatusError } from '#base/errors.js'
+import type { KeptDataUsage } from '#model/backups/kept-set.js'
 import type { AuditLine, AuditQuery } from '#model/access/audit-json.js'
 import type { DoctorReport } from '#model/monitoring/doctor-report.js'
 import type { ContainerSummary } from '#model/engine-api/container.js'
@@ -21,6 +22,7 @@ export interface DiskUsage {
   Containers?: ContainerSummary[]
   Volumes?: Volume[]
   BuildCache?: BuildCache[]
+  KeptData?: KeptDataUsage[]
 }
 
 /** The daemon and its host. */

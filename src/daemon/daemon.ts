@@ -244,6 +244,7 @@ export async function startDaemon(
     await moments.recover()
     const backups = await openBackups({ parts, agent, moments, swarm, config, restic, engineId: id, ids, clock, log })
     scope.use(backups.staged)
+    scope.use(backups.kept).sweeper.start()
     let withHost = false
     // After the swarm's parts have ended, which would replace stopped containers.
     scope.defer(() =>
@@ -279,6 +280,13 @@ export async function startDaemon(
       .set('probe', (order, call) => backups.probe(order, call))
       .set('save', (order, call) => backups.save(order, call))
       .set('stage', (order, call) => backups.staged.stage(order, call))
+      .set('checkKeep', (order, call) => backups.kept.check(order, call))
+      .set('prepareKeep', (order, call) => backups.kept.prepare(order, call))
+      .set('freezeKeep', (order, call) => backups.kept.freeze(order, call))
+      .set('finishKeep', (order, call) => backups.kept.finish(order, call))
+      .set('listKept', (order) => backups.kept.list(order))
+      .set('dropKept', (order) => backups.kept.drop(order))
+      .set('stageKept', (order, call) => backups.staged.stage(order, call))
       .set('checkUnused', (order) => backups.checkUnused(order, (name) => isTaskContainer(parts, name)))
       .set('swap', (order, call) => backups.staged.swap(order, call))
       .set('check', (order, { signal }) => runBackupCheck({ execs: parts.engine.execs, clock }, order, signal))

@@ -4,7 +4,7 @@ import type { BackupJobKind, JobCall, JobReport, OrderOf, ResultOf } from '#mode
 import { backupJobShapes } from '#model/questions/backup-job-shapes.js'
 import { PolledJobs } from './polled-jobs.js'
 
-/** What this node does for each kind of `BackupJobs`. */
+/** Holds this node's handler for each kind of `BackupJobs`. */
 export class BackupJobTable implements AsyncDisposable {
   private readonly byKind = new Map<string, (order: object) => Promise<JobReport<object>>>()
   private readonly jobs: PolledJobs<object>

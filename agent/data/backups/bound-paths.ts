@@ -32,12 +32,12 @@ export interface BoundPathsDeps {
   filledDirectories: Bucket<string>
 }
 
-/** What a bound path is on this host. */
+/** Describes a bound path as this host finds it. */
 export interface BoundPlace {
   /** Has no links. */
   realPath: string
   kind: 'directory' | 'file' | 'missing'
-  /** What lies below it, and is neither saved nor replaced: shares, the repository and the daemon's directories. */
+  /** These paths below it are neither saved nor replaced: shares, the repository and the daemon's directories. */
   excluded: string[]
   /** The shares and file systems in memory among those. */
   shares: string[]
@@ -88,7 +88,7 @@ export class BoundPaths {
     return { ...place, excluded: excluded.map((one) => one.slice(realPath.length)) }
   }
 
-  /** What a backup captures of a path that was examined. Throws if it has vanished. */
+  /** Selects the part of an examined path that a backup or snapshot captures. Throws if it has vanished. */
   async findSource(path: string, place: BoundPlace, optedOut: readonly string[]): Promise<BoundSource> {
     const { realPath, kind } = place
     if (kind === 'missing')

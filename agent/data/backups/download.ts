@@ -1,7 +1,7 @@
 import { lstat, mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { internal } from '#base/errors.js'
-import { checkRoom } from '#engine/volume/room.js'
+import { makeRoom } from '#engine/volume/room.js'
 import type { JobCall } from '#model/backups/backup-jobs.js'
 import { isAtLeast } from '#model/release.js'
 import { removeTree } from '#sys/remove-tree.js'
@@ -25,7 +25,7 @@ export async function downloadSnapshot(
   const keepsHoles = isAtLeast(repository.resticVersion, '0.15.0')
   const sum = (key: 'bytes' | 'apparentBytes' | 'inodes'): number =>
     volumes.reduce((total, volume) => total + volume[key], 0)
-  await checkRoom(target, {
+  await makeRoom(target, {
     bytes: Math.max(sum('bytes'), keepsHoles ? 0 : sum('apparentBytes')),
     inodes: sum('inodes'),
   })

@@ -23,6 +23,7 @@ import {
 import { backupsBeforeLosses, lossesOf, withLossesOf } from '#model/data/volume-loss.js'
 import { isFromSetback, setbackOf } from '#model/data/volume-stamp.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import { KeepJobs } from './keep-jobs.js'
 import { readManifest } from './manifest.js'
 import { ResticRepository } from './repository.js'
 import { checkRepository, type CheckDeps } from './repository-checks.js'
@@ -40,7 +41,7 @@ export interface HostBackupsDeps extends StagedRestoresDeps, RestorerDeps, Check
    * is the time at which this host has created it, perhaps in place of a lost one.
    */
   usedRepositories: Bucket<true | number>
-  moments: Pick<VolumeMoments, 'capture' | 'captureExactly'>
+  moments: Pick<VolumeMoments, 'capture' | 'captureExactly' | 'kept'>
 }
 
 export interface FoundBackup {
@@ -57,6 +58,7 @@ const creationSpreadMs = 120_000
 
 /** Backs up and restores the volumes of this host with restic. */
 export class HostBackups implements VolumeBackups {
+  readonly kept: KeepJobs
   readonly staged: StagedRestores
   private readonly restorer: Restorer
   /** By repository. Two restics must not create one at the same time, and one that forgets locks out all others. */
@@ -66,6 +68,7 @@ export class HostBackups implements VolumeBackups {
 
   constructor(private readonly deps: HostBackupsDeps) {
     this.restorer = new Restorer(deps)
+    this.kept = new KeepJobs(deps)
     this.staged = new StagedRestores(deps, this.restorer)
   }
 

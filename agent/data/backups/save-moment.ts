@@ -28,7 +28,7 @@ interface SaveRequest extends Pick<BackupRequest, 'isScheduled' | 'onProgress'> 
   subject: string
   /** Set if the backup is a part of that stack's backup. */
   partOf?: string
-  /** What the manifest says of the sources that are no plain volumes, by their names. */
+  /** The manifest gets these fields for the bound directories and files, by their names. */
   paths?: ReadonlyMap<string, Pick<ManifestVolume, 'path' | 'isFile' | 'optedOut'>>
 }
 

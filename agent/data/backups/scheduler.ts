@@ -199,7 +199,7 @@ export class BackupScheduler implements AsyncDisposable {
     return wanted
   }
 
-  /** The one that has waited longest comes first, so that none starves. */
+  /** The backup that has waited longest comes first, so that none starves. */
   private listByNextRun(): { volume: string; entry: ScheduleEntry; nextMs: number }[] {
     return this.deps.entries
       .list()

@@ -1,29 +1,29 @@
 import { invalid, notFound } from '#base/errors.js'
 import type { BoundSource } from '#engine/volume/capture/bound-source.js'
+import { describeSource } from '#engine/volume/kept/kept-record.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
-import type { OrderOf, ResultOf } from '#model/backups/backup-jobs.js'
+import type { SkippedSource, SourceSelection } from '#model/backups/backup-jobs.js'
 import { isDirectoryName } from '#model/backups/directory-name.js'
 import type { SavedSource } from '#model/backups/stack-backup.js'
 import { partWithin } from '#model/data/directory-move.js'
 import { cleanPath } from '#model/data/task-data.js'
-import { backupSeriesLabel } from '#model/data/volume-backup.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { BoundPaths, type BoundPathsDeps } from './bound-paths.js'
 import type { ManifestVolume } from './snapshots.js'
 
-interface SortedSources {
+export interface SortedSources {
   /** The plain volumes. */
   names: string[]
   /** These two have the bound paths, also those behind volumes, by their names. */
   bound: Map<string, BoundSource>
   paths: Map<string, Pick<ManifestVolume, 'path' | 'isFile' | 'optedOut'>>
-  skipped: ResultOf<'save'>['skipped']
+  skipped: SkippedSource[]
 }
 
-/** Finds out what each source of a `save` is on this node. Throws if one has vanished. */
+/** Finds out what each source of a backup or snapshot is on this node. Throws if one has vanished. */
 export async function sortSources(
   deps: BoundPathsDeps & { volumes: VolumeStore },
-  { sources, owner, repository, optedOut = [] }: OrderOf<'save'>,
+  { sources, owner, repository = '', optedOut = [] }: SourceSelection & { repository?: string },
 ): Promise<SortedSources> {
   const { volumes } = deps
   const boundPaths = new BoundPaths(deps)
@@ -60,7 +60,6 @@ export function holdsRepository({ root }: VolumeStore, volume: string, repositor
   return repository.startsWith('/') && partWithin(`${root}/${volume}`, cleanPath(repository)) !== undefined
 }
 
-export function describeSaved({ name, path, isFile, labels, apparentBytes: bytes }: ManifestVolume): SavedSource {
-  if (path === undefined) return { name, series: labels[backupSeriesLabel] ?? '', bytes }
-  return { name, path, series: '', bytes, ...(isFile && { isFile }) }
+export function describeSaved(saved: ManifestVolume): SavedSource {
+  return describeSource({ ...saved, bytes: saved.apparentBytes })
 }

@@ -6,6 +6,7 @@ import { conflict, invalid, messageOf, StatusError, withMessage } from '#base/er
 import type { Bucket } from '#base/key-value.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import type { Logger } from '#base/log.js'
+import { describeKept, type KeptRecord } from '#engine/volume/kept/kept-record.js'
 import type { VolumeWriters } from '#engine/volume/volume-moments.js'
 import type { JobCall, OrderOf, ResultOf } from '#model/backups/backup-jobs.js'
 import { describeRestored } from '#model/data/kept-volume.js'
@@ -18,14 +19,16 @@ import {
   exists,
   planSwap,
   removeDiskCopies,
+  staysInPlace,
   undoMove,
   type StagedDirectory,
   type SwapPlan,
 } from '#engine/volume/directory-swap.js'
+import { describeReplaced } from './replaced-set.js'
 import type { Restorer } from './restorer.js'
-import { Stager, type StagedData, type StagerDeps } from './stager.js'
+import { Stager, type StagedData, type StageOrder, type StagerDeps } from './stager.js'
 
-/** What this node has of one restore of a stack. */
+/** This node's part of one restore of a stack. */
 export interface StagedRestore extends StagedData {
   changedMs: number
   /** The orders whose data is complete, and the directories that have it. */
@@ -33,6 +36,9 @@ export interface StagedRestore extends StagedData {
   folders: string[]
   /** The directories of the download that is under way. */
   unverified?: string[] | undefined
+  /** The sets that the data comes from, and those among them that the swap uses up. */
+  keptIds?: string[]
+  consumedIds?: string[]
   swap?: Swap | undefined
   /** Set once the data is in place. */
   result?: ResultOf<'swap'>
@@ -43,6 +49,8 @@ interface Swap extends SwapPlan {
   id: string
   begunMoves: number
   isCommitted: boolean
+  /** Set if the former data is to become a kept set. */
+  replaced?: KeptRecord | undefined
 }
 
 export interface StagedRestoresDeps extends StagerDeps {
@@ -54,12 +62,13 @@ export interface StagedRestoresDeps extends StagerDeps {
 /** The other nodes of a restore may need many hours for their downloads. */
 export const stagedLifeMs = 24 * 3600_000
 
-/** The jobs `stage`, `swap` and `discard`. */
+/** The jobs `stage`, `stageKept`, `swap` and `discard`. */
 export class StagedRestores implements Disposable {
-  /** These three are by the id of the restore. */
+  /** These four are by the id of the restore. */
   private readonly turns = new KeyedSequencer()
   private readonly downloads = new Map<string, AbortController>()
   private readonly expiries = new Map<string, Timer>()
+  private readonly holds = new Map<string, Disposable[]>()
 
   constructor(
     private readonly deps: StagedRestoresDeps,
@@ -74,41 +83,53 @@ export class StagedRestores implements Disposable {
       )
   }
 
-  async stage(order: OrderOf<'stage'>, call: JobCall): Promise<ResultOf<'stage'>> {
-    const { restoreId, snapshotId, targets } = order
-    const key = JSON.stringify([snapshotId, targets.map(({ from, to }) => [from, to.name])])
+  async stage(order: StageOrder, call: JobCall): Promise<ResultOf<'stage'>> {
+    const { restoreId, targets } = order
+    const ofSet = 'keptId' in order ? order : undefined
+    using _held = ofSet && this.deps.volumes.kept.hold(ofSet.keptId)
+    const key = JSON.stringify([
+      'keptId' in order ? order.keptId : order.snapshotId,
+      targets.map(({ from, to }) => [from, to.name]),
+    ])
     const discarded = this.downloads.get(restoreId) ?? new AbortController()
     this.downloads.set(restoreId, discarded)
     using signal = anySignal(call.signal, discarded.signal)
-    await this.takeTurn(restoreId, async ({ orders, folders, volumes, directories, result }) => {
-      signal.throwIfAborted()
-      if (orders.includes(key)) return this.update(restoreId, {})
-      if (result) throw conflict(`restore ${restoreId} has replaced its data already: start another`)
-      const taken = [...volumes, ...directories].find(({ name }) => targets.some(({ to }) => to.name === name))
-      if (taken) throw invalid(`the restore names ${taken.name} twice`)
-      const noteFolders = (unverified: string[]): Promise<void> => this.update(restoreId, { unverified })
-      const staged = await new Stager(this.deps).stage(order, { ...call, signal }, noteFolders)
-      await this.update(restoreId, {
-        orders: [...orders, key],
-        folders: [...folders, ...(this.read(restoreId).unverified ?? [])],
-        unverified: undefined,
-        volumes: [...volumes, ...staged.volumes],
-        directories: [...directories, ...staged.directories],
-      })
-    })
+    await this.takeTurn(
+      restoreId,
+      async ({ orders, folders, volumes, directories, result, keptIds = [], consumedIds = [] }) => {
+        signal.throwIfAborted()
+        if (orders.includes(key)) return this.update(restoreId, {})
+        if (result) throw conflict(`restore ${restoreId} has replaced its data already: start another`)
+        const taken = [...volumes, ...directories].find(({ name }) => targets.some(({ to }) => to.name === name))
+        if (taken) throw invalid(`the restore names ${taken.name} twice`)
+        const noteFolders = (unverified: string[]): Promise<void> => this.update(restoreId, { unverified })
+        const staged = await new Stager(this.deps).stage(order, { ...call, signal }, noteFolders)
+        await this.update(restoreId, {
+          orders: [...orders, key],
+          folders: [...folders, ...(this.read(restoreId).unverified ?? [])],
+          unverified: undefined,
+          ...(ofSet && { keptIds: [...keptIds, ofSet.keptId] }),
+          ...(ofSet?.consumes && { consumedIds: [...consumedIds, ofSet.keptId] }),
+          volumes: [...volumes, ...staged.volumes],
+          directories: [...directories, ...staged.directories],
+        })
+      },
+    )
     return {}
   }
 
   /** Throws with the code `volume-in-use` or `not-staged`, and has then changed nothing. */
-  swap({ restoreId }: OrderOf<'swap'>, { signal, onProgress }: JobCall): Promise<ResultOf<'swap'>> {
+  swap({ restoreId, keepAs }: OrderOf<'swap'>, { signal, onProgress }: JobCall): Promise<ResultOf<'swap'>> {
     return this.takeTurn(restoreId, async (record) => {
       if (record.result) return record.result
       const { volumes, directories } = record
       await this.checkStaged(restoreId, record)
+      if (keepAs && this.deps.volumes.kept.find(keepAs.keptId))
+        throw conflict(`this node keeps other data under the id ${keepAs.keptId}`)
       onProgress?.({ phase: 'replacing' })
       const paths = await this.checkUnused(directories)
       const id = this.deps.ids.hexId().slice(0, 12)
-      const swap = { ...(await planSwap(directories, id)), id, begunMoves: 0, isCommitted: false }
+      const swap: Swap = { ...(await planSwap(directories, id)), id, begunMoves: 0, isCommitted: false }
       await this.update(restoreId, { swap })
       const names = volumes.map(({ name }) => name)
       await this.restorer.lock(id, names)
@@ -117,6 +138,7 @@ export class StagedRestores implements Disposable {
       await this.deps.engine.whileWritersFrozen(paths, signal, async () => {
         await this.checkUnused(directories)
         await copyToDisks(directories, id, this.deps.environment, signal)
+        swap.replaced = keepAs && describeReplaced(this.deps.volumes, record, swap, keepAs, this.deps.clock.nowMs())
         await this.moveDirectories(restoreId, swap)
       })
       return this.finishSwap(restoreId, swap)
@@ -146,9 +168,22 @@ export class StagedRestores implements Disposable {
         await this.settle(restoreId)
         throw thrown
       } finally {
+        this.holdSets(restoreId)
         this.scheduleExpiry(restoreId)
       }
     })
+  }
+
+  /** Holds exactly the sets that the restore's record names, so that they neither expire nor give way. */
+  private holdSets(restoreId: string): void {
+    const { keptIds = [], swap, result } = this.read(restoreId)
+    const ids = keptIds.concat((swap ?? result)?.replaced?.id ?? [])
+    for (const hold of this.holds.get(restoreId) ?? []) hold[Symbol.dispose]()
+    this.holds.set(
+      restoreId,
+      ids.map((id) => this.deps.volumes.kept.hold(id)),
+    )
+    if (ids.length === 0) this.holds.delete(restoreId)
   }
 
   private scheduleExpiry(restoreId: string): void {
@@ -216,6 +251,11 @@ export class StagedRestores implements Disposable {
         await this.update(restoreId, { swap: { ...swap, begunMoves: at + 1 } })
         await applyMove(move)
       }
+      // Of a directory that stays, only the entries have moved. The way back needs its owner and mode too.
+      for (const { name, realPath } of this.read(restoreId).directories) {
+        const keptAt = swap.replaced?.sources.find((source) => source.name === name)?.keptAt
+        if (keptAt !== undefined && staysInPlace(swap, realPath)) copyAttributes(realPath, keptAt)
+      }
     } catch (thrown) {
       await this.settle(restoreId)
       throw withMessage(
@@ -227,12 +267,12 @@ export class StagedRestores implements Disposable {
   }
 
   /** May be repeated. */
-  private async finishSwap(restoreId: string, { id, kept, moves }: Swap): Promise<ResultOf<'swap'>> {
+  private async finishSwap(restoreId: string, swap: Swap): Promise<ResultOf<'swap'>> {
+    const { id, kept, replaced } = swap
     const { volumes, filledDirectories } = this.deps
     const record = this.read(restoreId)
     for (const { name, realPath, stagedPath, volume } of record.directories) {
-      const hasStayed = moves.some(({ to, pinned }) => pinned !== undefined && to === realPath)
-      if (hasStayed && exists(stagedPath)) copyAttributes(stagedPath, realPath)
+      if (staysInPlace(swap, realPath) && exists(stagedPath)) copyAttributes(stagedPath, realPath)
       await filledDirectories.delete(realPath)
       if (volume && !volumes.has(name))
         await volumes.ensure({
@@ -241,8 +281,9 @@ export class StagedRestores implements Disposable {
           options: { type: 'none', o: 'bind', device: volume.device },
         })
     }
+    if (replaced) await volumes.kept.takeVolumes(replaced)
     await this.restorer.replace(id, record)
-    const result = { kept: [...kept] }
+    const result: ResultOf<'swap'> = replaced ? { kept: [], replaced: describeKept(replaced) } : { kept: [...kept] }
     for (const { name } of record.volumes) {
       await volumes.unlock(name, id)
       const { KeptAs: keptAs } = describeRestored(volumes, name, id)
@@ -255,7 +296,7 @@ export class StagedRestores implements Disposable {
   }
 
   private async forget(restoreId: string): Promise<void> {
-    const { stagedRestores } = this.deps
+    const { stagedRestores, volumes } = this.deps
     const record = stagedRestores.get(restoreId)
     if (!record) return
     for (const folder of record.folders) {
@@ -264,6 +305,10 @@ export class StagedRestores implements Disposable {
       await removeTree(`${folder}.discarded`)
     }
     await stagedRestores.delete(restoreId)
+    this.holdSets(restoreId)
+    // After a crash at this line, the rest of a consumed set goes when it expires.
+    if (record.result)
+      for (const id of record.consumedIds ?? []) if (!volumes.kept.isHeld(id)) await volumes.kept.drop(id)
   }
 
   private read(restoreId: string): StagedRestore {
@@ -272,8 +317,9 @@ export class StagedRestores implements Disposable {
     )
   }
 
-  private update(restoreId: string, change: Partial<StagedRestore>): Promise<void> {
+  private async update(restoreId: string, change: Partial<StagedRestore>): Promise<void> {
     const { stagedRestores, clock } = this.deps
-    return stagedRestores.put(restoreId, { ...this.read(restoreId), ...change, changedMs: clock.nowMs() })
+    await stagedRestores.put(restoreId, { ...this.read(restoreId), ...change, changedMs: clock.nowMs() })
+    this.holdSets(restoreId)
   }
 }

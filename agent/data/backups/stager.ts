@@ -1,16 +1,17 @@
-import { lstat, mkdir, realpath, writeFile } from 'node:fs/promises'
+import { lstat, mkdir, realpath, rename, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { anySignal } from '#base/abort.js'
-import { conflict, errnoOf, internal, invalid, kindOf, notFound } from '#base/errors.js'
+import { conflict, internal, invalid } from '#base/errors.js'
 import { groupBy } from '#base/group.js'
 import type { IdSource } from '#base/id.js'
+import { isSubvolume } from '#engine/kernel/btrfs.js'
 import { syncFileSystem } from '#engine/kernel/files.js'
 import { makeDataFolder } from '#engine/volume/capture/subvolumes.js'
-import { checkRoom, NoRoomError, watchRoom } from '#engine/volume/room.js'
+import { explainFullDisk, makeRoom, watchRoom } from '#engine/volume/room.js'
 import { moveToDataFolder } from '#engine/volume/tree-clone.js'
+import { sumSizes } from '#engine/volume/tree-size.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
 import { incomingFolder } from '#engine/volume/volume-renames.js'
-import type { VolumeStore } from '#engine/volume/volume-store.js'
 import type { JobCall, OrderOf, RestoreTarget } from '#model/backups/backup-jobs.js'
 import { isDirectoryName, singleFileName } from '#model/backups/directory-name.js'
 import { asksForBackups, mergeVolumeLabels } from '#model/data/backup-labels.js'
@@ -26,16 +27,14 @@ import {
   restoreFolderOf,
   type StagedDirectory,
 } from '#engine/volume/directory-swap.js'
-import { downloadSnapshot, type SnapshotPart } from './download.js'
-import { readManifestOf } from './manifest.js'
-import { ResticRepository, type RepositoryDeps } from './repository.js'
+import { openKeptSet, type KeptOriginDeps } from './kept-origin.js'
+import { openBackup, type BackupOriginDeps, type OriginSource, type RestoreOrigin } from './restore-origin.js'
 import { checkPlain, type RestoreRecord } from './restorer.js'
-import { isComplete, listStored, type BackupIdentity, type ManifestVolume } from './snapshots.js'
 import { checkOfStack } from './stack-backups.js'
 
-export interface StagerDeps extends RepositoryDeps, BoundPathsDeps {
-  volumes: VolumeStore
-  identity(): Promise<BackupIdentity>
+export type StageOrder = OrderOf<'stage'> | OrderOf<'stageKept'>
+
+export interface StagerDeps extends BackupOriginDeps, KeptOriginDeps, BoundPathsDeps {
   ids: IdSource
 }
 
@@ -54,10 +53,6 @@ interface Target extends RestoreTarget {
   place?: BoundPlace
 }
 
-interface OpenSnapshot extends SnapshotPart {
-  isMadeHere: boolean
-}
-
 const refusals: Record<Refusal, string> = {
   system: 'it belongs to the system, to skep or to the repository',
   remote: 'it is on a network share or in memory',
@@ -65,59 +60,63 @@ const refusals: Record<Refusal, string> = {
 }
 const copyRemedy = 'restore the stack under another name with --as'
 
-/** Downloads the data of a restore to where no container can change it, and if possible a rename can put it in place. */
+/** Brings the data of a restore to where no container can change it, and if possible a rename can put it in place. */
 export class Stager {
   constructor(private readonly deps: StagerDeps) {}
 
   /** `noteFolders` is called before any of them is created. The caller removes them, also after a failure. */
   async stage(
-    order: OrderOf<'stage'>,
+    order: StageOrder,
     call: JobCall,
     noteFolders: (folders: string[]) => Promise<void>,
   ): Promise<StagedData> {
     const id = this.deps.ids.hexId().slice(0, 12)
     const byFolder = groupBy(await this.placeTargets(order, id), ({ folder }) => folder)
-    const snapshot = await this.openSnapshot(order, call)
+    const origin = await this.openOrigin(order, call)
+    const findHome = ({ from, place }: Target): string | undefined =>
+      place || from === undefined ? undefined : origin?.findHome?.(from)
     const staged: StagedData = { volumes: [], directories: [] }
     await noteFolders([...byFolder.keys()])
     try {
       for (const [folder, targets] of byFolder) {
         await mkdir(folder, { recursive: true, mode: 0o700 })
-        const volumes = snapshot?.volumes.filter(({ name }) => targets.some(({ from }) => from === name)) ?? []
-        await checkRoomOnDisks(targets, volumes)
+        const volumes = origin?.sources.filter(({ name }) => targets.some(({ from }) => from === name)) ?? []
+        await makeRoomOnDisks(targets, volumes)
         // The stack goes on serving, perhaps from the same disk.
         using room = await watchRoom(folder, this.deps.clock)
         using signal = anySignal(call.signal, room.signal)
-        if (snapshot && volumes.length > 0)
-          await downloadSnapshot({ ...snapshot, volumes }, join(folder, '.snapshot'), { ...call, signal })
+        const fetched = targets.filter((target) => findHome(target) === undefined).flatMap(({ from }) => from ?? [])
+        if (fetched.length > 0) await origin?.fetch(fetched, join(folder, '.snapshot'), { ...call, signal })
         for (const target of targets) {
           const {
             place,
             to: { name, path },
           } = target
           const saved = volumes.find((one) => one.name === target.from)
-          const labels = target.labels ?? this.continueLabels(name, saved, snapshot?.isMadeHere === true)
+          const labels = target.labels ?? this.continueLabels(name, saved, origin?.isMadeHere === true)
           if (place) {
             const { realPath } = place
             const excluded = [...place.excluded, ...(saved?.optedOut ?? []).filter((part) => exists(realPath + part))]
             const volume = !isDirectoryName(name) && { volume: { device: path ?? realPath, labels } }
             const stagedPath = await prepareDirectory(target, place, saved)
-            staged.directories.push({ name, realPath, excluded, stagedPath, disk: target.disk, ...volume })
+            staged.directories.push({ name, path, realPath, excluded, stagedPath, disk: target.disk, ...volume })
           } else {
-            await prepareVolume(target, signal)
-            staged.volumes.push({ name, labels, from: join(incomingFolder, id, name) })
+            const home = findHome(target)
+            if (home === undefined) await prepareVolume(target, signal)
+            staged.volumes.push({ name, labels, from: home ?? join(incomingFolder, id, name) })
           }
         }
-        await syncFileSystem(folder)
+        if (targets.some((target) => findHome(target) === undefined)) await syncFileSystem(folder)
       }
     } catch (thrown) {
-      const isFull = kindOf(thrown) === 'exhausted' || ['ENOSPC', 'EDQUOT'].includes(errnoOf(thrown) ?? '')
-      throw isFull ? new NoRoomError('the disk became full during the restore', thrown) : thrown
+      throw explainFullDisk(thrown, 'the restore')
     }
     return staged
   }
 
-  private async placeTargets({ targets, repository, owner }: OrderOf<'stage'>, id: string): Promise<Target[]> {
+  private async placeTargets(order: StageOrder, id: string): Promise<Target[]> {
+    const { targets, owner } = order
+    const repository = 'repository' in order ? order.repository : ''
     const { volumes } = this.deps
     await mkdir(volumes.root, { recursive: true, mode: 0o755 })
     const incoming = join(await realpath(volumes.root), incomingFolder, id)
@@ -166,29 +165,14 @@ export class Stager {
   }
 
   /** Undefined if all targets become empty. */
-  private async openSnapshot(order: OrderOf<'stage'>, call: JobCall): Promise<OpenSnapshot | undefined> {
-    const { snapshotId } = order
+  private async openOrigin(order: StageOrder, call: JobCall): Promise<RestoreOrigin | undefined> {
     const names = order.targets.flatMap(({ from }) => from ?? [])
     if (names.length === 0) return undefined
-    for (const name of names) if (!isDirectoryName(name)) checkVolumeName(name)
-    call.onProgress?.({ phase: 'opening' })
-    const repository = await ResticRepository.prepare(this.deps, { ...order, ...call })
-    const identity = await this.deps.identity()
-    try {
-      const { volumes, engineId } = await readManifestOf(repository, snapshotId, names)
-      return { repository, snapshotId, volumes, isMadeHere: engineId === identity.engineId }
-    } catch (thrown) {
-      if (kindOf(thrown) !== 'internal') throw thrown
-      const stored = await listStored(repository, names, identity)
-      if (stored.some((one) => isComplete(one) && one.backup.ID === snapshotId)) throw thrown
-      throw notFound(
-        `the repository has no snapshot ${snapshotId.slice(0, 8)} of ${names[0]}: restore another backup with --at`,
-      )
-    }
+    return 'keptId' in order ? openKeptSet(this.deps, order, names) : openBackup(this.deps, order, names, call)
   }
 
   /** A volume that starts empty gets no series, so that its backups replace none of the former data. */
-  private continueLabels(name: string, saved: ManifestVolume | undefined, isMadeHere: boolean): Record<string, string> {
+  private continueLabels(name: string, saved: OriginSource | undefined, isMadeHere: boolean): Record<string, string> {
     const { volumes, ids } = this.deps
     const old = saved?.labels ?? {}
     const merged = mergeVolumeLabels(old, volumes.has(name) ? volumes.labelsOf(name) : {})
@@ -202,26 +186,26 @@ export class Stager {
 }
 
 /** The swap copies such targets while the stack is stopped, which is too late to learn that they do not fit. */
-async function checkRoomOnDisks(targets: readonly Target[], volumes: readonly ManifestVolume[]): Promise<void> {
+async function makeRoomOnDisks(targets: readonly Target[], volumes: readonly OriginSource[]): Promise<void> {
   for (const disk of new Set(targets.flatMap((target) => target.disk ?? []))) {
     const own = volumes.filter(({ name }) => targets.some((target) => target.disk === disk && target.from === name))
-    const sum = (key: 'bytes' | 'inodes'): number => own.reduce((total, volume) => total + volume[key], 0)
-    await checkRoom(disk, { bytes: sum('bytes'), inodes: sum('inodes') })
+    await makeRoom(disk, sumSizes(own))
   }
 }
 
 async function prepareVolume({ folder, from, to }: Target, signal: AbortSignal): Promise<void> {
   const data = join(folder, to.name, '_data')
   await mkdir(dirname(data), { mode: 0o755 })
-  if (from === undefined) await makeDataFolder(data, process.env)
-  else await moveToDataFolder(join(folder, '.snapshot', from), data, process.env, signal)
+  if (from === undefined) return makeDataFolder(data, process.env)
+  const fetched = join(folder, '.snapshot', from)
+  await (isSubvolume(fetched) ? rename(fetched, data) : moveToDataFolder(fetched, data, process.env, signal))
 }
 
-/** Returns the path of what will take the place. */
+/** Returns the path of the directory or file that will replace the present one. */
 async function prepareDirectory(
   { folder, to }: Target,
   place: BoundPlace,
-  saved: ManifestVolume | undefined,
+  saved: OriginSource | undefined,
 ): Promise<string> {
   if (saved) {
     const path = join(folder, '.snapshot', saved.name, saved.isFile ? singleFileName : '')

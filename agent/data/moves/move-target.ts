@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { conflict, internal } from '#base/errors.js'
 import { receiveCopy } from '#engine/volume/capture/receive-copy.js'
 import { removeCopies } from '#engine/volume/capture/subvolumes.js'
-import { checkRoom, NoRoomError } from '#engine/volume/room.js'
+import { checkRoom, freeRoom, NoRoomError } from '#engine/volume/room.js'
+import { sumSizes } from '#engine/volume/tree-size.js'
 import { checkRsync } from '#engine/volume/rsync.js'
 import { isEmptyFolder } from '#engine/volume/tree-size.js'
 import { incomingFolder } from '#engine/volume/volume-renames.js'
@@ -50,6 +51,7 @@ export class MoveTarget {
     if (record?.state === 'copied' || record?.state === 'complete') return
     if (record && record.state !== 'prepared') throw outOfOrder(moveId, 'prepare', record)
     await this.check(moveId, details, 0)
+    if (!record) await freeRoom(volumes.root, sumSizes(details))
     const names = details.map(({ name }) => name)
     await this.save(moveId, { state: 'prepared', volumes: names, details })
     const reason = 'is being moved to this node: wait until the move has ended'

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { anySignal } from '#base/abort.js'
 import { conflict, invalid, notFound, unavailable } from '#base/errors.js'
 import { removeCopies, removeOtherCopies } from '#engine/volume/capture/subvolumes.js'
-import { checkRoom, NoRoomError, watchRoom } from '#engine/volume/room.js'
+import { hasRoom, makeRoom, NoRoomError, watchRoom } from '#engine/volume/room.js'
 import { checkRsync } from '#engine/volume/rsync.js'
 import { canClone } from '#engine/volume/tree-clone.js'
 import { isEmptyFolder, measureTree, type TreeSize } from '#engine/volume/tree-size.js'
@@ -195,7 +195,7 @@ export class StandbyCopies {
     const missing = good.volumes.filter(
       ({ name }) => this.has(good, name) && !existsSync(this.pathOf(this.spare, name)),
     )
-    if (!canShare) await checkRoom(this.pathOf(), sumOf(missing))
+    if (!canShare) await makeRoom(this.pathOf(), sumOf(missing))
     for (const { name, version } of good.volumes.filter((volume) => this.has(good, volume.name))) {
       const [from, to] = [this.pathOf(good.name, name, '_data'), this.pathOf(this.spare, name, '_data')]
       await this.spareOf(name).catchUp(from, to, version, signal)
@@ -214,7 +214,7 @@ export class StandbyCopies {
     const [wanted, present] = [sumOf(details), await this.measureSpare(names, signal)]
     // A first copy is of little use if no second one fits beside it.
     const count = canShare || this.record.good ? 1 : 2
-    await checkRoom(this.pathOf(), {
+    await makeRoom(this.pathOf(), {
       bytes: count * wanted.bytes - present.bytes,
       inodes: count * wanted.inodes - present.inodes,
     })
@@ -224,10 +224,7 @@ export class StandbyCopies {
       await this.spareOf(volume.name).receive(volume, {
         folder: this.pathOf(spare, volume.name, '_data'),
         snapshots: this.pathOf(receivedFolder, volume.name),
-        wantsWholeSnapshot: await checkRoom(this.pathOf(), volume).then(
-          () => true,
-          () => false,
-        ),
+        wantsWholeSnapshot: await hasRoom(this.pathOf(), volume),
         isExact: true,
         open: (copy) =>
           peers.open({ nodeId: primaryId, service: momentService, request: { ...request, ...copy } }, signal),

@@ -8,6 +8,7 @@ import type { IdSource } from '#base/id.js'
 import { TimeSlice } from '#base/time-slice.js'
 import type { WrittenFiles } from '../snapshot/file-records.js'
 import { DiskReserve, withinReserve } from '../snapshot/disk-reserve.js'
+import { freeRoom } from '../volume/room.js'
 import { hexOf, isDigest, type Digest } from './descriptor.js'
 
 /** The size of writes, for fewer uses of the thread pool. */
@@ -78,6 +79,11 @@ export class ContentStore {
     const size = this.present.get(digest)
     if (size === undefined) throw notFound(`content ${digest} is not in the store`)
     return size
+  }
+
+  /** Has kept data give way to blobs of this size. */
+  freeRoomFor(bytes: number): Promise<void> {
+    return freeRoom(this.incoming, { bytes, inodes: 0 })
   }
 
   /** The free space on the store's disk. */

@@ -21,6 +21,8 @@ export const restoreFolderOf = (disk: string, id: string): string => join(disk, 
 /** A bound directory or file whose new content is downloaded. */
 export interface StagedDirectory {
   name: string
+  /** The path as the stack names it, which may have links. */
+  path?: string | undefined
   realPath: string
   stagedPath: string
   /** The top of its file system, if the download waits on another one. See `copyToDisks`. */
@@ -65,6 +67,11 @@ export async function planSwap(directories: readonly StagedDirectory[], id: stri
     into.push({ from: stagedPath, to: realPath, ...how })
   }
   return { moves: [...away, ...into], kept }
+}
+
+/** Whether the directory itself stays, and only its entries are exchanged. */
+export function staysInPlace({ moves }: SwapPlan, realPath: string): boolean {
+  return moves.some(({ to, pinned }) => pinned !== undefined && to === realPath)
 }
 
 /** Brings the downloads that wait on another file system to their own. No container may write there until the swap has ended. */

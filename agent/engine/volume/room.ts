@@ -1,14 +1,19 @@
+import type { StatsFs } from 'node:fs'
 import { statfs } from 'node:fs/promises'
 import { humanSize } from '#base/byte-size.js'
 import type { Clock, Timer } from '#base/clock.js'
-import { StatusError } from '#base/errors.js'
-import type { TreeSize } from './tree-size.js'
+import { errnoOf, kindOf, StatusError } from '#base/errors.js'
+import { sumSizes, type TreeSize } from './tree-size.js'
 
 const checkEveryMs = 50
 
 /** The share of the free space and inodes that a copy leaves to containers and the daemon's own state. */
 const reservedShare = 0.1
 const reservedBytesMax = 5 * 1024 ** 3
+const reservedInodesMax = 100_000
+
+/** With less than this share of its bytes or inodes free, a disk is reported as filling. */
+export const lowShare = 0.1
 
 /** A copy does not fit. Its kind is not `exhausted`, because callers try again after that. */
 export class NoRoomError extends StatusError {
@@ -20,9 +25,53 @@ export class NoRoomError extends StatusError {
   }
 }
 
-/** The largest tree that `checkRoom` admits. */
-export async function findRoom(folder: string): Promise<TreeSize & { free: TreeSize }> {
-  const { bavail, bsize, files, ffree } = await statfs(folder)
+/** Turns the errors of a full disk into `NoRoomError`, and returns others as they are. */
+export function explainFullDisk(thrown: unknown, work: string): unknown {
+  const isFull = kindOf(thrown) === 'exhausted' || ['ENOSPC', 'EDQUOT'].includes(errnoOf(thrown) ?? '')
+  return isFull ? new NoRoomError(`the disk became full during ${work}`, thrown) : thrown
+}
+
+/** Data that is only kept while nothing else needs its room. */
+export interface SpareRoom {
+  /** Says how much it could free on the file system of `folder`. Shared blocks make the two bounds differ. */
+  measure(folder: string): Promise<{ atLeast: TreeSize; atMost: TreeSize }>
+  /** Deletes data on that file system until `isEnough` says so, or none is left. */
+  free(folder: string, isEnough: () => Promise<boolean>): Promise<void>
+}
+
+/** All parts of the daemon write to the same disks, so the offers are known to the whole process. */
+const offers = new Set<SpareRoom>()
+
+/** Lets the functions of this file count and use the room until the result is disposed of. */
+export function offerRoom(spare: SpareRoom): Disposable {
+  offers.add(spare)
+  return { [Symbol.dispose]: () => void offers.delete(spare) }
+}
+
+async function addSpare<T extends StatsFs>(folder: string, stats: T, bound: 'atLeast' | 'atMost'): Promise<T> {
+  const { bytes, inodes } = sumSizes(
+    await Promise.all([...offers].map(async (one) => (await one.measure(folder))[bound])),
+  )
+  return { ...stats, bavail: stats.bavail + Math.floor(bytes / stats.bsize), ffree: stats.ffree + inodes }
+}
+
+/** Corrects the figures of a disk that would be reported as filling, so that kept data raises no problem. */
+export async function countSpareAsFree<T extends StatsFs>(folder: string, stats: T): Promise<T> {
+  const isLow = stats.bavail < stats.blocks * lowShare || stats.ffree < stats.files * lowShare
+  return isLow ? addSpare(folder, stats, 'atLeast') : stats
+}
+
+export const fitsInto = (size: TreeSize, room: TreeSize): boolean =>
+  size.bytes <= room.bytes && size.inodes <= room.inodes
+
+type Room = TreeSize & { free: TreeSize }
+
+/** Returns the largest tree that `checkRoom` admits. */
+export async function findRoom(folder: string): Promise<Room> {
+  return roomOf(await addSpare(folder, await statfs(folder), 'atLeast'))
+}
+
+function roomOf({ bavail, bsize, files, ffree }: StatsFs): Room {
   const free = { bytes: bavail * bsize, inodes: ffree }
   return {
     bytes: free.bytes - Math.min(reservedBytesMax, free.bytes * reservedShare),
@@ -32,9 +81,30 @@ export async function findRoom(folder: string): Promise<TreeSize & { free: TreeS
   }
 }
 
-/** Throws `NoRoomError` unless a tree of this size fits on the file system of `folder`. */
-export async function checkRoom(folder: string, { bytes, inodes }: TreeSize): Promise<void> {
-  const { free, ...room } = await findRoom(folder)
+/** Throws `NoRoomError` unless a tree of this size fits on the file system of `folder`. Kept data counts as free. */
+export async function checkRoom(folder: string, size: TreeSize): Promise<void> {
+  checkFits(size, await findRoom(folder))
+}
+
+/** Whether a tree of this size fits beside the kept data. */
+export async function hasRoom(folder: string, size: TreeSize): Promise<boolean> {
+  return fitsInto(size, roomOf(await statfs(folder)))
+}
+
+/** Deletes kept data until a tree of this size fits. Deletes nothing if all of it would not be enough. */
+export async function freeRoom(folder: string, size: TreeSize): Promise<void> {
+  const fits = (): Promise<boolean> => hasRoom(folder, size)
+  if ((await fits()) || !fitsInto(size, roomOf(await addSpare(folder, await statfs(folder), 'atMost')))) return
+  for (const offer of offers) await offer.free(folder, fits)
+}
+
+/** Use it in place of `checkRoom` when the copy follows at once, which may be faster than a deletion. */
+export async function makeRoom(folder: string, size: TreeSize): Promise<void> {
+  await freeRoom(folder, size)
+  checkFits(size, roomOf(await statfs(folder)))
+}
+
+function checkFits({ bytes, inodes }: TreeSize, { free, ...room }: Room): void {
   const refuse = (cause: string): Error => new NoRoomError(`no room for the copy: ${cause}`)
   if (bytes > room.bytes)
     throw refuse(
@@ -46,10 +116,21 @@ export async function checkRoom(folder: string, { bytes, inodes }: TreeSize): Pr
     )
 }
 
-/** Whether the file system of `folder` has so little room that no copy should be kept only to save work. */
+/** Whether the file system of `folder` has so little room that kept data, and copies that only save work, have to go. */
 export async function isNearlyFull(folder: string): Promise<boolean> {
-  const { bavail, blocks, bsize } = await statfs(folder)
-  return bavail * bsize < Math.min(reservedBytesMax, blocks * bsize * reservedShare)
+  return !fitsInto({ bytes: 0, inodes: 0 }, findRoomAboveReserve(await statfs(folder), 1))
+}
+
+/** Returns the largest tree that leaves the disk well short of nearly full, so that no kept data has to go for it. */
+export async function findRoomToKeep(folder: string): Promise<TreeSize> {
+  return findRoomAboveReserve(await statfs(folder), 1.25)
+}
+
+function findRoomAboveReserve({ bavail, blocks, bsize, files, ffree }: StatsFs, factor: number): TreeSize {
+  return {
+    bytes: bavail * bsize - factor * Math.min(reservedBytesMax, blocks * bsize * reservedShare),
+    inodes: files > 0 ? ffree - factor * Math.min(reservedInodesMax, files * reservedShare) : Infinity,
+  }
 }
 
 /** Aborts its signal with `NoRoomError` when the file system of `folder` is about to become full. */

@@ -13,6 +13,11 @@ export interface TreeSize {
   inodes: number
 }
 
+export function sumSizes(sizes: readonly TreeSize[]): TreeSize {
+  const sum = (key: keyof TreeSize): number => sizes.reduce((total, size) => total + size[key], 0)
+  return { bytes: sum('bytes'), inodes: sum('inodes') }
+}
+
 export interface TreeSurvey {
   size: TreeSize
   /**

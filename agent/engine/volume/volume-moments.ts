@@ -1,4 +1,4 @@
-import { readdir } from 'node:fs/promises'
+import { mkdir, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { anySignal, unlessAborted } from '#base/abort.js'
 import { must } from '#base/assert.js'
@@ -72,8 +72,22 @@ interface VolumeMomentsDeps extends CaptureDeps {
   ids: IdSource
 }
 
+/** Lets the captures of several nodes share one moment. A capture that fails stops waiting for it. */
+export interface CaptureBarrier {
+  /** Is called after the first pass. The freeze waits for it. */
+  beforeFreeze(): Promise<void>
+  /** Is called once the writers are frozen. The thaw waits for it, and for the last pass. */
+  whileFrozen(): Promise<void>
+}
+
+interface CaptureOptions {
+  barrier?: CaptureBarrier
+  /** See `SingleMoment`. */
+  isMeasured?: boolean
+}
+
 /** A capture in progress. */
-interface Capture {
+interface Capture extends CaptureOptions {
   names: string[]
   /** The sources among `names` that are paths of the host. */
   bound: ReadonlyMap<string, BoundSource>
@@ -134,7 +148,12 @@ export class VolumeMoments {
   }
 
   /** Captures these volumes and paths, and no others. The longest pause that one of the volumes names is allowed. */
-  captureExactly(volumeNames: readonly string[], bound: Capture['bound'], signal: AbortSignal): Promise<Moment> {
+  captureExactly(
+    volumeNames: readonly string[],
+    bound: Capture['bound'],
+    signal: AbortSignal,
+    options: CaptureOptions = {},
+  ): Promise<Moment> {
     const { volumes } = this.deps
     // The volumes come first, so that a directory gets only the room that they leave.
     const names = [...volumeNames, ...bound.keys()]
@@ -142,11 +161,11 @@ export class VolumeMoments {
       .filter((name) => volumes.has(name) && maxPauseLabel in volumes.labelsOf(name))
       .map((name) => parsePauseMax(name, volumes.labelsOf(name)))
     const pauseMaxMs = limits.length > 0 ? Math.max(...limits) : defaultPauseMaxMs
-    return this.captureSources({ names, bound, pauseMaxMs }, signal)
+    return this.captureSources({ names, bound, pauseMaxMs, ...options }, signal)
   }
 
   private async captureSources(
-    sources: Pick<Capture, 'names' | 'bound' | 'pauseMaxMs'>,
+    sources: Pick<Capture, 'names' | 'bound' | 'pauseMaxMs'> & CaptureOptions,
     callerSignal: AbortSignal,
     seriesId?: string,
   ): Promise<Moment> {
@@ -166,6 +185,7 @@ export class VolumeMoments {
     }
     try {
       const isFull = await series.begin(names)
+      await mkdir(series.folder, { recursive: true, mode: 0o700 })
       room = await watchRoom(series.folder, clock)
       signal = anySignal(callerSignal, room.signal)
       const capture = {
@@ -240,7 +260,7 @@ export class VolumeMoments {
     // One after another, so that each check of the room counts the copies before it.
     for (const name of capture.names)
       await this.use(capture, name, async (source) => {
-        const once = capture.isKept ? undefined : { bound: capture.bound.get(name) }
+        const once = capture.isKept ? undefined : { bound: capture.bound.get(name), isMeasured: capture.isMeasured }
         capturers.set(name, await series.chooseCapturer(name, source, volumes.isPlainFolder(name), once))
         const interruptWriters = (): Promise<boolean> => this.freeze(capture, [name], () => Promise.resolve(true))
         const onMissed = (path: string): void => {
@@ -256,6 +276,7 @@ export class VolumeMoments {
       })
     const names = capture.names.filter((name) => !tooLarge.includes(name))
     capture.names = names
+    if (capture.barrier) await unlessAborted(capture.barrier.beforeFreeze(), signal)
     const timeMs = await this.copyUnderPause(capture, (name, source, late) => capturerOf(name).take(source, late))
     for (const name of names) await capturerOf(name).finish?.(signal)
     const methods = names.map((name) => capturerOf(name).method)
@@ -318,7 +339,7 @@ export class VolumeMoments {
       try {
         // The containers go on even if the copy hangs in the kernel.
         copied = this.copyAll(capture, copy, signal)
-        await unlessAborted(copied, signal)
+        await unlessAborted(Promise.all([copied, capture.barrier?.whileFrozen()]), signal)
       } finally {
         timer?.cancel()
       }

@@ -1,4 +1,5 @@
 import type { DoctorReport } from '#model/monitoring/doctor-report.js'
+import type { KeptDataUsage } from '#model/backups/kept-set.js'
 import type { SystemInfo, SystemVersion } from '#model/engine-api/system.js'
 import type { OpenPortsReport } from '#model/monitoring/open-ports.js'
 import type { ProblemsJson } from '#model/monitoring/problem-json.js'
@@ -36,6 +37,8 @@ export interface SystemBackend {
   listProblems(): ProblemsJson
   /** The total size of all image layers, each counted once. */
   layersBytes(): Promise<number>
+  /** The sets of data that this host keeps for an undo. */
+  listKeptData(): KeptDataUsage[]
   /** Checks credentials with their registry. Throws `unauthorized` if they are wrong. */
   authenticate(credentials: RegistryAccess, signal: AbortSignal): Promise<{ status: string; identityToken: string }>
 }

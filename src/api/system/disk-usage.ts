@@ -49,9 +49,11 @@ export function diskUsageHandler({
       ...(buildCache && { buildCache }),
     }
     const isVerbose = atLeast(version, '1.52') && query.flag('verbose')
+    const kept = wanted('volume') ? system.listKeptData() : []
     exchange.json(200, {
       ...(atLeast(version, '1.52') && summarize(found, isVerbose)),
       ...(!isVerbose && listAll(found, version)),
+      ...(kept.length > 0 && { KeptData: kept }),
     })
   }
 }

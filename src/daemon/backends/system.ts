@@ -6,6 +6,7 @@ import { rfc3339, type Clock } from '#base/clock.js'
 import type { CdiDevices } from '#engine/containers/cdi/registry.js'
 import { chainIds } from '#engine/image/descriptor.js'
 import { scheduleHoldRemedy, scheduleHoldText } from '#manager/activities/rules/schedule-hold.js'
+import type { KeptDataUsage } from '#model/backups/kept-set.js'
 import { isSubnet } from '#model/networks/address-text.js'
 import type { FirewallInfo, SystemInfo, SystemVersion } from '#model/engine-api/system.js'
 import { redactProxy } from '#registry/proxies.js'
@@ -68,6 +69,7 @@ export function systemBackend(deps: SystemDeps): SystemBackend {
     listOpenPorts: deps.listOpenPorts,
     listProblems: () => deps.doctor.listProblems(),
     layersBytes: async () => layersBytes(deps.parts),
+    listKeptData: () => listKeptData(deps.parts),
     authenticate: async (auth, signal) => {
       const { identityToken } = await deps.parts.registries.logIn(auth.serveraddress ?? '', credentialsOf(auth), signal)
       return { status: 'Login Succeeded', identityToken }
@@ -248,6 +250,17 @@ function systemVersion(tools: HostTools, oldest: string): SystemVersion {
     KernelVersion: release(),
     BuildTime: '',
   }
+}
+
+function listKeptData({ volumes: { kept } }: HostParts): KeptDataUsage[] {
+  return kept.list().map(({ id, stack, kind, sources, expiresAtMs }) => ({
+    Stack: stack,
+    Kind: kind,
+    Names: sources.map(({ name, path }) => path ?? name),
+    Size: sources.reduce((sum, { bytes }) => sum + bytes, 0),
+    InUse: kept.isHeld(id),
+    ExpiresAt: new Date(expiresAtMs).toISOString(),
+  }))
 }
 
 /** The size of all images. As in Docker, layers that only plugins or the build cache have do not count. */

@@ -10,6 +10,7 @@ import type { Container } from '#engine/containers/container.js'
 import { diskOf, hasExt4Failed, type Disk, type Space } from '#engine/containers/files/own-disk.js'
 import type { UserFiles } from '#engine/containers/files/user-files.js'
 import { listMounts } from '#engine/kernel/mount.js'
+import { countSpareAsFree } from '#engine/volume/room.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import { problemCodes } from '#model/monitoring/problem-codes.js'
 import { problem, withCode } from './finding.js'
@@ -96,7 +97,9 @@ export class DiskWatch {
     const errno = await access(path, constants.W_OK).catch(errnoOf)
     if (errno === 'EROFS' || hasExt4Failed(device, stats))
       return [describeReadOnly(mountPoint, `skep's directory ${path}`, users)]
-    const finding = diskFinding(path, stats, { limitsTasks: path === this.deps.execRoot })
+    const finding = diskFinding(path, await countSpareAsFree(mountPoint, stats), {
+      limitsTasks: path === this.deps.execRoot,
+    })
     const Remedy = `Free some space in ${mountPoint}, or enlarge it.`
     return [finding.Level === 'ok' ? finding : withCode('disk-filling', { ...finding, Remedy }, path)]
   }
@@ -131,11 +134,14 @@ export class DiskWatch {
         getOrCreate(this.spaces, device, () => new Reading<Space>()).refresh(() => files.readSpace(path)),
       ),
     )
-    return [...byDevice].flatMap(([device, users]) => {
+    const findings: Finding[] = []
+    for (const [device, users] of byDevice) {
       const stats = this.spaces.get(device)?.value
       const [mountPoint = ''] = users.map((one) => one.mountPoint).sort()
-      return stats ? describeDataDisk({ device, mountPoint }, users, stats) : []
-    })
+      if (stats)
+        findings.push(describeDataDisk({ device, mountPoint }, users, await countSpareAsFree(mountPoint, stats)))
+    }
+    return findings
   }
 }
 

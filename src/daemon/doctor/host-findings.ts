@@ -1,6 +1,7 @@
 import type { StatsFs } from 'node:fs'
 import { asSentence } from '#base/sentence.js'
 import type { CgroupSupport } from '#engine/runtime/cgroup/support.js'
+import { lowShare } from '#engine/volume/room.js'
 import type { Finding } from '#model/monitoring/doctor-report.js'
 import { shortageOf } from '#node/space-watch.js'
 import { problemCodes } from '#model/monitoring/problem-codes.js'
@@ -9,8 +10,7 @@ import { ok } from './finding.js'
 
 /** Keeps a host's report within the size that managers accept. */
 export const startFailuresMax = 10
-/** Shares of a disk that are free. */
-const lowShare = 0.1
+/** A disk with less than this share free is as good as full. */
 const emptyShare = 0.02
 /** A disk that has less than both is about to be full. */
 const urgentShare = 0.05

@@ -6,6 +6,7 @@ import type { TlsFiles } from '#api/server.js'
 import type { Clock } from '#base/clock.js'
 import { messageOf } from '#base/errors.js'
 import { asSentence } from '#base/sentence.js'
+import { countSpareAsFree } from '#engine/volume/room.js'
 import type { Finding, HostReport } from '#model/monitoring/doctor-report.js'
 import { explainDiskProblem } from '#model/monitoring/disk-problem.js'
 import type { ProblemCode } from '#model/monitoring/problem-codes.js'
@@ -55,7 +56,7 @@ async function checkDisk(dataRoot: string, fault: DiskFault | undefined): Promis
     const { message, remedy } = explainDiskProblem(fault, hostname())
     return withCode('disk-failed', problem('disk', message, remedy))
   }
-  return withCode('disk-filling', diskFinding(dataRoot, await statfs(dataRoot)))
+  return withCode('disk-filling', diskFinding(dataRoot, await countSpareAsFree(dataRoot, await statfs(dataRoot))))
 }
 
 function toolFindings({ missing, tools }: { missing: readonly HostLack[]; tools?: HostTools }): Finding[] {

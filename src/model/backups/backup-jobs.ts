@@ -89,7 +89,8 @@ export interface BackupJobs {
   dropKept: { order: { keptIds: string[] }; result: Record<string, never> }
   /**
    * Works as `stage`, with the data of a set on this node. Throws with the code `not-kept` if that is gone. If the restore
-   * `consumes` the set, volumes need no copy: `swap` renames them and deletes the rest. Until then the set stays whole.
+   * `consumes` the set, volumes need no copy: `swap` renames them, and `discard` then deletes the rest. Without a swap, the
+   * set stays whole.
    */
   stageKept: {
     order: {

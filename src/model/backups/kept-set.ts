@@ -24,3 +24,15 @@ export interface KeepAs {
   stack: string
   keepForMs: number
 }
+
+/** A set as `GET /system/df` lists it. */
+export interface KeptDataUsage {
+  Stack: string
+  Kind: KeptKind
+  /** The names of its volumes, and the paths of its directories. */
+  Names: string[]
+  /** The size of its files, which may share their blocks with the live data. */
+  Size: number
+  InUse: boolean
+  ExpiresAt: string
+}

@@ -501,6 +501,9 @@ export class FakeSystem implements SystemBackend {
   async metrics() {
     return { contentType: 'text/plain; version=0.0.4; charset=utf-8', text: 'up 1\n' }
   }
+  listKeptData() {
+    return []
+  }
   async layersBytes() {
     return 1000
   }

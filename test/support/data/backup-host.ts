@@ -25,6 +25,7 @@ export class BackupHost {
   binds: Bind[] = []
   /** Called at each freeze, with the volumes and paths whose writers it is for. */
   onFreeze: (names: readonly string[]) => void = () => undefined
+  isFrozen = false
   volumes!: VolumeStore
   backups!: HostBackups
 
@@ -39,6 +40,7 @@ export class BackupHost {
     const { store, environment } = this
     const ids = idSource(systemRng)
     this.backups?.staged[Symbol.dispose]()
+    await this.backups?.kept[Symbol.asyncDispose]()
     store.momentsLeft = Infinity
     const [root, users] = [join(this.folder, 'volumes'), { users: () => new Map() }]
     const volumes = new VolumeStore(root, store, ids, clock, users, undefined, undefined, this.hostId)
@@ -47,7 +49,8 @@ export class BackupHost {
       findVolumesBeside: (name) => [name, ...this.mounted.filter((other) => other !== name && volumes.has(other))],
       whileWritersFrozen: (names, _signal, work) => {
         this.onFreeze(names)
-        return work(0)
+        this.isFrozen = true
+        return work(0).finally(() => (this.isFrozen = false))
       },
     }
     this.volumes = volumes

@@ -1,4 +1,5 @@
 import { unlessAborted } from '#base/abort.js'
+import { createLatch } from '#base/latch.js'
 import { cleanPath } from '#model/data/task-data.js'
 import type { Container } from '../container.js'
 import type { MountRecord } from '../container-record.js'
@@ -94,10 +95,4 @@ export async function whileWritersFrozen<T>(
 export function findVolumeHold(context: EngineContext, container: Container): Promise<void> | undefined {
   for (const { names, released } of context.volumeHolds) if (writesAny(context, container, names)) return released
   return undefined
-}
-
-function createLatch(): { promise: Promise<void>; release: () => void } {
-  let release = (): void => undefined
-  const promise = new Promise<void>((resolve) => (release = resolve))
-  return { promise, release }
 }

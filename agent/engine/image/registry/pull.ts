@@ -237,7 +237,9 @@ async function pullLayers(
 /** Throws `internal` if the disk has too little space, before anything is written. */
 async function checkRoom({ content }: ImageStore, sizes: ReadonlyMap<Digest, number>): Promise<void> {
   const needed = [...sizes.values()].reduce((sum, size) => sum + size, 0)
-  const free = needed === 0 ? Infinity : await content.freeBytes()
+  if (needed === 0) return
+  await content.freeRoomFor(needed)
+  const free = await content.freeBytes()
   if (needed > free)
     throw internal(
       `no space left on device: the image has ${needed} bytes to download, and the disk has ${free} bytes free`,

@@ -1,10 +1,9 @@
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { removeTree } from '#sys/remove-tree.js'
-import type { BoundSource } from './bound-source.js'
 import type { CaptureDeps, Capturer } from './capturer.js'
 import { hasClockStepped, readClockOffsetMs } from './change-tracker.js'
-import { LocalCopy } from './local-copy.js'
+import { LocalCopy, type SingleMoment } from './local-copy.js'
 import { RecentMismatch } from './mismatch.js'
 import { Snapshots } from './snapshots.js'
 import { canSnapshot, removeCopies, removeOtherCopies } from './subvolumes.js'
@@ -54,12 +53,7 @@ export class CaptureSeries {
   }
 
   /** `isPlain` says that the source is a directory in the data root. `once` is set if no further moment follows. */
-  async chooseCapturer(
-    name: string,
-    source: string,
-    isPlain: boolean,
-    once?: { bound: BoundSource | undefined },
-  ): Promise<Capturer> {
+  async chooseCapturer(name: string, source: string, isPlain: boolean, once?: SingleMoment): Promise<Capturer> {
     const { deps } = this
     const usesSnapshots = isPlain && canSnapshot(source, deps.environment)
     const known = this.capturers.get(name)

@@ -6,7 +6,7 @@ import { singleFileName } from '#model/backups/directory-name.js'
 import { removeTree } from '#sys/remove-tree.js'
 import { cloneContent, syncFileSystem } from '../../kernel/files.js'
 import type { ByteString } from '../../snapshot/paths.js'
-import { checkRoom, findRoom, NoRoomError } from '../room.js'
+import { findRoom, freeRoom, makeRoom, NoRoomError } from '../room.js'
 import { checkRsync } from '../rsync.js'
 import { canClone } from '../tree-clone.js'
 import { copyTreeLocally } from '../tree-copy.js'
@@ -22,6 +22,12 @@ import { HeldTree, openFile } from './held-tree.js'
 import { ListingError, type Entry, type Listing } from './listing.js'
 import { TwoPassTracker } from './two-pass-tracker.js'
 import { copyWholeFile } from './whole-file.js'
+
+export interface SingleMoment {
+  bound: BoundSource | undefined
+  /** Set if the caller has measured the source and made room for it, which saves a walk. */
+  isMeasured?: boolean | undefined
+}
 
 /**
  * Captures moments in a copy on this host, of which each pass writes only the changed blocks. Where files can share
@@ -46,7 +52,7 @@ export class LocalCopy implements Capturer {
     private readonly deps: CaptureDeps,
     private readonly home: string,
     mayHang: boolean,
-    private readonly once?: { bound: BoundSource | undefined },
+    private readonly once?: SingleMoment,
   ) {
     this.folder = join(home, '_data')
     this.stage = join(home, 'staged')
@@ -100,16 +106,18 @@ export class LocalCopy implements Capturer {
     await removeTree(this.home)
     await mkdir(this.folder, { recursive: true, mode: 0o700 })
     if (this.tracker && (await canClone(source, this.home))) this.method = 'reflink'
+    if (this.once?.isMeasured) return
     const { environment } = this.deps
     const bound = this.once?.bound
-    if (!bound) return checkRoom(this.home, this.sizeOfCopy(await measureTree(source, environment, signal)))
+    if (!bound) return makeRoom(this.home, this.sizeOfCopy(await measureTree(source, environment, signal)))
     const room = await findRoom(this.home)
     const isTooLarge = ({ size, apparentBytes }: TreeSurvey): boolean =>
       this.sizeOfCopy(size).bytes > room.bytes ||
       size.inodes > Math.min(room.inodes, boundSizeMax.inodes) ||
       apparentBytes > boundSizeMax.apparentBytes
-    if (isTooLarge(await surveyTree(source, environment, signal, { ...bound, isEnough: isTooLarge })))
-      throw new TooLargeError()
+    const survey = await surveyTree(source, environment, signal, { ...bound, isEnough: isTooLarge })
+    if (isTooLarge(survey)) throw new TooLargeError()
+    await freeRoom(this.home, this.sizeOfCopy(survey.size))
   }
 
   private sizeOfCopy({ bytes, inodes }: TreeSize): TreeSize {

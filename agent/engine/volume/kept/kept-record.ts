@@ -1,4 +1,5 @@
 import { invalid } from '#base/errors.js'
+import type { SkippedSource } from '#model/backups/backup-jobs.js'
 import type { KeptSet } from '#model/backups/kept-set.js'
 import type { SavedSource } from '#model/backups/stack-backup.js'
 import { backupSeriesLabel } from '#model/data/volume-backup.js'
@@ -12,7 +13,7 @@ export interface KeptSource extends Omit<SavedSource, 'series'> {
   optedOut?: string[] | undefined
   /** A replaced directory or file stays on its own disk, at this path. */
   keptAt?: string | undefined
-  /** Data that has come by a rename is measured afterwards. Until then, `bytes` is an estimate. */
+  /** Data that has come by a rename is measured afterwards. Without a size, `bytes` is an estimate. */
   size?: TreeSize | undefined
   /** Set if it shares blocks with the live data, so that nobody knows how much room its deletion frees. */
   isShared?: boolean | undefined
@@ -22,8 +23,10 @@ export interface KeptSource extends Omit<SavedSource, 'series'> {
 export interface KeptRecord extends Omit<KeptSet, 'sources'> {
   sources: KeptSource[]
   /** Set for a snapshot: how it was made, and the share of its disk that was free then. */
-  taken?: { pauseMs: number; freeShare: number }
+  taken?: { pauseMs: number; skipped: SkippedSource[]; freeShare: number }
 }
+
+export const sizeOfSource = ({ size, bytes }: KeptSource): TreeSize => size ?? { bytes, inodes: 1 }
 
 export function describeKept({ id, stack, kind, timeMs, expiresAtMs, sources }: KeptRecord): KeptSet {
   return { id, stack, kind, timeMs, expiresAtMs, sources: sources.map(describeSource) }

@@ -138,10 +138,10 @@ export class KeptStore {
     }
   }
 
-  /** Measures the sources that have no size yet. */
+  /** Measures the data that has come by a rename. */
   async measure(id: string, signal: AbortSignal): Promise<void> {
     const set = this.find(id)
-    if (!set || set.sources.every(({ size }) => size)) return
+    if (!set || set.kind === 'snapshot' || set.sources.every(({ size }) => size)) return
     for (const source of set.sources) {
       const { size, apparentBytes } = await surveyTree(this.contentOf(id, source), process.env, signal)
       Object.assign(source, { size, bytes: apparentBytes })

@@ -1,4 +1,5 @@
 import type { DiskUsage } from '#client/system.js'
+import type { KeptDataUsage } from '#model/backups/kept-set.js'
 import type { ContainerSummary } from '#model/engine-api/container.js'
 import type { ImageSummary } from '#model/engine-api/image.js'
 import type { Volume } from '#model/engine-api/volume.js'
@@ -36,6 +37,17 @@ const summary: Listing<Row> = {
   table: ['Type', 'TotalCount', 'Active', 'Size', 'Reclaimable'],
 }
 
+const keptData: Listing<KeptDataUsage> = {
+  columns: {
+    Stack: { header: 'STACK', value: ({ Stack }) => Stack },
+    Kind: { header: 'KIND', value: ({ Kind }) => Kind },
+    Size: { header: 'SIZE', value: ({ Size }) => humanSize(Size) },
+    Expires: { header: 'EXPIRES', value: ({ ExpiresAt }) => ExpiresAt.replace(/\.\d+/, '') },
+    Names: { header: 'DATA', value: ({ Names }) => Names.join(', ') },
+  },
+  table: ['Stack', 'Kind', 'Size', 'Expires', 'Names'],
+}
+
 export const df = verb({
   name: 'df',
   summary: 'Show skep disk usage',
@@ -62,7 +74,7 @@ export const df = verb({
 })
 
 /** One row per kind, with the space that pruning would free. */
-function summaryRows({ LayersSize: layers = 0, Images, Containers, Volumes, BuildCache }: DiskUsage): Row[] {
+function summaryRows({ LayersSize: layers = 0, Images, Containers, Volumes, BuildCache, KeptData }: DiskUsage): Row[] {
   const [images, containers, volumes] = [Images ?? [], Containers ?? [], Volumes ?? []]
   // Layers that an image in use shares with others cannot be freed.
   const imagesUsed = images.filter((image) => (image.Containers ?? 0) > 0)
@@ -100,7 +112,15 @@ function summaryRows({ LayersSize: layers = 0, Images, Containers, Volumes, Buil
       reclaimable: sumVolumeBytes(volumes) - sumVolumeBytes(linked),
     },
     { type: 'Build Cache', total: BuildCache?.length ?? 0, active: 0, bytes: cacheBytes, reclaimable: cacheBytes },
+    ...(KeptData ? [summarizeKept(KeptData)] : []),
   ]
+}
+
+/** No pruning removes kept data. The node reclaims it by itself when it needs the room. */
+function summarizeKept(sets: readonly KeptDataUsage[]): Row {
+  const sumBytes = (list: readonly KeptDataUsage[]): number => list.reduce((sum, { Size }) => sum + Size, 0)
+  const [bytes, active] = [sumBytes(sets), sets.filter(({ InUse }) => InUse)]
+  return { type: 'Kept Data', total: sets.length, active: active.length, bytes, reclaimable: bytes - sumBytes(active) }
 }
 
 function printDetails(context: Context, answers: readonly NodeAnswer<DiskUsage>[]): void {
@@ -155,6 +175,10 @@ function printDetails(context: Context, answers: readonly NodeAnswer<DiskUsage>[
   printNodeListing(context, answers, ({ Containers }) => Containers ?? [], containers, {})
   context.stdout.write('\nLocal Volumes space usage:\n\n')
   printNodeListing(context, answers, ({ Volumes }) => Volumes ?? [], volumes, {})
+  if (answers.some(({ value }) => value.KeptData)) {
+    context.stdout.write('\nKept data space usage:\n\n')
+    printNodeListing(context, answers, ({ KeptData }) => KeptData ?? [], keptData, {})
+  }
   const cached = answers
     .flatMap(({ value }) => value.BuildCache ?? [])
     .reduce((sum, { Size: bytes = 0 }) => sum + bytes, 0)

@@ -1,0 +1,143 @@
+import { rename, statfs } from 'node:fs/promises'
+import { must } from '#base/assert.js'
+import { delay, type Clock, type Timer } from '#base/clock.js'
+import { StatusError } from '#base/errors.js'
+import { createLatch } from '#base/latch.js'
+import { isSubvolume } from '#engine/kernel/btrfs.js'
+import { syncFileSystem } from '#engine/kernel/files.js'
+import { takeSnapshot } from '#engine/volume/capture/subvolumes.js'
+import type { KeptRecord } from '#engine/volume/kept/kept-record.js'
+import type { KeptRoom } from '#engine/volume/kept/kept-room.js'
+import { explainFullDisk } from '#engine/volume/room.js'
+import type { CaptureBarrier, Moment, VolumeMoments } from '#engine/volume/volume-moments.js'
+import type { OrderOf } from '#model/backups/backup-jobs.js'
+import { ensureRoomToKeep, planKeep, type KeepPlan, type KeepPlanDeps } from './keep-plan.js'
+
+export interface KeepAttemptDeps extends KeepPlanDeps {
+  moments: Pick<VolumeMoments, 'captureExactly'>
+  clock: Clock
+}
+
+/** The first passes of the other nodes may take this long. */
+export const preparedMaxMs = 3600_000
+/** Containers wait this long for the other nodes to freeze, and for a leader that may have died. */
+export const frozenMaxMs = 10_000
+const writeBackEveryMs = 200
+
+export const voidAttempt = (cause: string): Error =>
+  new StatusError('unavailable', `the snapshot was given up, because ${cause}`, { errorCode: 'not-kept' })
+
+/** Makes one snapshot on this node, and waits for the leader's word before it freezes and before it thaws. */
+export class KeepAttempt {
+  /** Resolves once the set is durable. After a rejection, nothing is left of it. */
+  readonly ended: Promise<void>
+  private readonly aborter = new AbortController()
+  private readonly prepared = createLatch()
+  private readonly mayFreeze = createLatch()
+  private readonly frozen = createLatch()
+  private readonly mayThaw = createLatch()
+  private limit: Timer | undefined
+
+  constructor(
+    private readonly deps: KeepAttemptDeps,
+    private readonly room: KeptRoom,
+    private readonly order: OrderOf<'prepareKeep'>,
+  ) {
+    this.ended = this.run()
+      .catch((thrown: unknown) => Promise.reject(explainFullDisk(thrown, 'the snapshot')))
+      .finally(() => this.limit?.cancel())
+  }
+
+  waitUntilPrepared(): Promise<void> {
+    return Promise.race([this.ended, this.prepared.promise])
+  }
+
+  freeze(): Promise<void> {
+    this.mayFreeze.release()
+    return Promise.race([this.ended, this.frozen.promise])
+  }
+
+  finish(): Promise<void> {
+    this.mayFreeze.release()
+    this.mayThaw.release()
+    return this.ended
+  }
+
+  /** Resolves when the attempt has ended. One that has thawed already may still have made its set. */
+  abort(reason: unknown): Promise<void> {
+    this.aborter.abort(reason)
+    return this.ended.catch(() => undefined)
+  }
+
+  private async run(): Promise<void> {
+    const { volumes, environment } = this.deps
+    const { keptId: id, stack, keepForMs, expendableIds } = this.order
+    const plan = await planKeep(this.deps, this.order, this.aborter.signal)
+    await ensureRoomToKeep(this.room, plan, { expendableIds, isDryRun: false })
+    await using moment = await this.capture(plan)
+    moment.signal.throwIfAborted()
+    const { timeMs, pauseMs } = moment
+    const { bavail, blocks } = await statfs(volumes.root)
+    const taken = { pauseMs, skipped: plan.skipped, freeShare: bavail / blocks }
+    const set: KeptRecord = {
+      id,
+      stack,
+      kind: 'snapshot',
+      timeMs,
+      expiresAtMs: timeMs + keepForMs,
+      sources: plan.sources,
+      taken,
+    }
+    await volumes.kept.addCopies(set, (name, target) => {
+      const { folder } = must(
+        moment.volumes.find((one) => one.name === name),
+        'the moment has each source',
+      )
+      // The moment's snapshot is read-only, so it could not become a volume.
+      return isSubvolume(folder) ? takeSnapshot(folder, target, 'writable', environment) : rename(folder, target)
+    })
+  }
+
+  private async capture({ names, bound, sources }: KeepPlan): Promise<Moment> {
+    const firstPass = new AbortController()
+    const written = sources.every(({ isShared }) => isShared) ? undefined : this.writeBack(firstPass.signal)
+    const barrier: CaptureBarrier = {
+      beforeFreeze: () => {
+        firstPass.abort()
+        this.prepared.release()
+        return this.waitForLeader(this.mayFreeze.promise, preparedMaxMs)
+      },
+      whileFrozen: () => {
+        this.frozen.release()
+        return this.waitForLeader(this.mayThaw.promise, frozenMaxMs)
+      },
+    }
+    try {
+      return await this.deps.moments.captureExactly(names, bound, this.aborter.signal, { barrier, isMeasured: true })
+    } finally {
+      firstPass.abort()
+      await written
+    }
+  }
+
+  /** Has the disk write the copy while it is being made, so that little is left for the sync that makes it count. */
+  private async writeBack(signal: AbortSignal): Promise<void> {
+    const { clock, volumes } = this.deps
+    try {
+      for (;;) {
+        await delay(clock, writeBackEveryMs, signal)
+        await syncFileSystem(volumes.root)
+      }
+    } catch (thrown) {
+      // The kernel reports a failed write only once, so the last sync would not repeat it.
+      if (thrown !== signal.reason) this.aborter.abort(thrown)
+    }
+  }
+
+  private async waitForLeader(word: Promise<void>, limitMs: number): Promise<void> {
+    const giveUp = (): void => this.aborter.abort(voidAttempt('the leader or another node has not gone on in time'))
+    this.limit = this.deps.clock.setTimer(limitMs, giveUp)
+    await word
+    this.limit.cancel()
+  }
+}

@@ -1,0 +1,121 @@
+import { mkdir } from 'node:fs/promises'
+import { join } from 'node:path'
+import { humanSize } from '#base/byte-size.js'
+import { conflict, StatusError } from '#base/errors.js'
+import type { IdSource } from '#base/id.js'
+import { pageBytes } from '#engine/volume/capture/blocks.js'
+import { boundSizeMax, type BoundSource } from '#engine/volume/capture/bound-source.js'
+import { canSnapshot } from '#engine/volume/capture/subvolumes.js'
+import type { KeptRecord, KeptSource } from '#engine/volume/kept/kept-record.js'
+import type { KeptRoom } from '#engine/volume/kept/kept-room.js'
+import { findRoomToKeep, fitsInto, NoRoomError } from '#engine/volume/room.js'
+import { canClone } from '#engine/volume/tree-clone.js'
+import { sumSizes, surveyTree, type TreeSize, type TreeSurvey } from '#engine/volume/tree-size.js'
+import type { VolumeStore } from '#engine/volume/volume-store.js'
+import type { KeepSelection } from '#model/backups/backup-jobs.js'
+import { removeTree } from '#sys/remove-tree.js'
+import type { BoundPathsDeps } from './bound-paths.js'
+import { sortSources, type SortedSources } from './stack-sources.js'
+
+/** A walk through this many files takes about a tenth of a second. */
+const quickInodesMax = 10_000
+
+export interface KeepPlanDeps extends BoundPathsDeps {
+  volumes: VolumeStore
+  environment: NodeJS.ProcessEnv
+  ids: IdSource
+}
+
+/** The sources of a snapshot on this node, and the room that their copies need. */
+export interface KeepPlan extends SortedSources {
+  sources: KeptSource[]
+  needed: TreeSize
+}
+
+/** Measures each source once. Throws if one has vanished, or is being moved or restored. */
+export async function planKeep(deps: KeepPlanDeps, selection: KeepSelection, signal: AbortSignal): Promise<KeepPlan> {
+  const { volumes } = deps
+  await mkdir(volumes.root, { recursive: true, mode: 0o755 })
+  const sorted = await sortSources(deps, selection)
+  const sources: KeptSource[] = []
+  for (const name of [...sorted.names, ...sorted.bound.keys()]) {
+    const bound = sorted.bound.get(name)
+    const measured = await (bound ? measureBound(deps, bound, signal) : measureVolume(deps, name, signal))
+    const labels = volumes.has(name) ? volumes.labelsOf(name) : {}
+    sources.push({ name, labels, ...sorted.paths.get(name), ...measured })
+  }
+  const needed = sources.flatMap(({ size, isShared }) => (size ? sizeOfCopy(size, isShared === true) : []))
+  return { ...sorted, sources, needed: sumSizes(needed) }
+}
+
+/** Throws `NoRoomError` unless the copies fit. Snapshots are only deleted for them if that can be enough. */
+export async function ensureRoomToKeep(
+  room: KeptRoom,
+  { needed, sources }: KeepPlan,
+  { expendableIds = [], isDryRun }: Pick<KeepSelection, 'expendableIds'> & { isDryRun: boolean },
+): Promise<void> {
+  if (sources.length === 0) return
+  const { root } = room.store
+  const mayGo = ({ id, kind }: KeptRecord): boolean => kind === 'snapshot' && expendableIds.includes(id)
+  checkFits(needed, sumSizes([await findRoomToKeep(root), (await room.measure(root, mayGo)).atLeast]))
+  if (isDryRun) return
+  await room.free(root, async () => fitsInto(needed, await findRoomToKeep(root)), mayGo)
+  checkFits(needed, await findRoomToKeep(root))
+}
+
+function checkFits(needed: TreeSize, room: TreeSize): void {
+  if (fitsInto(needed, room)) return
+  if (room.bytes < 0 || room.inodes < 0) throw new NoRoomError('the disk is too full for a snapshot')
+  throw new NoRoomError(
+    needed.bytes > room.bytes
+      ? `the snapshot needs ${humanSize(needed.bytes)}, and the disk can spare ${humanSize(room.bytes)}`
+      : `the snapshot needs ${needed.inodes} inodes, and the disk can spare ${Math.floor(room.inodes)}`,
+  )
+}
+
+export function sizeOfCopy({ bytes, inodes }: TreeSize, isShared: boolean): TreeSize {
+  return { bytes: isShared ? inodes * pageBytes : bytes, inodes }
+}
+
+type Measured = Pick<KeptSource, 'bytes' | 'size' | 'isShared'>
+
+async function measureVolume(deps: KeepPlanDeps, name: string, signal: AbortSignal): Promise<Measured> {
+  const { volumes, environment } = deps
+  const [folder, lock] = [volumes.folder(name), volumes.lockOf(name)]
+  if (lock) throw conflict(`volume ${name} ${lock.reason}`)
+  await volumes.contents.checkPresent(name)
+  // A snapshot of btrfs needs no room and hardly any time, so its size is not worth a long walk.
+  if (canSnapshot(folder, environment)) {
+    const quick = await surveyTree(folder, environment, signal, {
+      isEnough: ({ size }) => size.inodes >= quickInodesMax,
+    })
+    const lastBytes = quick.size.inodes < quickInodesMax ? 0 : (volumes.contents.dataOf(name)?.bytes ?? 0)
+    return { bytes: Math.max(quick.apparentBytes, lastBytes), isShared: true }
+  }
+  const { size, apparentBytes } = await surveyTree(folder, environment, signal)
+  return { bytes: apparentBytes, size, isShared: await canShareBlocks(deps, folder) }
+}
+
+async function measureBound(deps: KeepPlanDeps, bound: BoundSource, signal: AbortSignal): Promise<Measured> {
+  const isTooLarge = ({ size, apparentBytes }: TreeSurvey): boolean =>
+    size.inodes > boundSizeMax.inodes || apparentBytes > boundSizeMax.apparentBytes
+  const survey = await surveyTree(bound.folder, deps.environment, signal, { ...bound, isEnough: isTooLarge })
+  if (isTooLarge(survey))
+    throw new StatusError(
+      'conflict',
+      `${bound.mountedAs[0]} is too large for a snapshot: give its mount "x-snapshot: off"`,
+      { errorCode: 'no-room' },
+    )
+  return { bytes: survey.apparentBytes, size: survey.size, isShared: await canShareBlocks(deps, bound.folder) }
+}
+
+/** The probe lies among the sets, so that the next daemon removes it after a crash. It fails on a full disk. */
+async function canShareBlocks({ volumes, ids }: KeepPlanDeps, source: string): Promise<boolean> {
+  const id = `probe-${ids.hexId()}`
+  const scratch = join(volumes.root, volumes.kept.homeOf(id, ''))
+  using _held = volumes.kept.hold(id)
+  return await mkdir(scratch, { recursive: true, mode: 0o700 })
+    .then(() => canClone(source, scratch))
+    .catch(() => false)
+    .finally(() => removeTree(scratch))
+}

@@ -1,0 +1,117 @@
+import { mkdir, rename } from 'node:fs/promises'
+import { basename, dirname, join } from 'node:path'
+import { invalid } from '#base/errors.js'
+import { checkNoLinks } from '#engine/volume/capture/bound-source.js'
+import type { CaptureDeps } from '#engine/volume/capture/capturer.js'
+import { LocalCopy } from '#engine/volume/capture/local-copy.js'
+import { canSnapshot } from '#engine/volume/capture/subvolumes.js'
+import { sizeOfSource, type KeptSource } from '#engine/volume/kept/kept-record.js'
+import { makeRoom } from '#engine/volume/room.js'
+import { canClone, cloneTree } from '#engine/volume/tree-clone.js'
+import { runCp } from '#engine/volume/tree-links.js'
+import { sumSizes, type TreeSize } from '#engine/volume/tree-size.js'
+import type { VolumeStore } from '#engine/volume/volume-store.js'
+import type { JobCall, OrderOf } from '#model/backups/backup-jobs.js'
+import { haveOneOrigin } from '#model/data/backup-lineage.js'
+import { backupSeriesLabel } from '#model/data/volume-backup.js'
+import { lossesOf, withLosses } from '#model/data/volume-loss.js'
+import { sizeOfCopy } from './keep-plan.js'
+import type { RestoreOrigin } from './restore-origin.js'
+
+export interface KeptOriginDeps extends CaptureDeps {
+  volumes: VolumeStore
+}
+
+/** The caller holds the set. Throws with the code `not-kept` if it is gone. */
+export function openKeptSet(deps: KeptOriginDeps, order: OrderOf<'stageKept'>, names: string[]): RestoreOrigin {
+  const { volumes } = deps
+  const { id, sources, timeMs } = volumes.kept.require(order.keptId)
+  const missing = names.find((name) => !sources.some((source) => source.name === name))
+  if (missing !== undefined) throw invalid(`the snapshot has no data of ${missing} on this node`)
+  return {
+    sources: sources.map((source) => ({
+      ...source,
+      ...sizeOfSource(source),
+      labels: updateLabels(source, timeMs, volumes.has(source.name) ? volumes.labelsOf(source.name) : {}),
+    })),
+    isMadeHere: true,
+    findHome: (name) =>
+      order.consumes && sources.some((one) => one.name === name && one.keptAt === undefined)
+        ? volumes.kept.homeOf(id, name)
+        : undefined,
+    fetch: (some, folder, call) => copySources(deps, id, some, folder, call),
+  }
+}
+
+/**
+ * Unlike a backup, a set is made without giving the volume a series, and without looking for a loss. So the series that the
+ * volume has got since goes on, and so does a loss that was noticed later but that the set has too.
+ */
+function updateLabels(
+  { labels, bytes }: KeptSource,
+  timeMs: number,
+  present: Record<string, string>,
+): Record<string, string> {
+  const [old, series] = [labels[backupSeriesLabel], present[backupSeriesLabel]]
+  const goesOn = series !== undefined && (old === undefined || haveOneOrigin(old, series))
+  const known = lossesOf(labels)
+  const unnoticed = lossesOf(present).filter(
+    ({ beforeMs, bytesBefore }) =>
+      beforeMs <= timeMs && bytes < bytesBefore / 2 && !known.some((one) => one.beforeMs === beforeMs),
+  )
+  return withLosses({ ...labels, ...(goesOn && { [backupSeriesLabel]: series }) }, [...known, ...unnoticed])
+}
+
+async function copySources(
+  deps: KeptOriginDeps,
+  id: string,
+  names: readonly string[],
+  folder: string,
+  { signal, onProgress }: JobCall,
+): Promise<void> {
+  const {
+    volumes: { kept },
+    environment,
+  } = deps
+  await mkdir(folder, { recursive: true, mode: 0o700 })
+  await kept.measure(id, signal)
+  const sources = kept.require(id).sources.filter(({ name }) => names.includes(name))
+  const sizes: TreeSize[] = []
+  for (const source of sources) {
+    const content = kept.contentOf(id, source)
+    const isShared = await canClone(content, folder)
+    if (!isShared || !canSnapshot(content, environment)) sizes.push(sizeOfCopy(sizeOfSource(source), isShared))
+  }
+  await makeRoom(folder, sumSizes(sizes))
+  const totalBytes = sources.reduce((sum, { bytes }) => sum + bytes, 0)
+  let doneBytes = 0
+  for (const source of sources) {
+    onProgress?.({ phase: 'restoring', doneBytes, totalBytes })
+    const [content, target] = [kept.contentOf(id, source), join(folder, source.name)]
+    if (source.keptAt !== undefined) await copyExposed(deps, content, source.isFile === true, target, signal)
+    else if (source.path === undefined) await cloneTree(content, target, environment, signal)
+    // A bound directory must not become a subvolume, because no rename leads out of one.
+    else await runCp(['--reflink=auto', '--preserve=links', content, target], environment, signal)
+    doneBytes += source.bytes
+  }
+}
+
+/** Copies data that lies outside the data root. A container may reach it there, and could make `cp` follow a link. */
+async function copyExposed(
+  deps: CaptureDeps,
+  path: string,
+  isFile: boolean,
+  target: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const bound = {
+    mountedAs: [],
+    ...(isFile ? { folder: dirname(path), only: `/${basename(path)}` } : { folder: path }),
+  }
+  await checkNoLinks(bound)
+  const copy = new LocalCopy(deps, `${target}.copy`, false, { bound, isMeasured: true })
+  await copy.prepare(bound.folder, { version: '', isFull: true, interruptWriters: () => Promise.resolve(true), signal })
+  await copy.take(bound.folder, signal)
+  await copy.finish(signal)
+  await rename(copy.folder, target)
+}

@@ -1,0 +1,63 @@
+import { kindOf, notFound } from '#base/errors.js'
+import { checkVolumeName } from '#engine/volume/volume-record.js'
+import type { JobCall, OrderOf } from '#model/backups/backup-jobs.js'
+import { isDirectoryName } from '#model/backups/directory-name.js'
+import { downloadSnapshot } from './download.js'
+import { readManifestOf } from './manifest.js'
+import { ResticRepository, type RepositoryDeps } from './repository.js'
+import { isComplete, listStored, type BackupIdentity } from './snapshots.js'
+
+export interface OriginSource {
+  name: string
+  labels: Record<string, string>
+  bytes: number
+  inodes: number
+  isFile?: boolean | undefined
+  optedOut?: string[] | undefined
+}
+
+/** A backup or a kept set from which a restore takes its data. */
+export interface RestoreOrigin {
+  sources: OriginSource[]
+  isMadeHere: boolean
+  /** Returns a source's directory, relative to the volumes' root, if it may become a volume without a copy. */
+  findHome?(name: string): string | undefined
+  /** Puts each of these sources at `FOLDER/NAME`, without waiting for the disk. Throws `NoRoomError`. */
+  fetch(names: readonly string[], folder: string, call: JobCall): Promise<void>
+}
+
+export interface BackupOriginDeps extends RepositoryDeps {
+  identity(): Promise<BackupIdentity>
+}
+
+export async function openBackup(
+  deps: BackupOriginDeps,
+  order: OrderOf<'stage'>,
+  names: string[],
+  call: JobCall,
+): Promise<RestoreOrigin> {
+  const { snapshotId } = order
+  for (const name of names) if (!isDirectoryName(name)) checkVolumeName(name)
+  call.onProgress?.({ phase: 'opening' })
+  const repository = await ResticRepository.prepare(deps, { ...order, ...call })
+  const identity = await deps.identity()
+  try {
+    const { volumes, engineId } = await readManifestOf(repository, snapshotId, names)
+    return {
+      sources: volumes,
+      isMadeHere: engineId === identity.engineId,
+      fetch: (some, ...rest) =>
+        downloadSnapshot(
+          { repository, snapshotId, volumes: volumes.filter(({ name }) => some.includes(name)) },
+          ...rest,
+        ),
+    }
+  } catch (thrown) {
+    if (kindOf(thrown) !== 'internal') throw thrown
+    const stored = await listStored(repository, names, identity)
+    if (stored.some((one) => isComplete(one) && one.backup.ID === snapshotId)) throw thrown
+    throw notFound(
+      `the repository has no snapshot ${snapshotId.slice(0, 8)} of ${names[0]}: restore another backup with --at`,
+    )
+  }
+}

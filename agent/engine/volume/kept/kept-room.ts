@@ -1,0 +1,75 @@
+import { realpath } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import type { Clock } from '#base/clock.js'
+import { KeyedSequencer } from '#base/keyed-sequencer.js'
+import type { Logger } from '#base/log.js'
+import { diskOf } from '../../containers/files/own-disk.js'
+import { listMounts } from '../../kernel/mount.js'
+import { exists } from '../directory-swap.js'
+import type { SpareRoom } from '../room.js'
+import { sumSizes, type TreeSize } from '../tree-size.js'
+import { waitForFreedRoom } from './freed-room.js'
+import { sizeOfSource, type KeptRecord, type KeptSource } from './kept-record.js'
+import type { KeptStore } from './kept-store.js'
+
+type SetFilter = (set: KeptRecord) => boolean
+
+/** Gives the room of kept sets to whoever needs it more. */
+export class KeptRoom implements SpareRoom {
+  private readonly turns = new KeyedSequencer()
+
+  constructor(
+    readonly store: KeptStore,
+    private readonly deps: { clock: Clock; log: Logger },
+  ) {}
+
+  /** Returns a directory on each disk that has kept data. */
+  listFolders(): string[] {
+    return [...new Set(this.store.listAll().flatMap(({ sources }) => sources.map((one) => this.folderOf(one))))]
+  }
+
+  async measure(folder: string, mayGo?: SetFilter): Promise<{ atLeast: TreeSize; atMost: TreeSize }> {
+    const sources = (await this.listDeletable(folder, mayGo)).flatMap((set) =>
+      set.sources.filter((one) => exists(this.store.contentOf(set.id, one))),
+    )
+    const sum = (some: KeptSource[]): TreeSize => sumSizes(some.map(sizeOfSource))
+    const atMost = sum(sources)
+    return { atLeast: { ...atMost, bytes: sum(sources.filter(({ isShared }) => !isShared)).bytes }, atMost }
+  }
+
+  free(folder: string, isEnough: () => Promise<boolean>, mayGo?: SetFilter): Promise<void> {
+    const { clock, log } = this.deps
+    return this.turns.run('', async () => {
+      for (const { id, stack, kind, sources } of await this.listDeletable(folder, mayGo)) {
+        if (await isEnough()) return
+        if (this.store.isHeld(id)) continue
+        const data = sources.map(({ name, path }) => path ?? name).join(', ')
+        log.warn('deleting kept data before it expires, because its disk needs the room', { id, stack, kind, data })
+        await this.store.drop(id).catch((err: unknown) => log.warn('cannot delete kept data', { id, err }))
+        await waitForFreedRoom(folder, clock)
+      }
+    })
+  }
+
+  /** Lists the sets in the order in which they go, each with only its sources on the disk of `folder`. */
+  async listDeletable(folder: string, mayGo: SetFilter = () => true): Promise<KeptRecord[]> {
+    const sets = this.store.listAll().filter((set) => !this.store.isHeld(set.id) && mayGo(set))
+    if (sets.length === 0) return []
+    const mounts = listMounts()
+    const devices = new Map<string, string | undefined>()
+    for (const path of [folder, ...this.listFolders()]) {
+      // A mount point has no links, and may belong to a share that does not answer.
+      const real = mounts.some(({ target }) => target === path) ? path : await realpath(path).catch(() => path)
+      devices.set(path, diskOf(real, mounts)?.device)
+    }
+    const isOnDisk = (source: KeptSource): boolean => devices.get(this.folderOf(source)) === devices.get(folder)
+    return sets
+      .map((set) => ({ ...set, sources: set.sources.filter(isOnDisk) }))
+      .filter(({ sources }) => sources.length > 0)
+      .sort((a, b) => Number(a.kind !== 'snapshot') - Number(b.kind !== 'snapshot'))
+  }
+
+  private folderOf({ keptAt }: KeptSource): string {
+    return keptAt === undefined ? this.store.root : dirname(keptAt)
+  }
+}

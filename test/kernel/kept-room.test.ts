@@ -1,0 +1,109 @@
+import { strict as assert } from 'node:assert'
+import { statfsSync } from 'node:fs'
+import { checkRoom, countSpareAsFree, makeRoom } from '#engine/volume/room.js'
+import { ManualClock } from '../support/clocks/manual-clock.js'
+import { call, KeepingHost } from '../support/data/keeping-host.js'
+import { runShell } from '../support/data/tree-facts.js'
+
+const mebibyte = 2 ** 20
+
+describe('the room of kept data', function () {
+  this.timeout(120_000)
+  let host: KeepingHost
+  const noRoom = { errorCode: 'no-room' }
+  const sweep = () => host.backups.kept.sweeper.sweep()
+  afterEach(() => host.end())
+
+  /** Fills the disk until this share of it is free. */
+  function leaveFree(share: number): void {
+    runShell(host.top, 'sync -f disk')
+    const { bavail, blocks, bsize } = statfsSync(host.folder)
+    runShell(host.top, `fallocate -l ${Math.floor(bavail - blocks * share) * bsize} $(mktemp -p disk); sync -f disk`)
+  }
+
+  /** Makes the sets `replaced`, `first` and `second` in this order, each with blocks of its own. */
+  async function keepThree(bytes: number, clock?: ManualClock): Promise<void> {
+    await host.start(clock)
+    await host.writeBoth('')
+    await host.keep('empty')
+    for (const id of ['replaced', 'first', 'second']) {
+      await host.write('data', Buffer.alloc(bytes, id))
+      await (id === 'replaced' ? host.rollBack('empty', id, true) : host.keep(id))
+      await clock?.advance(1)
+    }
+    await host.write('data', Buffer.alloc(bytes, 'live'))
+    await host.volumes.kept.measure('replaced', call.signal)
+  }
+
+  for (const fileSystem of ['ext4', 'xfs', 'btrfs'] as const)
+    it(`deletes only the oldest snapshot if that relieves a full ${fileSystem}`, async () => {
+      host = new KeepingHost(fileSystem)
+      await keepThree((fileSystem === 'ext4' ? 5 : 24) * mebibyte)
+      leaveFree(0.07)
+      await sweep()
+      assert.deepEqual(host.listHidden(), ['replaced', 'second'])
+    })
+
+  describe('with three sets', () => {
+    let clock: ManualClock
+    beforeEach(async () => {
+      host = new KeepingHost('ext4')
+      clock = new ManualClock()
+      await keepThree(5 * mebibyte, clock)
+      host.backups.kept.sweeper.start()
+      await sweep()
+    })
+
+    it('notices a full disk within a tenth of a second, and spares a set that is in use', async () => {
+      await host.stage('first', { consumes: true })
+      leaveFree(0.002)
+      await clock.advance(100)
+      await host.backups.kept.sweeper[Symbol.asyncDispose]()
+      assert.deepEqual(host.listIds(), ['first'])
+    })
+
+    it('gives a new snapshot only the room of the snapshots that the leader names', async () => {
+      leaveFree(0.16)
+      const check = (...expendableIds: string[]) =>
+        host.backups.kept.check({ sources: [{ name: 'data' }], expendableIds }, call)
+      await assert.rejects(check('replaced'), /the snapshot needs 5.2\d*MB, and the disk can spare/)
+      await assert.rejects(host.keep('refused'), noRoom)
+      await check('second')
+      assert.deepEqual(host.listHidden(), ['first', 'replaced', 'second'])
+      await host.keep('third', { expendableIds: ['replaced', 'second'] })
+      await sweep()
+      assert.deepEqual(host.listHidden(), ['first', 'replaced', 'third'])
+    })
+
+    it('gives up a snapshot in the making before it deletes a set', async () => {
+      await host.prepare('third')
+      leaveFree(0.07)
+      await sweep()
+      await assert.rejects(host.backups.kept.finish({ keptId: 'third' }, call), noRoom)
+      assert.deepEqual(host.listHidden(), ['first', 'replaced', 'second'])
+    })
+
+    it('counts as free, and gives way only to a copy that then fits', async () => {
+      leaveFree(0.05)
+      const { bavail, blocks } = await countSpareAsFree(host.folder, statfsSync(host.folder))
+      assert.ok(bavail / blocks > 0.25)
+      const size = { bytes: 10 * mebibyte, inodes: 1 }
+      await checkRoom(host.folder, size)
+      await assert.rejects(makeRoom(host.folder, { bytes: 30 * mebibyte, inodes: 1 }), noRoom)
+      assert.equal(host.listIds().length, 3)
+      await makeRoom(host.folder, size)
+      assert.deepEqual(host.listIds(), ['replaced'])
+    })
+
+    it('expires in its time and not by a jump of the clock, and then needs no timer', async () => {
+      for (const days of [30, -30]) {
+        clock.setWall(days * 24 * 3600_000)
+        await sweep()
+      }
+      assert.equal(host.listIds().length, 3)
+      clock.jump(3600_000)
+      await sweep()
+      assert.deepEqual([host.listHidden(), clock.pendingTimers], [[], 0])
+    })
+  })
+})
