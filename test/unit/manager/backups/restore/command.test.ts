@@ -1,26 +1,12 @@
 import { strict as assert } from 'node:assert'
-import { serveManager } from '../../../../support/api/manager-daemon.js'
-import { ManualClock } from '../../../../support/clocks/manual-clock.js'
-import { runLine, type LineOptions } from '../../../cli/support/run-line.js'
-import { controlFixture } from '../../control/fixture.js'
+import type { LineOptions } from '../../../cli/support/run-line.js'
+import { runCommand } from './run-command.js'
 import { specOf, World } from './world.js'
 
 describe('the command that restores a stack', () => {
   let world: World
 
-  async function run(line: string, options: LineOptions = {}): ReturnType<typeof runLine> {
-    await using daemon = await serveManager(
-      world.manager,
-      controlFixture(undefined, { restores: world.control }).control,
-    )
-    const clock = new ManualClock()
-    // The swarm's time passes between two polls, and no timeout ever comes.
-    clock.setTimer = (delayMs, callback) => {
-      if (delayMs < 1_000) void world.manager.pass(2_500, 2_500).then(callback)
-      return { cancel: () => undefined }
-    }
-    return await runLine(line, { ...options, clock, host: daemon.host })
-  }
+  const run = (line: string, options?: LineOptions) => runCommand(world, line, options)
 
   const sending = (signal: NodeJS.Signals): LineOptions => ({
     takeSignals(handler) {

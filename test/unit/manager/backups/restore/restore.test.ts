@@ -9,21 +9,11 @@ import { sealOf } from '#manager/stacks/rules/seal.js'
 import { updateStackRow } from '#manager/stacks/rules/stack-row.js'
 import type { BackupJobKind } from '#model/backups/backup-jobs.js'
 import type { SavedGroup } from '#model/backups/stack-backup.js'
-import { serviceSpec as serviceSchema, type ServiceSpec } from '#model/service.js'
+import type { ServiceSpec } from '#model/service.js'
 import { emptyChangeRequest } from '#model/stacks/change-plan.js'
 import { secret } from '../../../../support/cluster/objects.js'
-import { admin, place, specOf, World } from './world.js'
+import { admin, partsOf, place, specOf, withTask, World } from './world.js'
 
-/** The parts of a spec that are given in the API's JSON. */
-function partsOf(json: object): Partial<ServiceSpec> {
-  const { name: _, ...parts } = serviceSchema.fromJson(
-    { Name: 'x', TaskTemplate: { ContainerSpec: { Image: 'x' } }, ...json },
-    '',
-  )
-  return parts
-}
-const withTask = (task: object, container = {}, rest = {}) =>
-  partsOf({ TaskTemplate: { ContainerSpec: { Image: 'x', ...container }, ...task }, ...rest })
 const constrained = (constraint: string) => withTask({ Placement: { Constraints: [constraint] } })
 
 const shopOf = (version: number): ServiceSpec[] => [

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
-import { StatusError, unavailable } from '#base/errors.js'
+import { unavailable } from '#base/errors.js'
 import { stackRestoreLoop } from '#manager/backups/restore/loop.js'
 import { createRestoreControl } from '#manager/backups/restore/requests.js'
 import { describeStackObjects } from '#manager/backups/rules/stack-objects.js'
@@ -17,7 +17,7 @@ import { writtenDataOf } from '#model/data/task-data.js'
 import { NodeState } from '#model/node.js'
 import { questions } from '#model/questions/questions.js'
 import { currentRelease } from '#model/release.js'
-import type { ServiceSpec } from '#model/service.js'
+import { serviceSpec as serviceSchema, type ServiceSpec } from '#model/service.js'
 import { emptyChangeRequest, type ChangeRequest } from '#model/stacks/change-plan.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
@@ -31,6 +31,7 @@ import {
   serviceSpec,
   taskSpec,
 } from '../../../../support/cluster/objects.js'
+import { FakeKeptNode } from '../../../../support/data/fake-kept-node.js'
 import { MemoryCatalog } from '../../../../support/data/memory-catalog.js'
 
 export const admin: Actor = { kind: 'socket' }
@@ -50,6 +51,18 @@ export function specOf(
   return serviceSpec(name, { ...over, task: taskSpec({ ...over.task, container }) })
 }
 
+/** The parts of a spec that are given in the API's JSON. */
+export function partsOf(json: object): Partial<ServiceSpec> {
+  const { name: _, ...parts } = serviceSchema.fromJson(
+    { Name: 'x', TaskTemplate: { ContainerSpec: { Image: 'x' } }, ...json },
+    '',
+  )
+  return parts
+}
+
+export const withTask = (task: object, container = {}, rest = {}) =>
+  partsOf({ TaskTemplate: { ContainerSpec: { Image: 'x', ...container }, ...task }, ...rest })
+
 /** All loops of a leader on the real store, with nodes whose volumes each hold one word. */
 export class World implements AsyncDisposable {
   /** By `NODE NAME`. */
@@ -64,6 +77,7 @@ export class World implements AsyncDisposable {
   catalog: MemoryCatalog
   readonly deps
   readonly control
+  private readonly keptNodes = new Map<string, FakeKeptNode<string>>()
   private loop
 
   private constructor(readonly manager: TestManager) {
@@ -73,7 +87,7 @@ export class World implements AsyncDisposable {
       const found = writtenDataOf(task).map(({ source }) => this.disks.get(`${task.nodeId} ${source}`) ?? 'missing')
       if (!this.starts.has(task.id) && task.status.state < TaskState.running)
         this.starts.set(task.id, [task.serviceAnnotations.name, task.spec.container?.image, ...found].join(' '))
-      if (found.includes('damaged')) return 'fail'
+      if (found.includes('damaged') || task.spec.container?.image.startsWith('broken')) return 'fail'
       return task.spec.container?.image === 'job' ? 'complete' : 'run'
     }
     const openCatalog: MemoryCatalog['open'] = (...given) => this.catalog.open(...given)
@@ -121,6 +135,20 @@ export class World implements AsyncDisposable {
       this.running.find((task) => task.serviceAnnotations.name === service),
       `${service} runs`,
     ).nodeId
+  }
+
+  /** The node's side of snapshots. */
+  keptOn(nodeId: string): FakeKeptNode<string> {
+    const node =
+      this.keptNodes.get(nodeId) ??
+      new FakeKeptNode<string>({
+        read: (name) => this.disks.get(`${nodeId} ${name}`),
+        write: (name, word) => void this.disks.set(`${nodeId} ${name}`, word),
+        isInUse: (name) => this.isInUse(nodeId, name),
+        nowMs: () => this.manager.clock.nowMs(),
+      })
+    this.keptNodes.set(nodeId, node)
+    return node
   }
 
   listStarts(): string[] {
@@ -216,6 +244,12 @@ export class World implements AsyncDisposable {
     await this.manager[Symbol.asyncDispose]()
   }
 
+  private isInUse(nodeId: string, name: string): boolean {
+    return this.running.some(
+      (task) => task.nodeId === nodeId && writtenDataOf(task).some(({ source }) => source === name),
+    )
+  }
+
   private async answer(nodeId: string, question: string, body: unknown): Promise<unknown> {
     if (question === questions.volumeKinds.kind)
       return (body as string[]).map((name) => (this.disks.has(`${nodeId} ${name}`) ? 'local' : 'missing'))
@@ -231,14 +265,9 @@ export class World implements AsyncDisposable {
       const added = order.targets.map(({ from, to }) => [to.path ?? to.name, read(from)] as const)
       this.staged.set(key, new Map([...(staged ?? []), ...added]))
     }
-    if (kind !== 'swap') return { result: {} }
-    if (!staged) throw new StatusError('notFound', 'nothing is staged', { errorCode: 'not-staged' })
-    for (const [name, word] of staged) {
-      const isInUse = this.running.some(
-        (task) => task.nodeId === nodeId && writtenDataOf(task).some(({ source }) => source === name),
-      )
-      this.disks.set(`${nodeId} ${name}`, isInUse ? 'damaged' : word)
-    }
+    if (kind !== 'swap' || !staged) return { result: this.keptOn(nodeId).answer(kind, order) ?? {} }
+    for (const [name, word] of staged)
+      this.disks.set(`${nodeId} ${name}`, this.isInUse(nodeId, name) ? 'damaged' : word)
     return { result: { kept: [...staged.keys()].map((name) => ({ name, keptAs: `${name}.old` })) } }
   }
 }
