@@ -1,5 +1,5 @@
 import { defaults } from '#model/defaults.js'
-import { hasCompleted, type Stack, type StoredRevision } from '#model/stacks/stack-record.js'
+import { hasCompleted, isWorkingDeployment, type Stack, type StoredRevision } from '#model/stacks/stack-record.js'
 import type { StackSource } from '#model/stacks/stack-source.js'
 import { deepEqual } from '#model/schema/equality.js'
 import { isUnschedulable } from '#model/monitoring/failure.js'
@@ -41,9 +41,12 @@ export function dropOldRevisions(tx: WriteTx, stack: Stack): void {
   if (excess <= 0) return
   const good = lastGoodRevision(stack.revisions)
   const snapshots = listSnapshots(tx, stack.id).filter(({ state }) => state === 'kept' || state === 'taking')
+  const lastDeployed = stack.revisions.findLast(isWorkingDeployment)
   const worthOf = (revision: StoredRevision): number => {
     if (revision === good) return 3
     if (snapshots.some(({ beforeRevision }) => beforeRevision === revision.number)) return 2
+    // It tells the snapshots from before a row of failures from older ones.
+    if (snapshots.length > 0 && revision === lastDeployed) return 2
     return revision.isScaling ? 0 : 1
   }
   const dropped = stack.revisions

@@ -21,9 +21,9 @@ import { free, type Shape } from './shapes.js'
 import type { ComposeFile, Service } from './specification.js'
 
 const keys = ['schedule', 'test', 'paths']
-const anyType = ['object', 'array', 'string', 'number', 'boolean', 'null'] as const
+export const anyType = ['object', 'array', 'string', 'number', 'boolean', 'null'] as const
 
-const isMapping = (value: unknown): value is Record<string, unknown> =>
+export const isMapping = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 const isSetting = (value: unknown): value is Record<string, unknown> =>
   isMapping(value) && Object.keys(value).every((key) => keys.includes(key)) && !Array.isArray(value['paths'])
@@ -67,17 +67,12 @@ export function withBackupLabels<File extends ComposeFile>(file: File): File {
   const bySource = new Map(
     paths.map(([path, value]) => [cleanPath(path), readSchedule(value, `x-backup.paths: ${path}`)]),
   )
-  const services = Object.entries(file.services ?? {}).map(([name, service]) => {
+  const labelled = withServiceLabels(file, (service) => {
     const byTarget = [...bySource].flatMap(([path, text]) =>
       text === undefined ? [] : findTargets(listMounts(file, service), path, text).map((one) => [one, text] as const),
     )
     const ofPaths = byTarget.length > 0 ? JSON.stringify(Object.fromEntries(byTarget)) : undefined
-    const added = { ...common, ...toLabel(backupSettings.paths.label, ofPaths) }
-    if (Object.keys(added).length === 0) return [name, service] as const
-    return [
-      name,
-      { ...service, deploy: { ...service.deploy, labels: { ...added, ...service.deploy?.labels } } },
-    ] as const
+    return { ...common, ...toLabel(backupSettings.paths.label, ofPaths) }
   })
   const volumes = Object.entries(file.volumes ?? {}).map(([name, volume]) => {
     const value = volume?.['x-backup']
@@ -87,11 +82,23 @@ export function withBackupLabels<File extends ComposeFile>(file: File): File {
       throw invalid(`volumes.${name}: x-backup and the label ${BackupLabel.schedule} differ: keep one of them`)
     return [name, { ...volume, labels: { ...volume?.labels, [BackupLabel.schedule]: text } }] as const
   })
-  return {
-    ...file,
-    services: Object.fromEntries(services),
-    ...(file.volumes && { volumes: Object.fromEntries(volumes) }),
-  }
+  return { ...labelled, ...(file.volumes && { volumes: Object.fromEntries(volumes) }) }
+}
+
+/** Adds labels to the services. Those that the file has written itself win. */
+export function withServiceLabels<File extends ComposeFile>(
+  file: File,
+  makeLabels: (service: Service) => Record<string, string>,
+): File {
+  const services = Object.entries(file.services ?? {}).map(([name, service]) => {
+    const added = makeLabels(service)
+    if (Object.keys(added).length === 0) return [name, service] as const
+    return [
+      name,
+      { ...service, deploy: { ...service.deploy, labels: { ...added, ...service.deploy?.labels } } },
+    ] as const
+  })
+  return { ...file, services: Object.fromEntries(services) }
 }
 
 /** A sentence for each `x-backup` that seems to be meant for skep, and has no effect. */
@@ -145,7 +152,7 @@ const toLabel = (label: string, text: string | undefined): Record<string, string
   text === undefined ? {} : { [label]: text }
 
 /** Where a container sees a path of the host. A path inside a bound directory can be off, but has no schedule of its own. */
-function findTargets(mounts: readonly VolumeMount[], path: string, schedule: string | undefined): string[] {
+export function findTargets(mounts: readonly VolumeMount[], path: string, schedule: string | undefined): string[] {
   const targets = mounts.map(({ target = '' }) => cleanPath(target))
   return mounts.flatMap(({ type, source = '', target = '' }) => {
     const part = type === 'bind' ? partWithin(cleanPath(source), path) : undefined
@@ -157,7 +164,11 @@ function findTargets(mounts: readonly VolumeMount[], path: string, schedule: str
   })
 }
 
-function listMounts(file: ComposeFile, service: Service | undefined, seen: readonly Service[] = []): VolumeMount[] {
+export function listMounts(
+  file: ComposeFile,
+  service: Service | undefined,
+  seen: readonly Service[] = [],
+): VolumeMount[] {
   if (!service || seen.includes(service)) return []
   const { volumes = [], volumes_from: others = [] } = service
   const inherited = others

@@ -7,6 +7,7 @@ import { limited } from '#model/settings/warnings.js'
 import { explainIgnoredBackupKeys } from './backup-keys.js'
 import { explainPublicPorts } from './ports.js'
 import type { ComposeFile, Service } from './specification.js'
+import { explainIgnoredSnapshotKeys } from './snapshot-keys.js'
 
 /* The `x-` keys of skep's own settings. All other `x-` keys are the users', so a mistake in one can only get a warning. */
 
@@ -56,6 +57,7 @@ export function ignoredSettingKeys(file: ComposeFile): string[] {
   const { services = {}, volumes = {} } = file
   const found = [
     ...explainIgnoredBackupKeys(file),
+    ...explainIgnoredSnapshotKeys(file),
     ...Object.entries(services).flatMap(([name, service]) => [
       ...strayKeys(`services.${name}`, service, true),
       ...strayKeysBelow(`services.${name}.deploy`, service.deploy),
@@ -64,7 +66,7 @@ export function ignoredSettingKeys(file: ComposeFile): string[] {
       ...overriddenLabels(`services.${name}.labels`, 'container', service.labels, service),
     ]),
     ...Object.entries(volumes).flatMap(([name, volume]) => {
-      const { 'x-backup': _, ...others } = volume ?? {}
+      const { 'x-backup': _, 'x-snapshot': _known, ...others } = volume ?? {}
       return strayKeys(`volumes.${name}`, others, false)
     }),
   ]
@@ -75,8 +77,8 @@ function strayKeys(path: string, mapping: object, isService: boolean): string[] 
   return Object.keys(mapping).flatMap((key) => {
     const meant = key.startsWith('x-') ? guessSetting(key.replace(/^x-(skep[._-])?/i, '')) : undefined
     if (!meant || (isService && key === meant.composeKey)) return []
-    if (meant === backupSettings.schedule)
-      return `${path}.${key} has no effect. Did you mean x-backup at the top of the file, or in a volume?`
+    if (meant === backupSettings.schedule || meant === backupSettings.snapshot)
+      return `${path}.${key} has no effect. Did you mean ${meant.label.replace('skep.', 'x-')} at the top of the file, or in a volume?`
     const { composeKey: rightKey } = meant
     const remedy = rightKey
       ? `${rightKey}${isService ? '' : ' directly in the service, beside its image'}`

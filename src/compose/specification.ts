@@ -39,6 +39,7 @@ import {
   pullPolicy,
   trafficCheck,
 } from './values.js'
+import { stackSnapshot, volumeSnapshot } from './snapshot-keys.js'
 
 /**
  * Every key of the Compose specification (compose-spec.json of compose-go 2.16), with the shape of its value. The keys
@@ -393,6 +394,7 @@ export const volume = mapping({
   external,
   labels,
   'x-backup': volumeBackup,
+  'x-snapshot': volumeSnapshot,
 })
 export type Volume = Read<typeof volume>
 
@@ -433,6 +435,7 @@ export const composeFile = mapping({
   configs: namedMapping(dataObject, { pattern: name }),
   models: namedMapping(model, { pattern: name }),
   'x-backup': stackBackup,
+  'x-snapshot': stackSnapshot,
   'x-paths': pathKindsByPath,
 })
 export type ComposeFile = Read<typeof composeFile>

@@ -2,7 +2,7 @@
 import { groupBy } from '#base/group.js'
 import { hasRestoreEnded } from '#model/backups/stack-restore.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
-import { hasCompleted } from '#model/stacks/stack-record.js'
+import { isWorkingDeployment, type StoredRevision } from '#model/stacks/stack-record.js'
 import { listSnapshots } from './snapshots.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -23,10 +23,13 @@ export function isUsedByRestore(tx: ReadTx, { id }: StackSnapshot): boolean {
  * The snapshot from before the first of the risky deployments that have failed in a row. The later ones have data that a
  * failed migration may have damaged, so they must not push it out.
  */
-export function findSnapshotBeforeFailures(tx: ReadTx, stack: string): StackSnapshot | undefined {
-  const worked = new Set(tx.get('stack', stack)?.revisions.flatMap((one) => (hasCompleted(one) ? one.number : [])))
+function findSnapshotBeforeFailures(tx: ReadTx, stack: string): StackSnapshot | undefined {
   const all = listSnapshots(tx, stack)
-  const lastWorked = Math.max(0, ...all.map(({ beforeRevision }) => beforeRevision).filter((one) => worked.has(one)))
+  // A rollback without data leaves the data as the failed version has left it.
+  const isSound = (one: StoredRevision): boolean =>
+    all.some(({ cause, beforeRevision }) => cause === 'rollback' && beforeRevision === one.number) ||
+    isWorkingDeployment(one)
+  const lastWorked = tx.get('stack', stack)?.revisions.findLast(isSound)?.number ?? 0
   return all.find((one) => isKeptForDeployment(one) && one.beforeRevision > lastWorked)
 }
 

@@ -7,7 +7,7 @@ import type { FailedDeployment, RollbackState, ServiceAfterFailure } from '#mode
 import { hasCompleted, type StoredRevision } from '#model/stacks/stack-record.js'
 import { TaskState } from '#model/task-state.js'
 import { isWanted, type Task } from '#model/task.js'
-import { findSnapshotBeforeFailures } from '../../backups/rules/snapshot-retention.js'
+import { findDefaultSnapshot, revisionOfSnapshot } from '../../backups/rules/snapshot-choice.js'
 import { listSnapshots } from '../../backups/rules/snapshots.js'
 import { followsMigration, isMigration } from '../../orchestrator/rules/migrations.js'
 import type { ReadTx } from '../../store/store.js'
@@ -56,7 +56,8 @@ function findDataTarget(tx: ReadTx, stack: string, target: number): number | und
   const wasRisky = listSnapshots(tx, stack).some(
     ({ state, beforeRevision }) => state === 'kept' && beforeRevision > target,
   )
-  return wasRisky ? findSnapshotBeforeFailures(tx, stack)?.description.revision : undefined
+  const snapshot = wasRisky ? findDefaultSnapshot(tx, stack) : undefined
+  return snapshot?.state === 'kept' ? revisionOfSnapshot(snapshot) : undefined
 }
 
 /** Whether the task runs what the spec asks for. A restart or a new login makes no other version. */

@@ -7,6 +7,7 @@ import { activeProfiles, findComposeFiles, hasProfile } from '#compose/project.j
 import { withServiceFiles, type MissingEnvFile } from '#compose/service-files.js'
 import type { ComposeFile, Service } from '#compose/specification.js'
 import { dependencyCycles } from '#compose/validate.js'
+import { withSnapshotLabels } from '#compose/snapshot-keys.js'
 import { commitVariable, withCommitArgument } from './commit-variable.js'
 import { nodeNetworks } from './names.js'
 import { splitJobs } from './scheduled-jobs.js'
@@ -103,7 +104,7 @@ export async function loadStackFile(files: readonly string[], options: StackOpti
     disabled: Object.fromEntries(all.filter(([, service]) => !hasProfile(service, active))),
   }
   // A schedule may be a variable.
-  return options.interpolate ? withBackupLabels(loaded) : loaded
+  return options.interpolate ? withSnapshotLabels(withBackupLabels(loaded)) : loaded
 }
 
 /** A build without a context is of the Compose file's directory, wherever the command runs. */

@@ -82,7 +82,7 @@ export function describeLeftServices({ Services: services }: FailedDeploymentJso
 export function describeChoices(stack: string, { Rollback, Target, DataTarget, Reason }: FailedDeploymentJson): string {
   if (Rollback === 'pending') return ''
   if (DataTarget !== undefined)
-    return `The failed version may have changed the data. To return code and data to the moment before it, which drops all later writes, run "${dataRollbackCommand(stack, DataTarget)}".`
+    return `The failed version may have changed the data. To return code and data to the moment before revision ${DataTarget + 1}, which drops all later writes, run "${dataRollbackCommand(stack, DataTarget)}".`
   if (Reason === '') return ''
   if (Target === undefined) return 'Deploy a corrected version.'
   return `Deploy a corrected version, or go back anyway with "skep stack rollback --to ${Target} ${stack}". That undoes no changes to data, so restore a backup first if the earlier version cannot read it.`

@@ -4,6 +4,7 @@ import type { Meta } from '../object.js'
 import type { ServiceSpec } from '../service.js'
 import type { Revision } from './stack-history.js'
 import type { StackOrigin } from './stack-origin.js'
+import { isUndoActor } from '../access/actor.js'
 
 /** The most revisions that a swarm can be set to keep of each stack. */
 export const stackHistoryLimitMax = 50
@@ -40,6 +41,11 @@ export function commitOf(revisions: readonly StoredRevision[]): string | undefin
 /** Changes of single objects leave the commit as it is. */
 export function decidesCommit({ cause, outcome }: StoredRevision): boolean {
   return cause !== 'requests' && outcome !== 'rolled_back'
+}
+
+/** Whether the revision has brought a new version that has worked. A rollback or a scaling brings none. */
+export function isWorkingDeployment(revision: StoredRevision): boolean {
+  return hasCompleted(revision) && revision.cause !== 'rollback' && !revision.isScaling && !isUndoActor(revision.actor)
 }
 
 export function hasCompleted({ outcome, hasWorked }: StoredRevision): boolean {

@@ -45,3 +45,21 @@ describe('the key x-backup', () => {
     assert.deepEqual([file.services['web']?.deploy, ignoredSettingKeys(file)], [undefined, []])
   })
 })
+
+describe('the key x-snapshot', () => {
+  it('turns off the whole stack, a volume, or a bound path', async () => {
+    assert.deepEqual((await load('x-snapshot: false')).services['web']?.deploy?.labels, { 'skep.snapshot': 'off' })
+    const text = 'x-snapshot: {paths: {./app/tmp: off, /typo: off}}\nvolumes: {big: {x-snapshot: off}, db: {}}'
+    const file = await load(text, '"./app:/app", "big:/big", "db:/db"')
+    for (const { deploy } of Object.values(file.services))
+      assert.deepEqual(deploy?.labels, { 'skep.snapshot.paths': '{"/app/tmp":"off","/big":"off"}' })
+    assert.deepEqual(ignoredSettingKeys(file), ['x-snapshot.paths names /typo, which no service binds'])
+  })
+
+  it("refuses a schedule, warns of a list of paths, and leaves the user's own anchor alone", async () => {
+    await assert.rejects(load('x-snapshot: "@daily"'), /x-snapshot: invalid value "@daily": write off/)
+    assert.match(ignoredSettingKeys(await load('x-snapshot: {paths: [./media]}')).join(), /x-snapshot has no effect/)
+    const file = await load('x-snapshot: &snapshot {image: zfs}')
+    assert.deepEqual([file.services['web']?.deploy, ignoredSettingKeys(file)], [undefined, []])
+  })
+})

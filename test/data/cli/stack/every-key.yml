@@ -198,7 +198,7 @@ networks:
     ipam: {driver: d, options: {a: b}, config: [{subnet: 10.5.0.0/24, gateway: 10.5.0.2, ip_range: 10.5.0.0/25, aux_addresses: {a: 10.5.0.7}}]}
   theirs: {external: true}
 volumes:
-  data: {name: named, driver: d, driver_opts: {a: b}, labels: {a: b}, x-backup: off}
+  data: {name: named, driver: d, driver_opts: {a: b}, labels: {a: b}, x-backup: off, x-snapshot: off}
   theirs: {external: true}
 secrets: &data
   typed: {name: named, file: one.env, labels: {a: b}, template_driver: golang}
@@ -211,4 +211,5 @@ models:
   m: {name: n, model: m, context_size: 1, runtime_flags: [a]}
 jobs: {once: {image: tool, triggers: {manual: true}}}
 x-paths: {./data: volume}
+x-snapshot: on
 x-backup: {schedule: "@hourly"}

@@ -1,0 +1,82 @@
+/* The key `x-snapshot` of a file and of its volumes. It becomes labels of the services, so a change of it restarts no task. */
+import { invalid } from '#base/errors.js'
+import { scheduleOff } from '#model/data/backup-labels.js'
+import { cleanPath } from '#model/data/task-data.js'
+import { backupSettings } from '#model/settings/backup-settings.js'
+import {
+  anyType,
+  findTargets,
+  isMapping,
+  listMounts,
+  stackBackup,
+  volumeBackup,
+  withServiceLabels,
+} from './backup-keys.js'
+import type { Shape } from './shapes.js'
+import type { ComposeFile, Service } from './specification.js'
+
+export const volumeSnapshot: Shape<unknown> = {
+  ...volumeBackup,
+  schema: () => ({ description: 'With off, snapshots and forks leave the volume out.', type: anyType }),
+}
+
+export const stackSnapshot: Shape<unknown> = {
+  ...stackBackup,
+  schema: () => ({
+    description: "The stack's snapshots: off, or the bound paths to leave out, as in {paths: {./media: off}}.",
+    type: anyType,
+  }),
+}
+
+/** The file with the labels for which its keys `x-snapshot` stand. Throws `invalid` for a wrong value. */
+export function withSnapshotLabels<File extends ComposeFile>(file: File): File {
+  const paths = listPathsOff(file)
+  const isAllOff = isOff(file['x-snapshot'], 'x-snapshot')
+  const volumes = Object.entries(file.volumes ?? {}).flatMap(([name, volume]) =>
+    isOff(volume?.['x-snapshot'], `volumes.${name}.x-snapshot`) ? name : [],
+  )
+  return withServiceLabels(file, (service) => {
+    if (isAllOff) return { [backupSettings.snapshot.label]: scheduleOff }
+    const targets = [
+      ...paths.flatMap((path) => findBoundTargets(file, service, path)),
+      ...listMounts(file, service).flatMap(({ type, source = '', target = '' }) =>
+        type === 'volume' && volumes.includes(source) ? cleanPath(target) : [],
+      ),
+    ]
+    const text = JSON.stringify(Object.fromEntries(targets.map((target) => [target, scheduleOff])))
+    return targets.length > 0 ? { [backupSettings.snapshotPaths.label]: text } : {}
+  })
+}
+
+/** A sentence for each `x-snapshot` that seems to be meant for skep, and has no effect. */
+export function explainIgnoredSnapshotKeys(file: ComposeFile): string[] {
+  const { 'x-snapshot': given, services = {} } = file
+  const keys = isMapping(given) ? Object.keys(given) : []
+  if (!readPaths(file) && keys.some((key) => /^paths?$/.test(key)))
+    return ['x-snapshot has no effect: give it only the key paths, as in {paths: {./media: off}}']
+  return listPathsOff(file)
+    .filter((path) => Object.values(services).every((one) => findBoundTargets(file, one, path).length === 0))
+    .map((path) => `x-snapshot.paths names ${path}, which no service binds`)
+}
+
+const findBoundTargets = (file: ComposeFile, service: Service, path: string): string[] =>
+  findTargets(listMounts(file, service), cleanPath(path), scheduleOff)
+
+function readPaths({ 'x-snapshot': given }: ComposeFile): Record<string, unknown> | undefined {
+  return isMapping(given) && Object.keys(given).length === 1 && isMapping(given['paths']) ? given['paths'] : undefined
+}
+
+function listPathsOff(file: ComposeFile): string[] {
+  return Object.entries(readPaths(file) ?? {}).flatMap(([path, value]) =>
+    isOff(value, `x-snapshot.paths: ${path}`) ? path : [],
+  )
+}
+
+/** A list or a mapping is the user's own data, such as an anchor. An empty value leaves the default. */
+function isOff(value: unknown, where: string): boolean {
+  if (value === undefined || typeof value === 'object') return false
+  const text = typeof value === 'string' ? value : JSON.stringify(value)
+  if (/^(off|false|no)$/i.test(text)) return true
+  if (/^(on|true|yes|)$/i.test(text)) return false
+  throw invalid(`${where}: invalid value "${text}": write off, or remove it`)
+}
