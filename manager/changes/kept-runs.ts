@@ -17,8 +17,11 @@ export function keepRuns(
   { changes, bases }: { changes: readonly AppliedChange[]; bases: Record<string, unknown> },
 ): void {
   const kept = jobs.filter(({ id, rollouts }) => {
-    if (hasDefaults(tx, stack)) return rollouts?.recent.at(-1)?.outcome !== 'failed'
     const tasks = tx.tasksByService(id)
+    // A run that a rollback has skipped has no node, and has not succeeded.
+    if (tasks.length > 0 && tasks.every(({ nodeId, status }) => nodeId === '' && markOf(status) === 'imported'))
+      return false
+    if (hasDefaults(tx, stack)) return rollouts?.recent.at(-1)?.outcome !== 'failed'
     return tasks.length > 0 && tasks.every(({ status }) => markOf(status) === 'imported')
   })
   const isSame = ({ kind, name, id, action }: AppliedChange): boolean =>

@@ -10,16 +10,19 @@ import type { ChangeDeps } from '../../control/deps.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { hasMixedData } from '../rules/restore-gates.js'
 import { describeForSnapshot } from '../rules/snapshot-contents.js'
-import { listSnapshots, startSnapshot } from '../rules/snapshots.js'
+import { startSnapshot } from '../rules/snapshots.js'
 import { overlap } from './homes.js'
 
 const listNames = ({ sources }: SavedGroup): string[] => sources.map(({ name, path }) => path ?? name)
 
-/** Describes the data that the `restored` groups replace, with the tasks that used it before the transaction. */
+/**
+ * Describes the data that the `restored` groups replace, with the tasks that used it before the transaction. The snapshot
+ * gets the id of its restore. A mere plan has none yet.
+ */
 export function startReplacedSnapshot(
   tx: WriteTx,
   { ids, clock }: ChangeDeps,
-  { stack, actor }: RestoreOrder,
+  { stack, actor, restoreId: id = ids.objectId() }: RestoreOrder & { restoreId?: string },
   restored: readonly SavedGroup[],
   beforeRevision: number,
 ): void {
@@ -33,13 +36,13 @@ export function startReplacedSnapshot(
   const failures = hasMixedData(tx, stack) && {
     failures: ['its data may be of different moments, because an earlier restore had broken off'],
   }
-  const id = ids.objectId()
   const description = { ...present, data, leftOut, ...failures }
   startSnapshot(tx, { id, keptId: id, stack, cause: 'rollback', actor, beforeRevision, description }, clock.nowMs())
 }
 
-export function findReplacedSnapshot(tx: ReadTx, { stack, revision }: StackRestore): StackSnapshot | undefined {
-  return listSnapshots(tx, stack).find((one) => one.cause === 'rollback' && one.beforeRevision === revision)
+export function findReplacedSnapshot(tx: ReadTx, { restoreId }: StackRestore): StackSnapshot | undefined {
+  const snapshot = tx.get('stackSnapshot', restoreId)
+  return snapshot?.state === 'taking' ? snapshot : undefined
 }
 
 /** Notes what a node has kept in its swap. The moment is that at which the last task was known to have stopped. */
@@ -60,10 +63,10 @@ export function recordReplaced(tx: WriteTx, restore: StackRestore, nodeId: strin
 }
 
 /** Whether the snapshot still waits for a swap that has ended or broken off. */
-export function hasSwapEnded(tx: ReadTx, { stack, cause, state, beforeRevision }: StackSnapshot): boolean {
+export function hasSwapEnded(tx: ReadTx, { id, stack, cause, state }: StackSnapshot): boolean {
   if (cause !== 'rollback' || state !== 'taking') return false
   const restore = tx.get('stackRestore', stack)
-  return restore?.revision !== beforeRevision || !isSwitching(restore.phase)
+  return restore?.restoreId !== id || !isSwitching(restore.phase)
 }
 
 /** After a swap that has broken off, the snapshot has only the data that was replaced, which is the way back. */

@@ -1,7 +1,7 @@
 /* The plan and the start of `skep stack rollback --data`. */
 import { createHash } from 'node:crypto'
 import { TimeLimit } from '#base/clock.js'
-import { conflict, messageOf, notFound, unavailable, withMessage } from '#base/errors.js'
+import { conflict, notFound, unavailable } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
 import type { RestorePlan, RollbackChoice } from '#model/backups/restore-requests.js'
 import { isRollback, type RestoreOrder } from '#model/backups/stack-restore.js'
@@ -12,16 +12,10 @@ import type { ChangeDeps } from '../../control/deps.js'
 import { findOutsideWriters } from '../../control/outside-writers.js'
 import { membersOf } from '../../stacks/rules/members.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
-import { runBackupJob } from '../rules/node-jobs.js'
 import { explainRestore } from '../rules/restore-gates.js'
 import { findRunningRestore, replaceRestore } from '../rules/restores.js'
-import {
-  chooseSnapshot,
-  describeDefaultChoice,
-  describeOtherWays,
-  describeUnusable,
-  revisionOfSnapshot,
-} from '../rules/snapshot-choice.js'
+import { chooseSnapshot, describeDefaultChoice, revisionOfSnapshot } from '../rules/snapshot-choice.js'
+import { confirmSnapshot } from '../rules/snapshot-losses.js'
 import { findSnapshotOf } from './from-snapshot.js'
 import { checkMayRestore, checkRights, checkStandaloneUsers } from './obstacles.js'
 import { planRestore } from './plan.js'
@@ -49,10 +43,11 @@ export async function planDataRollback(
     throw notFound(`stack ${stack} not found. To bring back a removed stack with its data, leave out --data`)
   const snapshot = chooseSnapshot(view, stack, revision)
   const summary = summarize(view, snapshot)
+  // A node may have deleted its part unnoticed, in which case the second choice throws.
+  if (!(await confirmSnapshot(deps, snapshot))) chooseSnapshot(deps.store.view(), stack, summary.revision)
   const planned = await planRestore(deps, orderOf(stack, snapshot.id, actor), snapshot.description)
   checkImages(deps, snapshot)
   using limit = new TimeLimit(deps.clock, planTimeoutMs, () => unavailable('the node does not answer'))
-  await checkStillKept(deps, snapshot, limit.signal)
   await checkStandaloneUsers(deps, planned.parts, limit.signal)
   const services = planned.objects.services.map((spec) => ({ id: '' as ServiceId, spec }))
   const notes = [
@@ -119,17 +114,4 @@ function checkImages({ images }: ChangeDeps, { description }: StackSnapshot): vo
     throw unavailable(`no node has reported image ${missing.name} to the new leader yet: try again in a moment`)
   const build = missing.id.replace('sha256:', '').slice(0, 12)
   throw conflict(`the snapshot needs build ${build} of image ${missing.name}, which no node has. Load it first`)
-}
-
-/** A node deletes kept data by itself, so the store may not know yet that the snapshot is gone. */
-async function checkStillKept(deps: ChangeDeps, snapshot: StackSnapshot, signal: AbortSignal): Promise<void> {
-  const { stack, keptId, description } = snapshot
-  for (const [nodeId, nodeName] of new Map(description.data.map((group) => [group.nodeId, group.nodeName]))) {
-    const { sets } = await runBackupJob(deps, nodeId, 'listKept', { stack }, { signal }).catch((thrown: unknown) => {
-      throw withMessage(thrown, `on ${nodeName}, ${messageOf(thrown)}`)
-    })
-    if (sets.some(({ id }) => id === keptId)) continue
-    const loss = describeUnusable({ ...snapshot, state: 'gone', error: `${nodeName} has deleted it` })
-    throw conflict(`${loss}. ${describeOtherWays(deps.store.view(), stack, snapshot)}`)
-  }
 }

@@ -27,10 +27,13 @@ export function skipMigrations(tx: WriteTx, stack: string, unfinished: readonly 
     }
     if (runs || !unfinished.includes(spec.name)) continue
     notes.push(`${spec.name} had not completed at that moment, and does not run again`)
-    // The next deployment repeats a migration whose last run has no node.
-    const place = spec.mode.kind === 'replicated' && { nodeId: '' as const }
+    // The next deployment repeats a migration whose last run has no node. A global job needs its nodes.
     for (const task of tx.tasksByService(id))
-      tx.update('task', { ...task, ...place, status: { ...task.status, message: 'skipped by a rollback' } })
+      tx.update('task', {
+        ...task,
+        ...(task.slot > 0 && { nodeId: '' }),
+        status: { ...task.status, message: 'skipped by a rollback' },
+      })
   }
   return notes
 }

@@ -58,8 +58,8 @@ export function describeUnusable({ stack, beforeRevision, state, error }: StackS
 }
 
 /** Tells how to reach the stack's other snapshots, or else what remains without one. */
-export function describeOtherWays(tx: ReadTx, stack: string, except?: StackSnapshot): string {
-  const others = listRevisionSnapshots(tx, stack).filter(({ id, state }) => state === 'kept' && id !== except?.id)
+function describeOtherWays(tx: ReadTx, stack: string): string {
+  const others = listRevisionSnapshots(tx, stack).filter(({ state }) => state === 'kept')
   if (others.length > 0) return `For another snapshot, use ${others.slice(-5).map(describeFlag).join(' or ')}`
   return 'To roll back only the code, leave out --data. For older data, restore a backup'
 }
