@@ -81,9 +81,15 @@ export function describeLeftServices({ Services: services }: FailedDeploymentJso
 /** Advises on the data and the services that have not gone back. Empty if all have, or the leader is not done. */
 export function describeChoices(stack: string, { Rollback, Target, DataTarget, Reason }: FailedDeploymentJson): string {
   if (Rollback === 'pending') return ''
-  if (DataTarget !== undefined)
-    return `The failed version may have changed the data. To return code and data to the moment before revision ${DataTarget + 1}, which drops all later writes, run "${dataRollbackCommand(stack, DataTarget)}".`
+  if (DataTarget !== undefined) {
+    const withoutData = Reason !== '' && Target !== undefined ? `${describeWaysOn(stack, Target)} ` : ''
+    return `${withoutData}The failed version may have changed the data. To return code and data to the moment before revision ${DataTarget + 1}, which drops all later writes, run "${dataRollbackCommand(stack, DataTarget)}".`
+  }
   if (Reason === '') return ''
   if (Target === undefined) return 'Deploy a corrected version.'
-  return `Deploy a corrected version, or go back anyway with "skep stack rollback --to ${Target} ${stack}". That undoes no changes to data, so restore a backup first if the earlier version cannot read it.`
+  return `${describeWaysOn(stack, Target)} That undoes no changes to data, so restore a backup first if the earlier version cannot read it.`
+}
+
+function describeWaysOn(stack: string, target: number): string {
+  return `Deploy a corrected version, or go back anyway with "skep stack rollback --to ${target} ${stack}".`
 }
