@@ -1,0 +1,72 @@
+import { strict as assert } from 'node:assert'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Lab } from '../../lab/lab.js'
+import type { LabHost } from '../../lab/lab-host.js'
+import { printLogs, startSwarm } from '../../lab/swarm.js'
+import { followAdvice } from '../../support/advice.js'
+
+/** The tests share one stack, with a volume on the worker and a bound directory on the manager. */
+describe('skep stack rollback --data', function () {
+  this.timeout(300_000)
+  this.bail(true)
+  let lab: Lab
+  let host: LabHost
+  let output: string
+
+  const runIn = (service: string, script: string): Promise<string> =>
+    host.skep('service', 'exec', `shop_${service}`, 'sh', '-c', script)
+  const runInBoth = (script: string): Promise<string[]> =>
+    Promise.all(['db', 'files'].map((name) => runIn(name, script)))
+  const read = (): Promise<string[]> => runInBoth('echo $VERSION $(cat /data/days)')
+
+  async function deploy(version: number, day: string): Promise<void> {
+    const common = { image: 'busybox', environment: { VERSION: String(version) }, stop_signal: 'SIGKILL' }
+    const server = { ...common, command: ['sleep', '3600'], deploy: { update_config: { monitor: '1s' } } }
+    const services = {
+      db: {
+        ...server,
+        volumes: ['data:/data'],
+        pre_start: [{ command: ['sh', '-c', `echo migration${version} >> /data/days`] }],
+      },
+      files: {
+        ...server,
+        volumes: [`${join(lab.folder, 'files')}:/data`],
+        deploy: { ...server.deploy, placement: { constraints: ['node.role==manager'] } },
+      },
+    }
+    const file = join(lab.folder, 'shop', 'compose.yml')
+    writeFileSync(file, JSON.stringify({ services, volumes: { data: {} } }))
+    await host.skep('deploy', '--yes', '-f', file, 'shop')
+    await runInBoth(`echo ${day} >> /data/days`)
+  }
+
+  before(async () => {
+    lab = await startSwarm({ hosts: 2, managers: 1 })
+    host = lab.host(1)
+    for (const name of ['shop', 'files']) mkdirSync(join(lab.folder, name))
+    await lab.host(2).skep('volume', 'create', '--label', 'com.docker.stack.namespace=shop', 'shop_data')
+    await deploy(1, 'monday')
+    await deploy(2, 'tuesday')
+  })
+  afterEach(async function () {
+    if (this.currentTest?.state === 'failed') await printLogs(lab)
+  })
+  after(() => lab?.close())
+
+  it('is refused while a volume is away from its snapshot, and says how to bring it back', async () => {
+    await host.skep('volume', 'move', 'shop_data', host.name)
+    const { stderr } = await host.trySkep('stack', 'rollback', 'shop', '--data', '--yes')
+    await followAdvice(host, stderr, 'from-snapshot.ts: volume move')
+  })
+
+  it('brings back the code and the data on both nodes, and runs no migration', async () => {
+    output = await host.skep('stack', 'rollback', 'shop', '--data', '--yes')
+    assert.deepEqual(await read(), ['1 migration1 monday', '1 monday'])
+  })
+
+  it('is undone by the command that it prints', async () => {
+    await followAdvice(host, output, 'rollback-data.ts: stack rollback --data --to', { add: ['--yes'] })
+    assert.deepEqual(await read(), ['2 migration1 monday migration2 tuesday', '2 monday tuesday'])
+  })
+})
