@@ -21,8 +21,7 @@ import { returnService } from '#wire/services/return-service.js'
 import { usageService } from '#wire/services/usage-service.js'
 import { servedMethods, type ServedMethod, type Transport } from '#wire/transport.js'
 import { createRestoreControl } from './backups/restore/requests.js'
-import { applyChanges } from './changes/apply.js'
-import { planChanges } from './changes/plan.js'
+import { createChangeControl } from './backups/restore/removed/requests.js'
 import { createControl } from './control/control.js'
 import type { ControlDeps } from './control/deps.js'
 import { withFeatureChecks } from './control/features.js'
@@ -184,8 +183,7 @@ function createLeaderControl(
     secrets: { mintJoinToken: createJoinToken, mintUnlockKey: createUnlockKey },
     serviceLogs: (selector, options, signal) => logBroker.serviceLogs(selector, options, signal),
     mergedLogs: (selector, options, signal) => logBroker.mergedLogs(selector, options, signal),
-    plan: (changes, actor) => planChanges(controlDeps, changes, actor),
-    apply: (...request) => applyChanges(controlDeps, ...request),
+    ...createChangeControl(changeDeps),
   }
   return createControl(controlDeps)
 }

@@ -77,7 +77,7 @@ export function prepareRestore(request: ChangeRequest, stack: string): Deploymen
   }
 }
 
-function checkRequest(request: ChangeRequest): void {
+export function checkRequest(request: ChangeRequest): void {
   const { stack, prune, commit, rollbackTo } = request
   if (stack !== undefined) checkStackName(stack)
   else if (prune) throw invalid('only a stack can be pruned: name it in Stack')

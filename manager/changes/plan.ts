@@ -10,7 +10,7 @@ import { hasDefaults } from '../stacks/rules/defaults.js'
 import { sourceOf } from '../stacks/rules/source.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
 import { runSteps } from '../store/steps.js'
-import type { ReadTx } from '../store/store.js'
+import type { ReadTx, WriteTx } from '../store/store.js'
 import { withDatabaseRisks } from './database-risks.js'
 import { prepareDeployment, type Deployment } from './deployment.js'
 import { chooseVolumeNodes } from './filled-volumes.js'
@@ -36,17 +36,16 @@ export async function planDeployment(
   deps: ChangeDeps,
   deployment: Deployment,
   actor: Actor,
+  // An impossible snapshot would refuse the change. The plan asks about it instead.
+  write = (tx: WriteTx) =>
+    writeChanges(tx, { ...deployment, skipsSnapshot: true }, deps, { actor, nowMs: deps.clock.nowMs() }),
 ): Promise<{ plan: ChangePlan; bases: Outcome['bases'] }> {
   const before = deps.store.view()
   const copy = deps.store.fork()
   let outcome: Outcome = { changes: [], errors: [], bases: {} }
   try {
     await copy.update(function* (tx) {
-      // An impossible snapshot would refuse the change. The plan asks about it instead.
-      outcome = yield* writeChanges(tx, { ...deployment, skipsSnapshot: true }, deps, {
-        actor,
-        nowMs: deps.clock.nowMs(),
-      })
+      outcome = yield* write(tx)
     }, changeBytesMax)
   } catch (thrown) {
     if (!(thrown instanceof TransactionTooLargeError)) throw thrown

@@ -38,6 +38,9 @@ import { UserControl } from '../users/user-control.js'
 import { readDrill, requestDrill } from '../backups/rules/drills.js'
 import { checkMayDeploy } from '../specs/access/refusal.js'
 import { confirmSnapshotBefore } from '../backups/rules/snapshot-losses.js'
+import { dropRemovalDraft, recordRemovalStep } from '../backups/rules/record-removal.js'
+import { changeBytesMax } from '../stacks/record.js'
+import { purgeStack } from '../stacks/removal.js'
 
 /**
  * The control API on the leader. It checks requests against the store and writes them there. Loops that watch the store
@@ -94,9 +97,19 @@ export function createControl(deps: ControlDeps): Control {
 
     getSource: async (stack, actor = unknownActor) =>
       withOutages(store.view(), stack, getSource(store.view(), stack, actor), clock.nowMs()),
-    changeSource: (change, actor = unknownActor) => store.update((tx) => changeSource(tx, change, actor)),
+    changeSource: (change, actor = unknownActor) =>
+      store.update((tx) => {
+        dropRemovalDraft(tx, change.stack)
+        return changeSource(tx, change, actor)
+      }),
     syncSource: (request, actor = unknownActor) => store.update((tx) => syncSource(tx, request, actor)),
-    removeSource: (stack, actor = unknownActor) => store.update((tx) => removeSource(tx, stack, actor)),
+    removeSource: (stack, actor = unknownActor) =>
+      store.update((tx) => {
+        removeSource(tx, stack, actor)
+        // `stack rm` begins with this request.
+        recordRemovalStep(tx, stack, { actor, nowMs: clock.nowMs() })
+      }, changeBytesMax),
+    purgeStack: (stack, actor = unknownActor) => store.update((tx) => purgeStack(tx, stack, actor), changeBytesMax),
 
     listStacks: () => read(listStacks(store.view(), clock.nowMs())),
     getStack: (name) => read(describeStack(store.view(), name, clock.nowMs())),

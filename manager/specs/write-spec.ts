@@ -62,6 +62,8 @@ export interface Origin {
   file?: StackFile | undefined
   /** The specs are those of a backup. Their mounts lead to the restored data, and must stay as they are. */
   isRestore?: boolean
+  /** Set for a removed stack that comes back: its last revision. Its snapshots need the numbers to go on from there. */
+  removedRevision?: number
 }
 
 export interface Written {

@@ -12,7 +12,7 @@ import { adoptsChanges, unfollowIfRemoved } from './followed-commit.js'
 import { hasDefaults } from './rules/defaults.js'
 import { isSameRevision, memberKinds, membersOf, stackOf } from './rules/members.js'
 import { isWatched, judgeAtAGlance, withVerdict } from './outcome.js'
-import { isRemoved } from './removal.js'
+import { dropFormerSnapshots, isRemoved, keepIfRemoved } from './removal.js'
 import { dropOldRevisions, removeStack } from './retention.js'
 import { endDefaultsIfRemoved } from './rules/defaults.js'
 import { sourceOf } from './rules/source.js'
@@ -91,6 +91,8 @@ export function* recordChanges(tx: WriteTx, origin: Origin, intent: Intent = {})
   let deployed: number | undefined
   for (const [name, touched] of findTouched(tx, deployment?.stack)) {
     steerStack(tx, name, touched, origin, intent)
+    keepIfRemoved(tx, name, touched, origin)
+    dropFormerSnapshots(tx, name, touched, origin)
     unfollowIfRemoved(tx, name, origin.actor)
     endDefaultsIfRemoved(tx, name)
     endSealIfRemoved(tx, name)
@@ -156,7 +158,7 @@ function* recordStack(
   tx: WriteTx,
   name: string,
   touched: Touched,
-  { actor, nowMs, isRestore }: Origin,
+  { actor, nowMs, isRestore, removedRevision }: Origin,
   deployment: StackDeployment | undefined,
   undoesFailure: boolean,
 ): Steps<number | undefined> {
@@ -198,7 +200,7 @@ function* recordStack(
     const { commit, rollbackTo } = deployment ?? {}
     const subject = isGitFollower(actor) ? sourceOf(tx, name)?.head?.subject : deployment?.subject
     revisions.push({
-      number: (last?.number ?? 0) + 1,
+      number: (last?.number ?? removedRevision ?? 0) + 1,
       timeMs: nowMs,
       actor,
       cause: !deployment ? 'requests' : rollbackTo === undefined ? 'deploy' : 'rollback',

@@ -15,6 +15,7 @@ import { describeNewHold, holdAfterRollback } from './holds.js'
 import { expiryOf, renewLifetime } from './lifetime.js'
 import { membersOf, stackOf } from './rules/members.js'
 import type { Intent, Touched } from './record.js'
+import { describeDroppedSnapshots } from './removal.js'
 import { explainHold } from './rules/hold.js'
 import { explainStackLimit } from './rules/stack-limit.js'
 import { updateStackRow } from './rules/stack-row.js'
@@ -76,6 +77,7 @@ export function steerStack(
 export function listSteeringNotes(tx: WriteTx, { stack, rolledBackServices = [] }: ChangeRequest): string[] {
   const stacks = new Set([stack, ...rolledBackServices.map((name) => stackOf(tx.byName('service', name)))])
   const notes = [...stacks].flatMap((one) => describeNewHold(tx.base, tx, one))
+  if (stack !== undefined) notes.push(...describeDroppedSnapshots(tx, stack))
   const restore = tx.get('stackRestore', stack ?? '')
   const ofRestore = restore && describeHalfRestored(restore)
   if (ofRestore !== undefined) notes.push(ofRestore)

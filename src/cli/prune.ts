@@ -4,6 +4,7 @@ import type { Context } from './context.js'
 import { filterPair, filterValues } from './formatter.js'
 import { configuredDefaults } from './options/configured.js'
 import { humanSize } from '#base/byte-size.js'
+import { escapeInLines } from './terminal-text.js'
 
 /** The flags of every `prune`. `example` is a filter for that kind. */
 export function pruneFlags(example: string) {
@@ -46,6 +47,11 @@ export function printPruned(
   bytes?: number,
 ): void {
   context.stdout.write(prunedText(title, names, bytes))
+}
+
+/** Prints what has become of the data of removed volumes. Scripts read stdout, which stays as Docker's. */
+export function printRemovalNotes({ stderr }: Context, notes: readonly string[] = []): void {
+  for (const note of notes) stderr.write(escapeInLines(`${note}\n`))
 }
 
 /** The text that `printPruned` prints. */

@@ -3,7 +3,7 @@ import { errorCodeOf, invalid, kindOf, StatusError } from '#base/errors.js'
 import type { GrantChangeJson, RefusalsJson, StackGrantJson } from '#model/access/grant.js'
 import type { RemovedVolumesJson, RevisionDetailsJson, StackJson } from '#model/stacks/stack-history.js'
 import { protectionSince } from '#model/access/protection.js'
-import type { KeptObjectJson } from '#model/stacks/stack.js'
+import type { KeptObjectJson, RemovedStackJson } from '#model/stacks/stack.js'
 import type { StackDataJson } from '#model/stacks/project-paths.js'
 import { buildLogsSince, type BuildLogJson } from '#model/stacks/source-build.js'
 import type { SourceChangeJson, SourceJson } from '#model/stacks/source-requests.js'
@@ -16,6 +16,7 @@ import {
   type MaintenanceResultJson,
 } from '#model/stacks/stack-maintenance.js'
 import { shippingFeature } from '#model/images/shipped-image.js'
+import { stackBackupsSince } from '#model/backups/stack-backup.js'
 import type { Client } from './client.js'
 import type { CallOptions } from './http.js'
 import type { Changes } from './plans.js'
@@ -41,7 +42,11 @@ export class StacksClient {
   async prepareRollback(name: string, to?: number): Promise<Changes> {
     const number = to === undefined ? 0 : parseRevision(String(to))
     // An older daemon would ignore the field, and answer that there is nothing to do.
-    await this.inspect(name)
+    await this.inspect(name).catch(async (thrown: unknown) => {
+      if (kindOf(thrown) !== 'notFound' || !(await this.findRemoved(name))) throw thrown
+      if (to !== undefined)
+        throw invalid(`stack ${name} was removed, and only its last revision is kept: leave out --to`)
+    })
     return { Stack: name, RollbackTo: number }
   }
 
@@ -81,7 +86,7 @@ export class StacksClient {
     await this.client.json('PUT', path, { query, stream: archive, headers: { 'Content-Type': 'application/x-tar' } })
   }
 
-  /** Deletes the volumes of a stack without services, on all nodes. */
+  /** Removes the volumes of a stack without services, on all nodes. */
   removeVolumes(name: string): Promise<RemovedVolumesJson> {
     return this.client
       .json<RemovedVolumesJson>('DELETE', `/skep/v1/stacks/${encodeURIComponent(name)}/volumes`)
@@ -98,6 +103,19 @@ export class StacksClient {
       if (kindOf(thrown) === 'notFound' || errorCodeOf(thrown) === 'denied-by-plugin') return undefined
       throw thrown
     }
+  }
+
+  /** Undefined unless the stack was removed lately, and the daemon says so. */
+  async findRemoved(name: string): Promise<RemovedStackJson | undefined> {
+    const path = `/skep/v1/stacks/${encodeURIComponent(name)}/removal`
+    return (await this.client.json<{ Removed?: RemovedStackJson }>('GET', path).catch(() => undefined))?.Removed
+  }
+
+  /** Deletes all that is kept of a removed stack. */
+  async purge(name: string): Promise<void> {
+    await this.client
+      .json('DELETE', `/skep/v1/stacks/${encodeURIComponent(name)}/removal`)
+      .catch(explainMissing('cannot purge what nodes keep of a stack', stackBackupsSince))
   }
 
   listProtected(): Promise<string[]> {

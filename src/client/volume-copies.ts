@@ -6,12 +6,17 @@ import type { Client } from './client.js'
 export class VolumeCopiesClient {
   constructor(private readonly client: Client) {}
 
+  /** The node for which this client was made, if any. */
+  get node(): string | undefined {
+    return this.client.splitNode().node
+  }
+
   /** A request for a node goes to the manager, which asks all nodes. */
   list(volume: string): Promise<VolumeCopies> {
     return this.client.splitNode().direct.json('GET', `/skep/v1/volumes/${encodeURIComponent(volume)}/copies`)
   }
 
-  /** Makes a kept or unused volume the live one. */
+  /** Makes a kept, unused or removed volume the live one. */
   restore(
     volume: string,
     options: { id: string; node?: string | undefined; alone?: boolean | undefined },

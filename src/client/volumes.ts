@@ -46,8 +46,16 @@ export class VolumesClient {
     return this.client.json('PUT', `/volumes/${encodeURIComponent(name)}`, { query: { version }, body: { Spec: spec } })
   }
 
-  remove(name: string, force = false): Promise<void> {
-    return this.client.json('DELETE', `/volumes/${encodeURIComponent(name)}`, { query: { force } })
+  async remove(name: string, force = false): Promise<void> {
+    await this.removeWithNotes(name, { force })
+  }
+
+  /** The notes say whether the data of a stack's volume is kept. */
+  async removeWithNotes(name: string, { force = false, purge = false }): Promise<string[]> {
+    const query = { force, ...(purge && { purge }) }
+    const answer = await this.client.send('DELETE', `/volumes/${encodeURIComponent(name)}`, { query })
+    answer.resume()
+    return [answer.headers['skep-note'] ?? []].flat().map(decodeURIComponent)
   }
 
   /** A tar archive of the volume's content. The stream fails if it breaks off. Needs skep 0.2.0 or later. */
@@ -70,7 +78,11 @@ export class VolumesClient {
     return this.client.json('POST', `/skep/v1/volumes/${encodeURIComponent(name)}/confirm`, { query: { dryRun } })
   }
 
-  prune(filters: FilterValues = {}): Promise<{ VolumesDeleted: string[] | null; SpaceReclaimed: number }> {
-    return this.client.json('POST', '/volumes/prune', { query: { filters: filterText(filters) } })
+  prune(
+    filters: FilterValues = {},
+    purge = false,
+  ): Promise<{ VolumesDeleted: string[] | null; SpaceReclaimed: number; Skep?: { Notes: string[] } }> {
+    const query = { filters: filterText(filters), ...(purge && { purge }) }
+    return this.client.json('POST', '/volumes/prune', { query })
   }
 }

@@ -97,6 +97,8 @@ export interface Control extends RestoreControl {
   syncSource(request: SyncRequest, actor?: Actor): Promise<SourceDetails>
   removeSource(stack: string, actor?: Actor): Promise<void>
 
+  /** Forgets the snapshots of a removed stack, so that it cannot come back. */
+  purgeStack(stack: string, actor?: Actor): Promise<void>
   listStacks(): Promise<StackDetails[]>
   getStack(name: string): Promise<StackDetails>
   getRevision(stack: string, number: number): Promise<RevisionDetails>

@@ -5,7 +5,7 @@ import { matchesStack } from '#model/access/user.js'
 import { keptAsideLabel } from '#model/data/kept-volume.js'
 import type { PruneLimits } from '#model/services/service-needs.js'
 import { replacedPathLabel, type HeldStackVolume } from '#model/stacks/project-paths.js'
-import { stackLabel, type VolumeRemoval } from '#model/stacks/stack.js'
+import { stackLabel, type VolumeRemoval, type VolumeRemovalOrder } from '#model/stacks/stack.js'
 import type { AgentHost } from './agent-host.js'
 
 /** The containers of a removed service are deleted a moment after its tasks have ended. */
@@ -55,10 +55,11 @@ export async function removeStackVolumes(
     for (const name of names) {
       try {
         const isNeeded = needs.volumes.includes(name)
-        if (!isNeeded) await volumes.remove(name, false)
         results.set(
           name,
-          isNeeded ? { name, error: 'a service mounts it, or would after a rollback', isNeeded } : { name, error: '' },
+          isNeeded
+            ? { name, error: 'a service mounts it, or would after a rollback', isNeeded }
+            : { name, error: '', fate: await volumes.remove(name, false) },
         )
       } catch (thrown) {
         if (kindOf(thrown) !== 'conflict' || clock.monotonicMs() >= deadlineMs)
@@ -72,10 +73,13 @@ export async function removeStackVolumes(
 /** As `removeStackVolumes` for one volume. Does nothing unless it belongs to one of these stacks or patterns. */
 export async function removeStackVolume(
   deps: StackVolumeDeps,
-  { name, stacks }: { name: string; stacks: readonly string[] },
+  { name, stacks, purge }: VolumeRemovalOrder,
   signal: AbortSignal,
 ): Promise<VolumeRemoval[]> {
   const stack = deps.volumes.has(name) ? deps.volumes.labelsOf(name)[stackLabel] : undefined
-  const isOwn = stack !== undefined && stacks.some((pattern) => matchesStack(pattern, stack))
-  return isOwn ? removeStackVolumes(deps, stack, signal, name) : []
+  const isOwn = (owner: string): boolean => stacks.some((pattern) => matchesStack(pattern, owner))
+  const results = stack !== undefined && isOwn(stack) ? await removeStackVolumes(deps, stack, signal, name) : []
+  if (!purge || results.some(({ error }) => error !== '')) return results
+  const wasKept = await deps.volumes.removed.purgeVolume(name, isOwn)
+  return wasKept || results.length > 0 ? [{ name, error: '', fate: 'deleted' }] : []
 }

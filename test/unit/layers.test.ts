@@ -162,6 +162,7 @@ const layers: Record<string, readonly string[]> = {
     'manager/specs',
     'manager/stacks',
     'manager/data',
+    'manager/data/restore',
     'manager/control',
     'manager/changes',
   ],

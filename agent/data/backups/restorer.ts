@@ -19,8 +19,8 @@ import { downloadSnapshot, type SnapshotPart } from './download.js'
 
 /** A restore under way, by its id. After a crash, one that is verified is finished, and any other is undone. */
 export interface RestoreRecord {
-  /** `from` is set if the data is not downloaded, but is in the kept volume of that name. */
-  volumes: { name: string; labels: Record<string, string>; from?: string }[]
+  /** Data that is not downloaded is in the old copy with the name `from`, or in the kept set `keptId`. */
+  volumes: { name: string; labels: Record<string, string>; from?: string; keptId?: string }[]
   isVerified: boolean
 }
 
@@ -114,7 +114,7 @@ export class Restorer {
     }))
   }
 
-  /** Exchanges volumes for their copies that were kept aside. One without `from` becomes empty. */
+  /** Exchanges volumes for their copies that were kept aside or removed. One without a copy becomes empty. */
   async restoreKept(id: string, kept: RestoreRecord['volumes']): Promise<RestoreResult['Volumes']> {
     const { volumes, restores } = this.deps
     const record = { volumes: kept, isVerified: false }
@@ -123,8 +123,9 @@ export class Restorer {
       const names = lockedNamesOf(record)
       await this.lock(id, names)
       await this.checkMayBegin(names)
-      for (const { name, from } of kept) {
-        if (from === undefined) await this.createEmpty(id, name)
+      for (const { name, from, keptId } of kept) {
+        if (keptId !== undefined) volumes.kept.require(keptId)
+        else if (from === undefined) await this.createEmpty(id, name)
         else if (!volumes.has(from)) throw conflict(`volume ${from} was removed meanwhile`)
       }
       await this.stopMembers(kept.map(({ name }) => name))
@@ -191,7 +192,9 @@ export class Restorer {
   /** May be repeated. The present data is newer than any backup, so it stays until somebody removes it. */
   async replace(id: string, record: Pick<RestoreRecord, 'volumes'>): Promise<void> {
     const { volumes } = this.deps
-    for (const { name, labels, from = join(incomingFolder, id, name) } of record.volumes) {
+    for (const { name, labels, keptId, from: oldCopy } of record.volumes) {
+      const from =
+        keptId === undefined ? (oldCopy ?? join(incomingFolder, id, name)) : volumes.kept.homeOf(keptId, name)
       if (!existsSync(join(volumes.root, from, '_data'))) continue
       if (volumes.has(name)) await volumes.setAside(name, asideName(name, id))
       await volumes.adopt(name, from, withoutServiceSchedule(labels))

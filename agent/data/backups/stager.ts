@@ -40,7 +40,7 @@ export interface StagerDeps extends BackupOriginDeps, KeptOriginDeps, BoundPaths
 
 /** The verified data of one order. */
 export interface StagedData {
-  volumes: Required<RestoreRecord['volumes'][number]>[]
+  volumes: (RestoreRecord['volumes'][number] & { from: string })[]
   directories: StagedDirectory[]
 }
 

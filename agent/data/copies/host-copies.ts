@@ -25,9 +25,11 @@ import type {
 } from '#model/data/volume-copy.js'
 import { withLossesOf } from '#model/data/volume-loss.js'
 import type { HeldStamp } from '#model/data/volume-stamp.js'
+import { isRemovedId } from '#model/data/removed-volume.js'
 import type { MoveRecord } from '../moves/move-records.js'
 import { standbyFolder } from '../standby/standby-copies.js'
 import type { CopyRecord } from '../standby/standby-deps.js'
+import { chooseRemovedCopies, consumeRemovedCopies } from './removed-copies.js'
 
 export interface HostCopiesDeps {
   volumes: VolumeStore
@@ -35,7 +37,7 @@ export interface HostCopiesDeps {
   moves: Pick<Bucket<MoveRecord>, 'list'>
   backups: Pick<VolumeBackups, 'list'> & {
     restoreKept(
-      kept: { name: string; from?: string; labels: Record<string, string> }[],
+      kept: { name: string; from?: string; keptId?: string; labels: Record<string, string> }[],
       id?: string,
     ): Promise<RestoreResult['Volumes']>
   }
@@ -48,6 +50,8 @@ export interface HostCopiesDeps {
 /** Both are shorter than the time that managers wait for the answer. */
 const measureMaxMs = 8_000
 const readRepositoryMaxMs = 30_000
+/** An answer has a limit, and a script may remove a volume of one name every minute. */
+const listedRemovalsMax = 100
 
 /** Lists what this host has of a volume, and what it finds in repositories. Takes kept copies into use again. */
 export class HostCopies {
@@ -73,9 +77,11 @@ export class HostCopies {
     }
     const movedTo = isHere ? undefined : this.findDestination(volume)
     const repository = asksForBackups(labels) ? labels[BackupLabel.repository] : undefined
+    const removed = (await volumes.removed.list({ name: volume })).slice(-listedRemovalsMax)
     return {
       copies,
       labels,
+      ...(removed.length > 0 && { removed }),
       ...(movedTo !== undefined && { movedTo }),
       ...(repository !== undefined && { repository }),
     }
@@ -103,10 +109,12 @@ export class HostCopies {
     return await this.deps.backups.list({ volume, ...access, signal: limit.signal })
   }
 
-  async restore({ volume, id, beside, labels, isDryRun }: CopyRestoreOrder): Promise<RestoreResult['Volumes']> {
+  async restore(order: CopyRestoreOrder): Promise<RestoreResult['Volumes']> {
+    const { volume, id, beside, labels, isDryRun } = order
     const { volumes } = this.deps
     const last = this.restores.get(volume)
     if (last?.id === id && !isDryRun) return last.result
+    if (isRemovedId(id)) return this.restoreRemoved(order)
     const names = [...new Set([volume, ...beside])]
     // Unused volumes have their names already.
     if (id === volume) return names.filter((name) => volumes.has(name)).map((name) => ({ Name: name }))
@@ -139,6 +147,14 @@ export class HostCopies {
       return { name, labels: withLossesOf(others, {}) }
     })
     return this.remember(volume, id, this.deps.backups.restoreKept(empty, id))
+  }
+
+  private async restoreRemoved(order: CopyRestoreOrder): Promise<RestoreResult['Volumes']> {
+    const { volumes, backups } = this.deps
+    const copies = chooseRemovedCopies(volumes, order)
+    if (order.isDryRun) return copies.map(({ name }) => ({ Name: name }))
+    const result = consumeRemovedCopies(volumes, copies, () => backups.restoreKept(copies))
+    return this.remember(order.volume, order.id, result)
   }
 
   private remember(

@@ -13,9 +13,11 @@ import { parseCopyLabels } from '#model/data/copy-labels.js'
 import { backupSeriesLabel } from '#model/data/volume-backup.js'
 import type { ConfirmedLoss } from '#model/data/volume-loss.js'
 import type { Volume, VolumeCreateOptions } from '#model/engine-api/volume.js'
+import type { DataFate } from '#model/data/removed-volume.js'
 import { AbsentVolumes } from './absent-volumes.js'
 import { makeDataFolder } from './capture/subvolumes.js'
 import { KeptStore } from './kept/kept-store.js'
+import { RemovedVolumes } from './kept/removed-volumes.js'
 import { parseMountOptions } from './mount-options.js'
 import { findPlugin, ignoreIfGone } from './plugin-volumes.js'
 import { ProjectVolumes } from './project-volumes.js'
@@ -76,6 +78,7 @@ export class VolumeStore {
   readonly absent: AbsentVolumes
   readonly stamps: VolumeStamps
   readonly kept: KeptStore
+  readonly removed: RemovedVolumes
   readonly project: ProjectVolumes
   private readonly mounts: VolumeMounts
   private readonly records: VolumeRecords
@@ -121,6 +124,7 @@ export class VolumeStore {
     this.contents = new VolumeContents(access)
     this.stamps = new VolumeStamps({ ...access, contents: this.contents, hostId, saved: store.bucket('volume-stamps') })
     this.absent = new AbsentVolumes({ ...access, contents: this.contents, records: records.all })
+    this.removed = new RemovedVolumes({ ...access, kept: this.kept, contents: this.contents, ids })
     this.project = new ProjectVolumes(access)
     this.listing = new VolumeListing({ ...access, records, plugins })
     this.mounts = new VolumeMounts(this.holders, plugins, files, access.folderOf)
@@ -131,9 +135,10 @@ export class VolumeStore {
     })
   }
 
-  /** Finishes the renames that a crash interrupted. Call it before anything uses a volume. */
-  recover(): Promise<void> {
-    return this.renames.recover()
+  /** Finishes the renames and removals that a crash interrupted. Call it before anything uses a volume. */
+  async recover(): Promise<void> {
+    await this.renames.recover()
+    for (const name of this.removed.listInterrupted()) await this.removeRecord(name)
   }
 
   /** The listener for all changes. */
@@ -222,19 +227,26 @@ export class VolumeStore {
     return this.listing.list(usage ? this.engine.users() : undefined)
   }
 
-  /** Throws `conflict` while a container uses it, and `notFound` unless `force` is set. */
-  async remove(name: string, force: boolean): Promise<void> {
+  /**
+   * The data of a stack's volume is kept for a while. `purge` deletes it with its snapshots, also if the volume was removed
+   * earlier. Throws `conflict` while a container uses it, and `notFound` unless `force` is set.
+   */
+  async remove(name: string, force: boolean, purge = false): Promise<DataFate> {
+    if (purge && !this.has(name) && (await this.removed.purgeVolume(name))) return 'deleted'
     const found = await this.records.findOrAdopt(name).catch((thrown: unknown) => {
       if (force) return undefined
       throw thrown
     })
-    if (!found) return
-    await this.changes.run(name, async () => {
+    if (!found) return 'deleted'
+    return this.changes.run(name, async () => {
       this.records.require(name)
       this.checkUnlocked(name)
       const users = this.usersOf(name)
       if (users.length > 0) throw conflict(`remove ${name}: volume is in use - [${users.join(', ')}]`)
-      await this.drop(name, force)
+      if (purge) await this.removed.purgeVolume(name)
+      const fate = purge ? 'deleted' : await this.removed.keep(name)
+      await (fate === 'kept' ? this.removeRecord(name) : this.drop(name, force))
+      return fate
     })
   }
 

@@ -47,7 +47,7 @@ function isLost(tx: ReadTx, nodeId: string): boolean {
 }
 
 /** Tasks without data count too, because they would write to the restored databases. */
-function hasTasks(tx: ReadTx, stack: string): boolean {
+export function hasTasks(tx: ReadTx, stack: string): boolean {
   return tx
     .list('task')
     .some((task) => task.serviceAnnotations.labels[stackLabel] === stack && isPlaced(task) && !isLost(tx, task.nodeId))

@@ -21,7 +21,7 @@ import { membersOf } from '../../stacks/rules/members.js'
 import { sealStack } from '../../stacks/rules/seal.js'
 import { updateStackRow } from '../../stacks/rules/stack-row.js'
 import type { Steps } from '../../store/steps.js'
-import type { WriteTx } from '../../store/store.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
 import { adaptHostConstraints } from '../rules/host-constraints.js'
 import { revisionOfSnapshot } from '../rules/snapshot-choice.js'
 import { getKeptSnapshot } from './from-snapshot.js'
@@ -62,25 +62,10 @@ export function* writeRestore(
     return adaptHostConstraints(withNewerLogin(spec, tx.byName('service', spec.name)?.spec), hosts, host)
   })
   const services = adapted.map(({ spec }) => spec)
-  const isOwn = ({ name }: { name: string }): boolean => !objects.external.includes(name)
   const rollbackTo = isRollback(order) ? revisionOfSnapshot(getKeptSnapshot(tx, order)) : undefined
   const unfinished = isRollback(order) ? listUnfinishedRuns(objects) : []
-  const request: ChangeRequest = {
-    services,
-    secrets: objects.secrets.filter(isOwn),
-    configs: objects.configs.filter(isOwn),
-    networks: objects.networks.filter(isOwn),
-    external: objects.external,
-    removedServices: membersOf(tx, stack, 'service').map(({ spec }) => spec.name),
-    firstTasks: listFirstTasks(
-      tx,
-      stack,
-      { ...objects, services, completed: [...objects.completed, ...unfinished] },
-      parts,
-    ),
-    defaults: objects.hasDefaults,
-    ...(objects.commit !== undefined && { commit: objects.commit }),
-  }
+  const completed = [...objects.completed, ...unfinished]
+  const request = toChangeRequest(tx, stack, { ...objects, services, completed }, parts)
   if (!order.fromSnapshot) takeOverVolumes(tx, deps, stack, parts, description.timeMs)
   // `checkMayRestore` has decided about both. The deployment would take the replaced services for lost ones.
   const { hold, isProtected } = tx.get('stackGrants', stack) ?? {}
@@ -108,6 +93,27 @@ export function* writeRestore(
     ...(isHeld ? [`stack ${stack} is held afterwards, so that following does not undo the ${nameRestore(order)}`] : []),
   ]
   return { revision: result.revision, notes }
+}
+
+/** Returns the request that replaces the stack's objects with these. */
+export function toChangeRequest(
+  tx: ReadTx,
+  stack: string,
+  objects: StackObjects,
+  parts: readonly RestorePart[],
+): ChangeRequest {
+  const isOwn = ({ name }: { name: string }): boolean => !objects.external.includes(name)
+  return {
+    services: objects.services,
+    secrets: objects.secrets.filter(isOwn),
+    configs: objects.configs.filter(isOwn),
+    networks: objects.networks.filter(isOwn),
+    external: objects.external,
+    removedServices: membersOf(tx, stack, 'service').map(({ spec }) => spec.name),
+    firstTasks: listFirstTasks(tx, stack, objects, parts),
+    defaults: objects.hasDefaults,
+    ...(objects.commit !== undefined && { commit: objects.commit }),
+  }
 }
 
 /** Creates what the stack uses without defining it, if the swarm lacks it. Others may depend on one that exists. */

@@ -2,6 +2,7 @@ import { kindOf, messageOf } from '#base/errors.js'
 import { Semaphore } from '#base/semaphore.js'
 import {
   copyOfHeld,
+  copyOfRemoved,
   sortCopies,
   type HeldCopies,
   type HeldCopy,
@@ -16,6 +17,7 @@ import { questions } from '#model/questions/questions.js'
 import { Lineage } from './lineage.js'
 import { listBackupCopies, reasonLengthMax } from './list-backups.js'
 import type { ReadTx, Store } from '../../store/store.js'
+import { findOwnedSinceMs } from '../../backups/rules/removed-stacks.js'
 
 export interface CopiesDeps extends AskDeps {
   store: Store
@@ -40,8 +42,14 @@ export async function addBackups(deps: AskDeps, onNodes: NodeCopies, signal: Abo
   return { Copies: sortCopies([...onNodes.Copies, ...Copies]), Unasked: [...onNodes.Unasked, ...Unasked] }
 }
 
-export async function listNodeCopies(deps: CopiesDeps, volume: string, signal: AbortSignal): Promise<NodeCopies> {
-  const tx = deps.store.view()
+/** With the name of a `deployer`, it leaves out the removed volumes that were not theirs. */
+export async function listNodeCopies(
+  deps: CopiesDeps,
+  volume: string,
+  signal: AbortSignal,
+  deployer?: string,
+): Promise<NodeCopies> {
+  const [tx, askedAtMs] = [deps.store.view(), deps.clock.nowMs()]
   const answers = new Map<string, HeldCopies>()
   const unasked: UnaskedPlace[] = []
   const silent: UnaskedPlace[] = []
@@ -60,9 +68,15 @@ export async function listNodeCopies(deps: CopiesDeps, volume: string, signal: A
   await Promise.all(tx.list('node').map((node) => limit.run(() => askOne(node), signal)))
   signal.throwIfAborted()
   const lineage = new Lineage(tx, volume, answers)
-  const held = [...answers].flatMap(([nodeId, { copies }]) => {
+  const held = [...answers].flatMap(([nodeId, { copies, removed = [] }]) => {
     const place = { Volume: volume, NodeID: nodeId, NodeName: findName(tx, nodeId) ?? nodeId }
-    return copies.map((copy) => copyOfHeld(copy, { ...place, HomeID: lineage.homeOfHeld(nodeId, copy) }))
+    const shown = removed.filter(
+      ({ stack, ageMs }) => deployer === undefined || askedAtMs - ageMs >= findOwnedSinceMs(tx, stack, deployer),
+    )
+    return [
+      ...copies.map((copy) => copyOfHeld(copy, { ...place, HomeID: lineage.homeOfHeld(nodeId, copy) })),
+      ...shown.map((copy) => copyOfRemoved(copy, { ...place, HomeID: lineage.homeIds.includes(nodeId) ? nodeId : '' })),
+    ]
   })
   return {
     Copies: sortCopies([...held, ...listOutOfReach(lineage)]),

@@ -1,4 +1,4 @@
-import { conflict, messageOf, notFound } from '#base/errors.js'
+import { conflict, messageOf, notFound, StatusError } from '#base/errors.js'
 import type { RestoredVolumes } from '#model/data/volume-backup.js'
 import {
   commandForCopy,
@@ -11,19 +11,23 @@ import {
 } from '#model/data/volume-copy.js'
 import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import { askUntilAnswered } from './ask-again.js'
 import { planTakeOver } from '../../control/restored-volumes.js'
 import { resolveLiveNode } from '../../store/resolve.js'
 import { listNodeCopies, type CopiesDeps } from '../copies/list-copies.js'
 import { groupsOn, groupWith } from '../moves/groups.js'
+import type { Lineage } from '../copies/lineage.js'
 
-/** The kept or unused volume that a user has named. Throws unless it is exactly one, and in reach. */
+/** The kept, unused or removed volume that a user has named. Throws unless it is exactly one, and in reach. */
 export function findNamedCopy(
   { Copies, Unasked }: VolumeCopies,
   { volume, id }: CopyRestoreRequest,
   nodeId?: string,
 ): VolumeCopy {
-  const found = Copies.filter(({ Kind, ID, InReach }) => (Kind === 'kept' || Kind === 'unused') && ID === id && InReach)
+  const found = Copies.filter(
+    ({ Kind, ID, InReach }) => ['kept', 'unused', 'removed'].includes(Kind) && ID === id && InReach,
+  )
   const [copy, second] = found.filter(({ NodeID }) => (nodeId ?? NodeID) === NodeID)
   if (copy && !second) return copy
   if (found.length > 0)
@@ -38,17 +42,18 @@ export function findNamedCopy(
   )
 }
 
-/** Makes a kept or unused volume the live one, and has the leader `record` that its tasks follow it. */
+/** Makes a kept, unused or removed volume the live one, and has the leader `record` that its tasks follow it. */
 export async function restoreCopy(
   deps: CopiesDeps,
   request: CopyRestoreRequest,
   record: (restored: RestoredVolumes) => Promise<void>,
   signal: AbortSignal,
 ): Promise<CopyRestoreResult> {
-  const { volume, id, node, isAlone } = request
-  const list = await listNodeCopies(deps, volume, signal)
+  const { volume, id, node, isAlone, deployer } = request
+  const list = await listNodeCopies(deps, volume, signal, deployer)
   const { tx, answers, homeIds } = list.lineage
   const copy = findNamedCopy(list, request, node === undefined ? undefined : resolveLiveNode(tx, node).id)
+  if (deployer !== undefined) checkReplacesOwnData(list.lineage, copy)
   const homeId = copy.HomeID || (homeIds[0] ?? '')
   const beside = isAlone ? [] : groupWith(groupsOn(tx, homeId), [volume]).volumes
   const order = { volume, id, beside, labels: answers.get(homeId)?.labels ?? {} }
@@ -68,4 +73,13 @@ export async function restoreCopy(
     )
   }
   return { Copy: copy, Volumes: results, Left: beside.filter((name) => !volumes.includes(name)) }
+}
+
+/** Another stack may have taken the name of a removed volume, and a deployer must not replace its data. */
+function checkReplacesOwnData({ tx, answers, locations, volume }: Lineage, { NodeID, ID }: VolumeCopy): void {
+  const stack = answers.get(NodeID)?.removed?.find(({ id }) => id === ID)?.stack
+  const holders = [...answers.values()].filter(({ copies }) => copies.some(({ kind }) => kind === 'volume'))
+  const users = locations.flatMap(({ serviceId }) => tx.get('service', serviceId)?.spec ?? [])
+  if (stack === undefined || [...holders, ...users].some(({ labels }) => labels?.[stackLabel] !== stack))
+    throw new StatusError('forbidden', `the name ${volume} is in use outside its stack: ask an admin to restore it`)
 }

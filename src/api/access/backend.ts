@@ -7,7 +7,7 @@ import type { Service, ServiceSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import type { Rights } from '#model/access/user.js'
 import type { Grant } from '#model/access/grant.js'
-import type { KeptObjectJson } from '#model/stacks/stack.js'
+import type { KeptObjectJson, RemovedStackJson } from '#model/stacks/stack.js'
 import type { Pattern } from '../filters.js'
 import type { LocatedTask } from '../remote/backend.js'
 
@@ -46,6 +46,8 @@ export interface AccessBackend {
   hideNames(rights: Rights, text: string): string
   /** What the stack's removal leaves. Throws `forbidden` if the stack is protected. */
   checkRemoval(stack: string): Promise<KeptObjectJson[]>
+  /** Undefined unless the stack was removed lately. Call `checkRemoval` first, which catches up with the leader. */
+  describeRemoved(stack: string): RemovedStackJson | undefined
   /** Resolves with a function that says why a grant is dangerous. */
   judgeGrants(): Promise<(stack: string, grant: Grant) => string | undefined>
   /** Compiles a regular expression that is matched in linear time. Throws `invalid`. */

@@ -1,4 +1,5 @@
 import { kindOf, notFound, type StatusError } from '#base/errors.js'
+import { isRemovedId } from '#model/data/removed-volume.js'
 import type { ApiDeps } from '../backends.js'
 import type { Exchange } from '../exchange.js'
 import { execConfig } from '../exec/handlers.js'
@@ -68,25 +69,25 @@ export const checks = {
     if (!scope.seesShared('volume', name, labels)) throw asMissing(request, `get ${name}: no such volume`)
   },
 
-  /** The volume may be on any node, or lost. Its node checks the owner of the data, and of each backup. */
-  stackVolume(request) {
+  stackVolume: checkStackVolume,
+
+  /** A removed volume need not be in any service. The handler checks the owner of each such copy. */
+  volumeCopies(request) {
     const { exchange, scope, access } = request
     const name = exchange.param('name')
-    const stacks = access.listStacksWithVolume(name)
-    scope.volumeStack = stacks.find((stack) => scope.seesStack(stack))
-    if (scope.volumeStack !== undefined) return
-    const message = `get ${name}: no such volume in the services of the user's stacks. If its stack was removed, deploy it with 0 replicas first`
-    throw stacks.length > 0 ? asMissing(request, message) : notFound(message)
+    if (access.listStacksWithVolume(name).length > 0 || !isNamedLikeOwn(scope, name)) checkStackVolume(request)
   },
 
-  /** The name only spares the nodes a question. The volume's label decides, which its node checks. */
+  removedVolume(request) {
+    if (!isRemovedId(request.exchange.query.text('id') ?? ''))
+      throw request.scope.refusal('restore an old copy or an unused volume: ask an admin')
+    checkVolumePrefix(request)
+  },
+
   volumeRemoval(request) {
-    const { exchange, scope } = request
-    const name = exchange.param('name')
-    if (name.includes('.old-')) throw scope.refusal(`remove the old copy ${name}: ask an admin`)
-    const prefixes = [...name.slice(0, volumeNameLengthMax).matchAll(/_/g)].map(({ index }) => name.slice(0, index))
-    if (!prefixes.some((stack) => scope.seesStack(stack)))
-      throw asMissing(request, `get ${name}: no such volume in the user's stacks`)
+    const name = request.exchange.param('name')
+    if (name.includes('.old-')) throw request.scope.refusal(`remove the old copy ${name}: ask an admin`)
+    checkVolumePrefix(request)
   },
 
   stack({ exchange, scope }) {
@@ -149,6 +150,32 @@ export const checks = {
 } satisfies Record<string, (request: Request) => unknown>
 
 export type CheckName = keyof typeof checks
+
+/** The volume may be on any node, or lost. Its node checks the owner of the data, and of each backup. */
+function checkStackVolume(request: Request): void {
+  const { exchange, scope, access } = request
+  const name = exchange.param('name')
+  const stacks = access.listStacksWithVolume(name)
+  scope.volumeStack = stacks.find((stack) => scope.seesStack(stack))
+  if (scope.volumeStack !== undefined) return
+  throw stacks.length > 0 ? asMissing(request, describeUnknownVolume(name)) : notFound(describeUnknownVolume(name))
+}
+
+export function describeUnknownVolume(name: string): string {
+  return `get ${name}: no such volume in the services of the user's stacks. If its stack was removed, deploy it with 0 replicas first`
+}
+
+/** The name only spares the nodes a question. The volume's label decides, which only its node knows. */
+function checkVolumePrefix(request: Request): void {
+  const name = request.exchange.param('name')
+  if (!isNamedLikeOwn(request.scope, name)) throw asMissing(request, `get ${name}: no such volume in the user's stacks`)
+}
+
+function isNamedLikeOwn(scope: Scope, volume: string): boolean {
+  return [...volume.slice(0, volumeNameLengthMax).matchAll(/_/g)].some(({ index }) =>
+    scope.seesStack(volume.slice(0, index)),
+  )
+}
 
 /** With such a filter, a viewer could try out values until one matches. */
 function checkLabelFilter({ exchange, scope }: Request): void {

@@ -93,6 +93,7 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'DELETE /skep/v1/stacks/:name/restore': { role: 'deployer', check: 'stack' },
   'POST /skep/v1/stacks/:name/maintenance/on': { role: 'deployer', check: 'stack' },
   'POST /skep/v1/stacks/:name/maintenance/off': { role: 'deployer', check: 'stack' },
+  'DELETE /skep/v1/stacks/:name/removal': { role: 'deployer', check: 'stack' },
   'GET /skep/v1/stacks/:name/removal': { role: 'deployer', check: 'stack' },
   'GET /skep/v1/tasks/:id/refusals': { role: 'deployer', check: 'task' },
 
@@ -134,7 +135,8 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'DELETE /volumes/:name': { role: 'deployer', check: 'volumeRemoval' },
   'POST /skep/v1/volumes/:name/backup': { role: 'deployer', check: 'stackVolume' },
   'GET /skep/v1/volumes/:name/backups': { role: 'deployer', check: 'stackVolume' },
-  'GET /skep/v1/volumes/:name/copies': { role: 'deployer', check: 'stackVolume' },
+  'GET /skep/v1/volumes/:name/copies': { role: 'deployer', check: 'volumeCopies' },
+  'POST /skep/v1/volumes/:name/restore-copy': { role: 'deployer', check: 'removedVolume' },
   'POST /skep/v1/volumes/:name/restore': { role: 'deployer', check: 'stackVolume' },
   'POST /skep/v1/volumes/:name/restore-as': { role: 'deployer', check: 'stackVolume' },
 
@@ -265,7 +267,6 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'POST /skep/v1/volumes/:name/import': { role: 'admin' },
   'POST /skep/v1/volumes/:name/move': { role: 'admin' },
   'POST /skep/v1/volumes/:name/promote': { role: 'admin' },
-  'POST /skep/v1/volumes/:name/restore-copy': { role: 'admin' },
   'POST /skep/v1/volumes/:name/restore-empty': { role: 'admin' },
   'POST /swarm/init': { role: 'admin' },
   'POST /swarm/join': { role: 'admin' },

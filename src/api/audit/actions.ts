@@ -72,6 +72,7 @@ export const actionNames: Readonly<Record<string, string>> = {
   'POST /skep/v1/stacks/:name/source': 'stack follow',
   'DELETE /skep/v1/stacks/:name/source': 'stack unfollow',
   'POST /skep/v1/plan': 'stack plan',
+  'DELETE /skep/v1/stacks/:name/removal': 'stack rm --purge',
   'GET /skep/v1/stacks/:name/removal': 'stack rm',
   'GET /skep/v1/nodes/:id/members': 'node update',
   'POST /skep/v1/stacks/:name/files': 'stack ship',

@@ -9,7 +9,7 @@ import { maintenanceRoutes } from './maintenance-handlers.js'
 import { protectionRoutes } from './protection-handlers.js'
 import { shippingRoutes } from './shipping-handlers.js'
 import { sourceRoutes } from './source-handlers.js'
-import { volumeRemovalRoute } from './volume-removal.js'
+import { purgeRoute, volumeRemovalRoute } from './volume-removal.js'
 
 /** Not in Docker's API, where a stack is only a label. A rollback is a request for `plan` and `apply`. */
 export function stackRoutes(deps: Pick<ApiDeps, 'swarm' | 'access' | 'clock' | 'images' | 'serviceImages'>): Route[] {
@@ -37,6 +37,7 @@ export function stackRoutes(deps: Pick<ApiDeps, 'swarm' | 'access' | 'clock' | '
     { method: 'GET', path: '/skep/v1/stacks/:name/revisions/:number', handle: revision },
     ...sourceRoutes({ swarm, clock }),
     volumeRemovalRoute({ swarm, access, clock }),
+    purgeRoute({ swarm, clock }),
     ...grantRoutes({ swarm, access }),
     ...holdRoutes({ swarm }),
     ...shippingRoutes(deps),

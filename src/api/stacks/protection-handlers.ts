@@ -21,8 +21,10 @@ export function protectionRoutes({ swarm, access }: Pick<ApiDeps, 'swarm' | 'acc
       exchange.empty(204)
     }
 
-  const removal: Handler = async (exchange) =>
-    exchange.json(200, { Kept: await access.checkRemoval(exchange.param('name')) })
+  const removal: Handler = async (exchange) => {
+    const stack = exchange.param('name')
+    exchange.json(200, { Kept: await access.checkRemoval(stack), Removed: access.describeRemoved(stack) })
+  }
 
   return [
     { method: 'GET', path: '/skep/v1/protected-stacks', handle: list },

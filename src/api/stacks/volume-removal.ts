@@ -4,9 +4,11 @@ import { Semaphore } from '#base/semaphore.js'
 import { nodeName, type Node } from '#model/node.js'
 import { ask, canAnswer, type Question } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
-import { oldestRelease } from '#model/release.js'
+import { oldestRelease, runsAtLeast } from '#model/release.js'
 import type { RemovedVolumesJson } from '#model/stacks/stack-history.js'
 import { checkStackName, stackLabel, type VolumeRemoval } from '#model/stacks/stack.js'
+import { stackBackupsSince } from '#model/backups/stack-backup.js'
+import { describeFates } from '#model/data/removed-volume.js'
 import type { Scope } from '../access/scope.js'
 import type { ApiDeps } from '../backends.js'
 import type { Exchange } from '../exchange.js'
@@ -14,9 +16,10 @@ import type { Handler, Route } from '../route.js'
 
 type Deps = Pick<ApiDeps, 'swarm' | 'clock'>
 
-interface Removals extends RemovedVolumesJson {
-  /** The nodes that could not be asked, or have refused. */
-  failures: { host: string; thrown: unknown }[]
+/** A node that could not be asked, or has refused. */
+interface Failure {
+  host: string
+  thrown: unknown
 }
 
 const askedAtOnce = 32
@@ -38,46 +41,87 @@ export function volumeRemovalRoute(deps: Deps & Pick<ApiDeps, 'access'>): Route 
   return { method: 'DELETE', path: '/skep/v1/stacks/:name/volumes', handle }
 }
 
+/** Deletes all that is kept of a removed stack, in the store and on the nodes. */
+export function purgeRoute(deps: Deps): Route {
+  const handle: Handler = async (exchange) => {
+    const stack = exchange.param('name')
+    checkStackName(stack)
+    const control = deps.swarm.control()
+    // A leader without this method has kept nothing, although its nodes may have.
+    await control.purgeStack(stack, exchange.actor).catch((thrown: unknown) => {
+      if (kindOf(thrown) !== 'unsupported') throw thrown
+    })
+    const keepers = (await control.listNodes()).filter((node) => runsAtLeast(node, stackBackupsSince))
+    const { failures } = await askNodes(deps, keepers, questions.purgeStack, stack, exchange.signal)
+    const errors = failures.map(
+      ({ host, thrown }) => `${host} may still keep data of stack ${stack}: ${messageOf(thrown)}`,
+    )
+    if (errors.length > 0) throw conflict([...errors, 'Run the command again later'].join('\n'))
+    exchange.empty(204)
+  }
+  return { method: 'DELETE', path: '/skep/v1/stacks/:name/removal', handle }
+}
+
 /** A deployer cannot name a node, so their `volume rm` reaches the stack's volume wherever it is. */
 export async function removeDeployersVolume(deps: Deps, exchange: Exchange, { rights }: Scope): Promise<void> {
   const name = exchange.param('name')
-  const body = { name, stacks: [...rights.stacks] }
+  const body = { name, stacks: [...rights.stacks], purge: exchange.query.flag('purge') }
   const { Removed, Errors, failures } = await removeOnNodes(deps, questions.removeStackVolume, body, exchange.signal)
   const refusal = failures.find(({ thrown }) => kindOf(thrown) === 'forbidden')
   if (refusal) throw refusal.thrown
   if (Errors.length > 0) throw conflict(Errors.join('\n'))
-  if (Removed.length > 0) return exchange.empty(204)
   const [failure] = failures
+  const removed = Removed.map(({ Data: fate }) => ({ name, fate }))
+  if (removed.length > 0 && !(body.purge && failure)) return answerRemoval(exchange, removed)
   if (failure) throw unavailable(`volume ${name} may be on ${failure.host}: ${messageOf(failure.thrown)}`)
   if (!exchange.query.flag('force')) throw notFound(`get ${name}: no such volume in the user's stacks`)
   exchange.empty(204)
 }
 
+/** Docker's clients ignore the header, which says what has become of the data. */
+export function answerRemoval(exchange: Exchange, volumes: Parameters<typeof describeFates>[0]): void {
+  const note = describeFates(volumes).join('\n')
+  exchange.empty(204, note === '' ? {} : { 'Skep-Note': encodeURIComponent(note) })
+}
+
 /** Every node is asked, because only the node knows a volume's owner. */
 async function removeOnNodes<Body>(
-  { swarm, clock }: Deps,
+  deps: Deps,
   question: Question<Body, VolumeRemoval[]>,
   body: Body,
   signal: AbortSignal,
-): Promise<Removals> {
-  const control = swarm.control()
-  const removals: Removals = { Removed: [], Errors: [], failures: [] }
-  const removeOn = async (node: Node): Promise<void> => {
+): Promise<RemovedVolumesJson & { failures: Failure[] }> {
+  const { answers, failures } = await askNodes(deps, await deps.swarm.control().listNodes(), question, body, signal)
+  const results = answers.flatMap(({ host, answer }) => answer.map((result) => ({ ...result, host })))
+  return {
+    Removed: results.flatMap(({ name, host, error, fate }) => (error ? [] : { Name: name, Node: host, Data: fate })),
+    Errors: results.flatMap(({ name, host, error }) => (error ? `volume ${name} stays on ${host}: ${error}` : [])),
+    failures,
+  }
+}
+
+async function askNodes<Body, Answer>(
+  { swarm, clock }: Deps,
+  nodes: readonly Node[],
+  question: Question<Body, Answer>,
+  body: Body,
+  signal: AbortSignal,
+): Promise<{ answers: { host: string; answer: Answer }[]; failures: Failure[] }> {
+  const { askNode } = swarm.control()
+  const answers: { host: string; answer: Answer }[] = []
+  const failures: Failure[] = []
+  const askOne = async (node: Node): Promise<void> => {
     const host = nodeName(node)
     try {
       if (!canAnswer(node, question)) throw invalid(`it is down, or older than skep ${question.since ?? oldestRelease}`)
-      const results = await ask({ askNode: control.askNode, clock }, node.id, question, body, signal)
-      for (const { name, error } of results) {
-        if (error === '') removals.Removed.push({ Name: name, Node: host })
-        else removals.Errors.push(`volume ${name} stays on ${host}: ${error}`)
-      }
+      answers.push({ host, answer: await ask({ askNode, clock }, node.id, question, body, signal) })
     } catch (thrown) {
-      removals.failures.push({ host, thrown })
+      failures.push({ host, thrown })
     }
   }
   // Each node that waits for its turn listens.
   setMaxListeners(0, signal)
   const turns = new Semaphore(askedAtOnce)
-  await Promise.all((await control.listNodes()).map((node) => turns.run(() => removeOn(node), signal)))
-  return removals
+  await Promise.all(nodes.map((node) => turns.run(() => askOne(node), signal)))
+  return { answers, failures }
 }

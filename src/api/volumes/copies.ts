@@ -19,7 +19,7 @@ export function volumeCopyRoutes(deps: StackCopiesDeps): Route[] {
     const id = query.text('id')
     if (!id) throw invalid('name the copy in the query parameter "id"')
     const request = { volume: exchange.param('name'), id, node: query.text('node'), isAlone: query.flag('alone') }
-    exchange.json(200, await copies.restore(request, signal))
+    exchange.json(200, await copies.restore({ ...request, deployer: exchange.scope?.user }, signal))
   }
 
   const restoreEmpty: Handler = async (exchange) => {

@@ -4,12 +4,11 @@ import { parseDirectoryPlace } from '#model/data/directory-location.js'
 import { asksForBackups, isBackupLabel } from '#model/data/backup-labels.js'
 import { describeBackupFault } from '#model/data/backup-status.js'
 import { isCopyLabel } from '#model/data/copy-labels.js'
-import { keptAsideLabel } from '#model/data/kept-volume.js'
+import type { DataFate } from '#model/data/removed-volume.js'
 import { describeStandbyFault } from '#model/data/standby-status.js'
 import type { Volume, VolumeCreateOptions } from '#model/engine-api/volume.js'
 import { respellLabels } from '#model/settings/settings.js'
 import { filterVolume, filterVolumes } from '../access/filters/resources.js'
-import type { Filters } from '../filters.js'
 import { mapOf, orNull, shape, text } from '#model/schema/json-check.js'
 import { confirmDirectory } from './confirm-directory.js'
 import type { VolumesBackend } from './backend.js'
@@ -18,14 +17,15 @@ import { clusterVolumeSpec, decodeVolume, encodeVolume, volumeUpdate } from './c
 import { moveWarnings, volumeMoveRoutes } from './moves.js'
 import type { StackCopiesDeps } from './stack-copies.js'
 import type { StandbysBackend } from './standbys-backend.js'
-import { checkVolumeUnprotected, findProtectingStack } from './protection.js'
+import { checkVolumeUnprotected } from './protection.js'
 import { volumeStatusRoute } from './statuses.js'
 import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
-import { removeDeployersVolume } from '../stacks/volume-removal.js'
+import { answerRemoval, removeDeployersVolume } from '../stacks/volume-removal.js'
 import type { SwarmBackend } from '../swarm/backend.js'
 import { atLeast } from '../versions.js'
 import { volumeCopyRoutes } from './copies.js'
+import { pruneVolumes } from './prune.js'
 
 export function volumeRoutes(deps: Pick<ApiDeps, 'volumes' | 'standbys' | 'clock'> & StackCopiesDeps): Route[] {
   const { volumes, swarm, backups, standbys } = deps
@@ -35,7 +35,7 @@ export function volumeRoutes(deps: Pick<ApiDeps, 'volumes' | 'standbys' | 'clock
   return [
     { method: 'GET', path: '/volumes', handle: handlers.list },
     { method: 'POST', path: '/volumes/create', handle: handlers.create },
-    { method: 'POST', path: '/volumes/prune', handle: handlers.prune },
+    { method: 'POST', path: '/volumes/prune', handle: (exchange) => pruneVolumes(deps, exchange) },
     { method: 'GET', path: '/volumes/:name', handle: handlers.inspect },
     { method: 'PUT', path: '/volumes/:name', handle: handlers.update },
     { method: 'DELETE', path: '/volumes/:name', handle: remove },
@@ -47,7 +47,6 @@ export function volumeRoutes(deps: Pick<ApiDeps, 'volumes' | 'standbys' | 'clock
 }
 
 const listFilters = ['dangling', 'driver', 'label', 'name'] as const
-const pruneFilters = ['all', 'label', 'label!'] as const
 const namePattern = /^[a-zA-Z0-9][a-zA-Z0-9_.-]*$/
 
 const createBody = shape<VolumeCreateOptions>({
@@ -152,8 +151,9 @@ function volumeHandlers(
     const isMissing = (thrown: unknown): boolean => kindOf(thrown) === 'notFound'
     await checkVolumeUnprotected({ volumes, swarm }, name, force)
     let missing = force
+    let fate: DataFate | undefined
     try {
-      await volumes.remove(name, force)
+      fate = await volumes.remove(name, force, exchange.query.flag('purge'))
     } catch (thrown) {
       if (!isMissing(thrown) || !ofCluster) throw thrown
       missing = true
@@ -166,7 +166,7 @@ function volumeHandlers(
         if (!force || !isMissing(thrown)) throw thrown
       }
     }
-    exchange.empty(204)
+    answerRemoval(exchange, [{ name, fate }])
   }
 
   /** Only cluster volumes can be updated. */
@@ -182,48 +182,13 @@ function volumeHandlers(
     exchange.empty(200)
   }
 
-  const prune: Handler = async (exchange) => {
-    const filters = exchange.query.filters(pruneFilters)
-    // Since 1.42, only anonymous volumes are pruned, unless all are requested.
-    const all = filters.flag('all') ?? !atLeast(exchange.version, '1.42')
-    const users = await volumes.users()
-    const unused = (await volumes.list({ usage: true })).filter(
-      (volume) =>
-        mayPrune(volume, filters) && (all || volumes.isAnonymous(volume)) && !users.get(volume.Name ?? '')?.length,
-    )
-    const named = unused.filter((volume) => !volumes.isAnonymous(volume)).map(({ Name }) => Name ?? '')
-    const needs = named.length > 0 ? await swarm.needs(named) : undefined
-    const needed = new Set(needs?.volumes)
-    const deleted: string[] = []
-    let reclaimed = 0
-    for (const volume of unused) {
-      if (needed.has(volume.Name ?? '') || (needs && findProtectingStack(needs, volume))) continue
-      try {
-        await volumes.remove(volume.Name ?? '', false)
-      } catch (thrown) {
-        // A container has started to use it, or it was removed.
-        if (kindOf(thrown) === 'conflict' || kindOf(thrown) === 'notFound') continue
-        throw thrown
-      }
-      deleted.push(volume.Name ?? '')
-      reclaimed += Math.max(0, volume.UsageData?.Size ?? 0)
-    }
-    volumes.publishPruneEvent(reclaimed)
-    // The answer has no place for a warning that Docker's client would show.
-    if (needs?.unanswered)
-      throw unavailable(
-        'unused named volumes were kept, because no manager has answered which of them services need: try again when one does, or remove them by name with "skep volume rm"',
-      )
-    exchange.json(200, { VolumesDeleted: deleted, SpaceReclaimed: reclaimed })
-  }
-
   const confirm: Handler = async (exchange) => {
     const [name, isDryRun] = [exchange.param('name'), exchange.query.flag('dryRun')]
     const place = isDryRun ? undefined : parseDirectoryPlace(name)
     exchange.json(200, await (place ? confirmDirectory(swarm.control(), place) : volumes.confirmLoss(name, isDryRun)))
   }
 
-  return { list, inspect, create, update, remove, prune, confirm }
+  return { list, inspect, create, update, remove, confirm }
 }
 
 /** Without a leader, this host's own volumes are still listed. */
@@ -234,9 +199,4 @@ async function clusterVolumes(swarm: SwarmBackend, warnings: string[]): Promise<
     warnings.push(messageOf(thrown))
     return []
   }
-}
-
-function mayPrune({ Labels }: Volume, filters: Filters): boolean {
-  if (Labels?.[keptAsideLabel] !== undefined) return false
-  return filters.labels('label', Labels) && (!filters.has('label!') || !filters.labels('label!', Labels))
 }

@@ -2,11 +2,14 @@ import { delay } from '#base/clock.js'
 import { conflict, errorCodeOf, kindOf, messageOf } from '#base/errors.js'
 import type { EngineApi } from '#client/engine.js'
 import { describeKeptSecret } from '#model/data/volume-backup.js'
+import { describeFates } from '#model/data/removed-volume.js'
+import type { RemovedVolumesJson } from '#model/stacks/stack-history.js'
 import type { Context } from '../context.js'
 import { runningNumber, stateNumber } from '../progress/task-states.js'
 import { checkRights } from '../rights.js'
 import { escapeInLines } from '../terminal-text.js'
 import { ofStack } from './names.js'
+import { printRemovalNotes } from '../prune.js'
 
 const pollPeriodMs = 200
 
@@ -56,11 +59,43 @@ export async function removeObject({ api, stderr }: Context, { kind, id, name }:
 export async function removeWholeStack(
   context: Context,
   stack: string,
-  { detach = true, volumes = false }: { detach?: boolean; volumes?: boolean; purge?: boolean },
+  { detach = true, volumes = false, purge = false }: { detach?: boolean; volumes?: boolean; purge?: boolean },
 ): Promise<void> {
   await removeStack(context, stack, !detach || volumes)
-  if (volumes) await removeVolumes(context, stack)
-  else await warnOfHalfRestored(context, stack)
+  const { api, stderr } = context
+  if (!volumes) await warnOfHalfRestored(context, stack)
+  const { Removed: removed, Errors: errors } = volumes
+    ? await api.stacks.removeVolumes(stack)
+    : { Removed: [], Errors: [] }
+  for (const { Name: name, Node: node } of removed) stderr.write(`Removed volume ${name} on ${node}\n`)
+  if (purge) await api.stacks.purge(stack).catch((thrown: unknown) => errors.push(messageOf(thrown)))
+  else printRemovalNotes(context, await describeWayBack(api, stack, removed))
+  if (errors.length > 0) throw conflict(errors.join('\n'))
+  if (purge)
+    stderr.write(
+      `Deleted all that was kept of stack ${stack}.${volumes ? '' : ' Volumes that were not removed stay.'}\n`,
+    )
+}
+
+async function describeWayBack(
+  api: EngineApi,
+  stack: string,
+  volumes: RemovedVolumesJson['Removed'],
+): Promise<string[]> {
+  const fates = volumes.map(({ Name: name, Data: fate }) => ({ name, fate }))
+  const ofOldNodes = volumes.flatMap(({ Name, Node, Data }) =>
+    Data ? [] : `WARNING: the data of ${Name} was not kept, because ${Node} runs an older release.`,
+  )
+  const removed = await api.stacks.findRemoved(stack)
+  if (!removed) return describeFates(fates)
+  if ('Error' in removed)
+    return [`WARNING: stack ${stack} was not kept, because ${removed.Error}.`, ...describeFates(fates), ...ofOldNodes]
+  const withVolumes = fates.some(({ fate }) => fate === 'kept') ? ', and its volumes while the disk has room' : ''
+  return [
+    `Stack ${stack} is kept for 2 days from its removal${withVolumes}. To bring it back, run "skep stack rollback ${stack}".`,
+    ...describeFates(fates.filter(({ fate }) => fate !== 'kept')),
+    ...ofOldNodes,
+  ]
 }
 
 async function warnOfHalfRestored({ api, stderr }: Context, stack: string): Promise<void> {
@@ -118,13 +153,6 @@ async function removeSource({ api, stderr }: Context, stack: string): Promise<bo
   stderr.write(`Removing the source of stack ${stack}\n`)
   await api.stacks.unfollow(stack)
   return true
-}
-
-/** Deletes the volumes of a removed stack, and prints them. Throws if any may be left. */
-async function removeVolumes({ api, stderr }: Context, stack: string): Promise<void> {
-  const { Removed: removed, Errors: errors } = await api.stacks.removeVolumes(stack)
-  for (const { Name: name, Node: node } of removed) stderr.write(`Removed volume ${name} on ${node}\n`)
-  if (errors.length > 0) throw conflict(errors.join('\n'))
 }
 
 /** The secret may be the only copy of the repository's password. Docker and skep 0.1.0 lack the route, and backups. */

@@ -16,6 +16,7 @@ import type { DataProtection } from '#model/data/protection.js'
 import {
   copyOfBackup,
   copyOfHeld,
+  copyOfRemoved,
   sortCopies,
   type CopyRestoreRequest,
   type CopyRestoreResult,
@@ -29,6 +30,7 @@ import type { StackDataJson } from '#model/stacks/project-paths.js'
 import type { AgentHost } from '#node/agent-host.js'
 import { listStackVolumes } from '#node/stack-volumes.js'
 import type { SwarmNode } from '#node/swarm-node.js'
+import { isRemovedId } from '#model/data/removed-volume.js'
 import { isStoredOnThisHost } from './repository-place.js'
 
 interface DaemonCopiesDeps {
@@ -58,6 +60,8 @@ export class DaemonCopies implements CopiesBackend {
     })
     answers.set(questions.volumeCopies, (volume) => this.here.list(volume))
     answers.set(questions.stackVolumes, (stack) => listStackVolumes(parts.volumes, stack))
+    answers.set(questions.removedVolumes, (stack) => parts.volumes.removed.list({ stack }))
+    answers.set(questions.purgeStack, (stack) => parts.volumes.removed.purgeStack(stack))
     answers.set(questions.heldStamps, () => this.here.listStamps())
     answers.set(questions.compareStamp, (held) => parts.volumes.stamps.compare(held))
     answers.set(questions.volumeBackups, (question) => this.here.listBackups(question))
@@ -72,11 +76,11 @@ export class DaemonCopies implements CopiesBackend {
     return cluster ? listCopies(cluster, volume, signal) : this.listHere(volume)
   }
 
-  async listOnNodes(volume: string, signal: AbortSignal): Promise<VolumeCopies> {
+  async listOnNodes(volume: string, signal: AbortSignal, deployer: string): Promise<VolumeCopies> {
     checkVolumeName(volume)
     const cluster = this.findCluster()
     if (!cluster) throw unavailable("only a swarm's manager knows the copies on other nodes: run the command there")
-    const { Copies, Unasked } = await listNodeCopies(cluster, volume, signal)
+    const { Copies, Unasked } = await listNodeCopies(cluster, volume, signal, deployer)
     return { Copies, Unasked }
   }
 
@@ -99,10 +103,12 @@ export class DaemonCopies implements CopiesBackend {
         (restored) => swarm.control().recordRestoredVolumes(restored),
         signal,
       )
-    if (node !== undefined || (await swarm.isInSwarm()))
+    // A worker may undo its own `volume rm`.
+    const isUndo = isRemovedId(id) && !parts.volumes.has(volume) && request.deployer === undefined
+    if (node !== undefined || (!isUndo && (await swarm.isInSwarm())))
       throw invalid('only a manager leads tasks to a copy: run the command there')
     const copy = findNamedCopy(await this.listHere(volume), request)
-    const beside = isAlone ? [] : [...parts.volumes.listLabels().keys()]
+    const beside = isAlone || isUndo ? [] : [...parts.volumes.listLabels().keys()]
     return {
       Copy: copy,
       Volumes: await this.here.restore({ volume, id, beside, labels: {}, isDryRun: false }),
@@ -150,9 +156,10 @@ export class DaemonCopies implements CopiesBackend {
   }
 
   private async listHere(volume: string): Promise<VolumeCopies> {
-    const { copies: held, repository } = await this.here.list(volume)
+    const { copies: held, removed = [], repository } = await this.here.list(volume)
     const place = { Volume: volume, HomeID: '' }
-    const copies = held.map((copy) => copyOfHeld(copy, { ...place, NodeID: '', NodeName: hostname() }))
+    const here = { ...place, NodeID: '', NodeName: hostname() }
+    const copies = [...held.map((copy) => copyOfHeld(copy, here)), ...removed.map((copy) => copyOfRemoved(copy, here))]
     const unasked = (await this.deps.swarm.isInSwarm())
       ? [{ Place: 'the rest of the swarm', Reason: 'run the command on a manager' }]
       : []

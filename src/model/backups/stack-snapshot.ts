@@ -5,6 +5,9 @@
 import type { Actor } from '../access/actor.js'
 import type { Meta } from '../object.js'
 import type { StackDescription } from './stack-backup.js'
+import type { StackGrants } from '../access/grant.js'
+import type { Stack } from '../stacks/stack-record.js'
+import type { StackSource } from '../stacks/stack-source.js'
 
 const dayMs = 24 * 3_600_000
 
@@ -37,6 +40,7 @@ export interface StackSnapshot {
   /** It is 0 once the snapshot is dropped. The row then stays only until the nodes have deleted its data. */
   expiresAtMs: number
   limits: SnapshotLimits[]
+  removal?: StackRemoval
 }
 
 /** The data that a node has to leave out, as in the order of the job `save`. */
@@ -44,4 +48,16 @@ export interface SnapshotLimits {
   nodeId: string
   optedOut: string[]
   owner?: string
+}
+
+/** The rows that a removed stack had beside its objects, and who may have them back. */
+export interface StackRemoval {
+  /** When its oldest service was created. Volumes that were removed earlier may be from another stack of this name. */
+  sinceMs: number
+  /** The names of the users who could deploy it. */
+  deployers: string[]
+  /** It has no revisions. */
+  record?: Stack
+  settings?: StackGrants
+  source?: StackSource
 }

@@ -1,11 +1,12 @@
 import type { RepositoryAccess, RestoreResult, VolumeBackup } from './volume-backup.js'
+import type { RemovedVolume } from './removed-volume.js'
 
 /** A place that has data of a volume. The API shows it as it is. */
 export interface VolumeCopy {
   /** `kept` was set aside. `unused` has the volume's name, on a node where no service looks for it. */
-  Kind: 'live' | 'standby' | 'kept' | 'unused' | 'backup'
+  Kind: 'live' | 'standby' | 'kept' | 'unused' | 'removed' | 'backup'
   Volume: string
-  /** The id of a backup or standby copy. For the other kinds, the name of the volume on its node. */
+  /** The id of a backup, standby copy or removed volume. For the other kinds, the name of the volume on its node. */
   ID: string
   /** The node that has the copy, or that has made the backup. */
   NodeID: string
@@ -18,7 +19,7 @@ export interface VolumeCopy {
   Foreign?: boolean
   /** The directory with the files, on its node. */
   Path?: string
-  /** The moment of a backup or standby copy, or the last change of a volume. Absent if it is empty or unknown. */
+  /** The moment of a backup, standby copy or removal, or the last change of a volume. Absent if it is empty or unknown. */
   Time?: string
   Bytes?: number
   /** False if it is only known from records, because its node or repository could not be asked. */
@@ -52,6 +53,8 @@ export interface HeldCopy {
 /** What a node has of a volume. */
 export interface HeldCopies {
   copies: HeldCopy[]
+  /** These are apart from `copies`, because a manager of 0.4.0 refuses a kind that it does not know. */
+  removed?: RemovedVolume[]
   /** The name of the node to which the volume has moved from here. */
   movedTo?: string
   /** Where the volume's own labels send its backups. */
@@ -67,13 +70,15 @@ export interface BackupsQuestion {
 
 export type ListedBackup = Pick<VolumeBackup, 'ID' | 'Time' | 'Volumes' | 'Bytes' | 'Foreign' | 'Hostname' | 'NodeID'>
 
-/** A user's request to go on with a kept or unused volume. `node` is needed if several nodes have one with that id. */
+/** A user's request to go on with a kept, unused or removed volume. `node` is needed if several nodes have one with that id. */
 export interface CopyRestoreRequest {
   volume: string
   id: string
   node?: string | undefined
   /** Leaves the other volumes of its tasks alone. */
   isAlone: boolean
+  /** The name of the user who asks, unless that is an admin. */
+  deployer?: string | undefined
 }
 
 /** Has a node give its volume `id` the name `volume`, and likewise those of `beside` that were set aside with it. */
@@ -93,7 +98,7 @@ export interface CopyRestoreResult extends Pick<RestoreResult, 'Volumes'> {
 }
 
 /** A user's request to give up the data of a volume. */
-export type EmptyRestoreRequest = Omit<CopyRestoreRequest, 'id'>
+export type EmptyRestoreRequest = Omit<CopyRestoreRequest, 'id' | 'deployer'>
 
 /** Has a node set these volumes aside if it has them, and create empty ones. Repeating an `id` does nothing more. */
 export interface EmptyRestoreOrder {
@@ -120,6 +125,14 @@ export function copyOfHeld(
   }
 }
 
+export function copyOfRemoved(
+  { id, path, timeMs, bytes }: RemovedVolume,
+  place: Parameters<typeof copyOfHeld>[1],
+): VolumeCopy {
+  const held: HeldCopy = { kind: 'kept', id, path, timeMs, ...(bytes !== undefined && { bytes }) }
+  return { ...copyOfHeld(held, place), Kind: 'removed' }
+}
+
 export function copyOfBackup(
   { ID, Time, Bytes, Foreign, Hostname, NodeID }: ListedBackup,
   place: Required<Pick<VolumeCopy, 'Volume' | 'Repository' | 'HomeID'>>,
@@ -144,7 +157,7 @@ export function findNewerCopies(copies: readonly VolumeCopy[], homeId: string, a
     .filter(
       ({ Kind, InReach, Foreign, HomeID }) => Kind !== 'live' && InReach && !Foreign && [homeId, ''].includes(HomeID),
     )
-    .filter((copy) => momentMsOf(copy) > afterMs)
+    .filter((copy) => copy.Kind !== 'removed' && momentMsOf(copy) > afterMs)
 }
 
 /** The id as users type it. */
@@ -155,6 +168,7 @@ export function shortCopyId({ Kind, ID }: VolumeCopy): string {
 /** `the standby copy on h3, as of 2026-03-01T14:00:02.118Z`. */
 export function describeCopy(copy: VolumeCopy): string {
   const { Kind, ID, NodeName, Repository, Time } = copy
+  if (Kind === 'removed') return `the volume that was removed on ${NodeName} at ${Time}`
   const onNode = `${Kind === 'standby' ? 'the standby copy' : `the volume ${ID}`} on ${NodeName}`
   return `${Kind === 'backup' ? `backup ${shortCopyId(copy)} in ${Repository}` : onNode}${Time ? `, as of ${Time}` : ''}`
 }

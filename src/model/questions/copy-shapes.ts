@@ -1,3 +1,4 @@
+import type { RemovedVolume } from '../data/removed-volume.js'
 import type { RepositoryAccess } from '../data/volume-backup.js'
 import type {
   BackupsQuestion,
@@ -12,6 +13,16 @@ import { complete, flag, fraction, listOf, mapOf, maybe, oneOf, text } from '../
 
 /* The checks of the questions about the copies of a volume. The types explain the fields. */
 
+export const removedVolume = complete<RemovedVolume>({
+  id: text,
+  name: text,
+  stack: text,
+  path: text,
+  timeMs: fraction,
+  ageMs: fraction,
+  bytes: maybe(fraction),
+})
+
 export const heldCopies = complete<HeldCopies>({
   copies: listOf(
     complete<HeldCopy>({
@@ -24,6 +35,7 @@ export const heldCopies = complete<HeldCopies>({
       series: maybe(text),
     }),
   ),
+  removed: maybe(listOf(removedVolume)),
   movedTo: maybe(text),
   repository: maybe(text),
   labels: maybe(mapOf(text)),

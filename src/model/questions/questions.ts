@@ -9,7 +9,7 @@ import { openPortsSince } from '../monitoring/open-ports.js'
 import { portQuery, portReply, sitesSince } from '../monitoring/site.js'
 import type { HeldStackVolume } from '../stacks/project-paths.js'
 import { buildLogsSince, type BuildLogPart } from '../stacks/source-build.js'
-import type { VolumeRemoval } from '../stacks/stack.js'
+import type { VolumeRemoval, VolumeRemovalOrder } from '../stacks/stack.js'
 import { maintenanceSince, type MaintenanceState } from '../stacks/stack-maintenance.js'
 import { stackBackupsSince } from '../backups/stack-backup.js'
 import { jobOrder, jobReport } from './backup-job-shapes.js'
@@ -29,7 +29,12 @@ const question = <Body, Answer>(declaration: Question<Body, Answer>): Question<B
  * Everything that managers ask nodes: `ask` sends one, and a node's `Answers` have its handler. Nodes of other releases
  * use the same kinds and forms. So a field that is added must be optional, and the other side may ignore it.
  */
-const volumeRemoval = complete<VolumeRemoval>({ name: text, error: text, isNeeded: maybe(flag) })
+const volumeRemoval = complete<VolumeRemoval>({
+  name: text,
+  error: text,
+  isNeeded: maybe(flag),
+  fate: maybe(oneOf('kept', 'no-room', 'deleted')),
+})
 const tagReading = json(complete<TagReading>({ digest: text, error: text, retryAfterMs: maybe(fraction) }), 4096)
 
 export const questions = {
@@ -234,8 +239,25 @@ export const questions = {
   /** The same for one volume, if it belongs to one of these stacks or patterns. */
   removeStackVolume: question({
     kind: 'remove-stack-volume',
-    body: json(complete<{ name: string; stacks: string[] }>({ name: text, stacks: listOf(text) })),
+    body: json(complete<VolumeRemovalOrder>({ name: text, stacks: listOf(text), purge: maybe(flag) })),
     answer: json(listOf(volumeRemoval)),
+  }),
+  /** The removed volumes that the node keeps of the stack with this name. */
+  removedVolumes: question({
+    kind: 'removed-volumes',
+    sessionWaitMs: 4_000,
+    since: stackBackupsSince,
+    timeoutMs: 15_000,
+    body: json(text),
+    answer: json(listOf(copies.removedVolume), 1024 * 1024),
+  }),
+  /** Has the node delete the removed volumes and the snapshots of the stack with this name. */
+  purgeStack: question({
+    kind: 'purge-stack',
+    sessionWaitMs: 4_000,
+    since: stackBackupsSince,
+    body: json(text),
+    answer: nothing,
   }),
   /** The driver of the volume with this name, or null if the node lacks it. A warning is not worth a long wait. */
   volumeDriver: question({

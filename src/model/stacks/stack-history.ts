@@ -10,6 +10,7 @@ import { encodeSourceSummary, type SourceSummary, type SourceSummaryJson } from 
 import type { Failure } from '../monitoring/failure.js'
 import { failureField, type FailureJson } from '../monitoring/failure-json.js'
 import { failureOfRevision } from '../monitoring/failure-of.js'
+import type { DataFate } from '../data/removed-volume.js'
 
 /**
  * How a revision came about:
@@ -212,7 +213,7 @@ function encodeRevision(revision: Revision): RevisionJson {
 
 /** The answer to the removal of a stack's volumes. */
 export interface RemovedVolumesJson {
-  Removed: { Name: string; Node: string }[]
+  Removed: { Name: string; Node: string; Data?: DataFate | undefined }[]
   /** The volumes that stay, and the nodes that did not answer. */
   Errors: string[]
 }

@@ -1,4 +1,5 @@
 import { invalid } from '#base/errors.js'
+import type { DataFate } from '../data/removed-volume.js'
 import type { ServiceSpec } from '../service.js'
 
 /** The label of everything that belongs to a stack. */
@@ -53,6 +54,15 @@ export interface VolumeRemoval {
   error: string
   /** Set if it stays for a service, which no further attempt changes. */
   isNeeded?: boolean
+  /** A node of 0.4.0 does not say it, and keeps nothing. */
+  fate?: DataFate
+}
+
+/** Has a node remove a volume if it belongs to one of these stacks or patterns. */
+export interface VolumeRemovalOrder {
+  name: string
+  stacks: string[]
+  purge?: boolean | undefined
 }
 
 /** On a request for one secret, config or network: it is a step of a stack's deployment. */
@@ -64,3 +74,6 @@ export interface KeptObjectJson {
   ID: string
   Name: string
 }
+
+/** Says of a removed stack until when it can come back, or else why it cannot. */
+export type RemovedStackJson = { KeptUntil: string } | { Error: string }

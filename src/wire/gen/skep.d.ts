@@ -8368,6 +8368,9 @@ export namespace skep {
             /** StackSnapshot limits. */
             limits: skep.v1.SnapshotLimits.$Properties[];
 
+            /** StackSnapshot removal. */
+            removal?: (skep.v1.StackRemoval.$Properties|null);
+
             /**
              * Creates a new StackSnapshot instance using the specified properties.
              * @param [properties] Properties to set
@@ -8442,12 +8445,104 @@ export namespace skep {
                 /** StackSnapshot limits */
                 limits?: (skep.v1.SnapshotLimits.$Properties[]|null);
 
+                /** StackSnapshot removal */
+                removal?: (skep.v1.StackRemoval.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StackSnapshot. */
             type $Shape = skep.v1.StackSnapshot.$Properties;
+        }
+
+        /**
+         * Properties of a StackRemoval.
+         * @deprecated Use skep.v1.StackRemoval.$Properties instead.
+         */
+        interface IStackRemoval extends skep.v1.StackRemoval.$Properties {
+        }
+
+        /** Represents a StackRemoval. */
+        class StackRemoval {
+
+            /**
+             * Constructs a new StackRemoval.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StackRemoval.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StackRemoval sinceMs. */
+            sinceMs: number;
+
+            /** StackRemoval deployers. */
+            deployers: string[];
+
+            /** StackRemoval record. */
+            record?: (skep.v1.Stack.$Properties|null);
+
+            /** StackRemoval settings. */
+            settings?: (skep.v1.StackGrants.$Properties|null);
+
+            /** StackRemoval source. */
+            source?: (skep.v1.StackSource.$Properties|null);
+
+            /**
+             * Creates a new StackRemoval instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StackRemoval instance
+             */
+            static create(properties: skep.v1.StackRemoval.$Shape): skep.v1.StackRemoval & skep.v1.StackRemoval.$Shape;
+            static create(properties?: skep.v1.StackRemoval.$Properties): skep.v1.StackRemoval;
+
+            /**
+             * Encodes the specified StackRemoval message. Does not implicitly {@link skep.v1.StackRemoval.verify|verify} messages.
+             * @param message StackRemoval message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StackRemoval.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StackRemoval message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StackRemoval & skep.v1.StackRemoval.$Shape} StackRemoval
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackRemoval & skep.v1.StackRemoval.$Shape;
+        }
+
+        namespace StackRemoval {
+
+            /** Properties of a StackRemoval. */
+            interface $Properties {
+
+                /** StackRemoval sinceMs */
+                sinceMs?: (number|null);
+
+                /** StackRemoval deployers */
+                deployers?: (string[]|null);
+
+                /** StackRemoval record */
+                record?: (skep.v1.Stack.$Properties|null);
+
+                /** StackRemoval settings */
+                settings?: (skep.v1.StackGrants.$Properties|null);
+
+                /** StackRemoval source */
+                source?: (skep.v1.StackSource.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StackRemoval. */
+            type $Shape = skep.v1.StackRemoval.$Properties;
         }
 
         /**

@@ -12679,6 +12679,7 @@ export const skep = $root.skep = (() => {
             StackSnapshot.prototype.pauseMs = 0;
             StackSnapshot.prototype.expiresAtMs = 0;
             StackSnapshot.prototype.limits = $util.emptyArray;
+            StackSnapshot.prototype.removal = null;
 
             StackSnapshot.create = function(properties) {
                 return new StackSnapshot(properties);
@@ -12720,6 +12721,8 @@ export const skep = $root.skep = (() => {
                 if (message.limits != null && message.limits.length)
                     for (let i = 0; i < message.limits.length; ++i)
                         $root.skep.v1.SnapshotLimits.encode(message.limits[i], writer.uint32(114).fork(), _depth + 1).ldelim();
+                if (message.removal != null)
+                    $root.skep.v1.StackRemoval.encode(message.removal, writer.uint32(162).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -12869,6 +12872,12 @@ export const skep = $root.skep = (() => {
                             message.limits.push($root.skep.v1.SnapshotLimits.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
+                    case 20: {
+                            if (wireType !== 2)
+                                break;
+                            message.removal = $root.skep.v1.StackRemoval.decode(reader, reader.size(), $undefined, _depth + 1, message.removal);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -12887,6 +12896,132 @@ export const skep = $root.skep = (() => {
             };
 
             return StackSnapshot;
+        })();
+
+        v1.StackRemoval = (function() {
+
+            const StackRemoval = function (properties) {
+                this.deployers = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            StackRemoval.prototype.sinceMs = 0;
+            StackRemoval.prototype.deployers = $util.emptyArray;
+            StackRemoval.prototype.record = null;
+            StackRemoval.prototype.settings = null;
+            StackRemoval.prototype.source = null;
+
+            StackRemoval.create = function(properties) {
+                return new StackRemoval(properties);
+            };
+
+            StackRemoval.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.sinceMs != null && !$Object.is(message.sinceMs, 0))
+                    writer.uint32(9).double(message.sinceMs);
+                if (message.deployers != null && message.deployers.length)
+                    for (let i = 0; i < message.deployers.length; ++i)
+                        writer.uint32(18).string(message.deployers[i]);
+                if (message.record != null)
+                    $root.skep.v1.Stack.encode(message.record, writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.settings != null)
+                    $root.skep.v1.StackGrants.encode(message.settings, writer.uint32(34).fork(), _depth + 1).ldelim();
+                if (message.source != null)
+                    $root.skep.v1.StackSource.encode(message.source, writer.uint32(42).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            StackRemoval.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.StackRemoval();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.sinceMs = value;
+                            else
+                                delete message.sinceMs;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.deployers && message.deployers.length))
+                                message.deployers = [];
+                            message.deployers.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.record = $root.skep.v1.Stack.decode(reader, reader.size(), $undefined, _depth + 1, message.record);
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.settings = $root.skep.v1.StackGrants.decode(reader, reader.size(), $undefined, _depth + 1, message.settings);
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            message.source = $root.skep.v1.StackSource.decode(reader, reader.size(), $undefined, _depth + 1, message.source);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return StackRemoval;
         })();
 
         v1.SnapshotLimits = (function() {

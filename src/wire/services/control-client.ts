@@ -49,6 +49,7 @@ export function controlClient(client: Client<ControlMethods>): Control {
     syncSource: (request, actor) => client.syncSource(request, { actor }),
     removeSource: (ref, actor) => done(client.removeSource({ ref }, { actor })),
 
+    purgeStack: (ref, actor) => done(client.purgeStack({ ref }, { actor })),
     listStacks: () => all(client.listStacks({})),
     getStack: (ref) => client.getStack({ ref }),
     getRevision: (stack, number) => client.getRevision({ stack, number }),

@@ -169,6 +169,7 @@ export const controlService = service('Control', {
   syncSource: unary(codec<SyncRequest>(skep.v1.SyncRequest), sourceCodec, managers),
   removeSource: actOnRef,
 
+  purgeStack: actOnRef,
   listStacks: serverStream(emptyCodec, codec<ListPart<StackDetails>>(skep.v1.StacksPart), managers, readOnly),
   getStack: get(codec<StackDetails>(skep.v1.StackDetails)),
   getRevision: unary(
@@ -352,6 +353,7 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     changeSource: (change, { actor }) => control.changeSource(change, actor),
     syncSource: (request, { actor }) => control.syncSource(request, actor),
     removeSource: ({ ref }, { actor }) => done(control.removeSource(ref, actor)),
+    purgeStack: ({ ref }, { actor }) => done(control.purgeStack(ref, actor)),
     listStacks: () => parts(control.listStacks()),
     getStack: ({ ref }) => control.getStack(ref),
     getRevision: ({ stack, number }) => control.getRevision(stack, number),

@@ -364,7 +364,9 @@ export class FakeVolumes implements VolumesBackend {
   }
   async remove(name: string, force: boolean) {
     if (!this.volumes.delete(name) && !force) throw notFound(`get ${name}: no such volume`)
+    return 'deleted' as const
   }
+  readonly removed = { purgeMatching: async () => [] }
   async users() {
     return this.usersOf
   }
@@ -574,6 +576,7 @@ export function fakeDeps(): FakeDeps {
       checkBackupUse: noUsers,
       hideNames: noUsers,
       checkRemoval: async () => [],
+      describeRemoved: () => undefined,
       judgeGrants: async () => () => undefined,
       compilePattern: noUsers,
       buildLimitsOf: noUsers,

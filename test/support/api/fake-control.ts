@@ -292,6 +292,8 @@ export class FakeControl implements Control {
   syncSource({ stack }: { stack: string }): Promise<never> {
     return this.getSource(stack)
   }
+  async purgeStack(): Promise<void> {}
+
   removeSource(stack: string): Promise<never> {
     return this.getSource(stack)
   }

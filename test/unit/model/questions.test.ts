@@ -78,6 +78,12 @@ const released: Record<keyof typeof questions, [kind: string, body: string, answ
   removeStackVolume: ['remove-stack-volume', '{"name":"shop_a","stacks":["shop"]}', '[{"name":"shop_a","error":""}]'],
   stackVolumes: ['stack-volumes', '"shop"', '[{"name":"shop_db","path":"./db/","isUnusedCopy":false,"createdMs":1}]'],
   filledVolumes: ['filled-volumes', '', '["a","b"]'],
+  removedVolumes: [
+    'removed-volumes',
+    '"shop"',
+    '[{"id":"removed-0123456789ab","name":"shop_db","stack":"shop","path":"/a","timeMs":1,"ageMs":2}]',
+  ],
+  purgeStack: ['purge-stack', '"shop"', ''],
   volumeDriver: ['volume-driver', 'data', 'null'],
   volumeRebuilt: ['volume-rebuilt', '{"name":"data","createdMs":1}', ''],
   volumeContents: [

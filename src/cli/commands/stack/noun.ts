@@ -89,7 +89,8 @@ const rm = verb({
   maxArgs: Infinity,
   flags: {
     detach: flag.bool('Do not wait for stack removal', { short: 'd', default: true }),
-    volumes: flag.bool("Also delete the stack's volumes and their data on all nodes (waits for the removal)"),
+    purge: flag.bool('Delete the stack, its removed volumes and its snapshots for good, even if it is removed already'),
+    volumes: flag.bool("Also remove the stack's volumes on all nodes (waits for the removal)"),
   },
   run({ context, args, flags }) {
     args.forEach(checkStackName)

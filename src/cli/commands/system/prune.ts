@@ -1,10 +1,10 @@
 import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { humanSize } from '#base/byte-size.js'
-import type { EngineApi } from '#client/engine.js'
 import { allNodesFlag, askMembers, listMembers, nodeHeading, printErrors } from '../../all-nodes.js'
 import { verb } from '../../command.js'
-import { confirmWarning, prunedText, pruneFilters, pruneFlags } from '../../prune.js'
+import { confirmWarning, printRemovalNotes, prunedText, pruneFilters, pruneFlags } from '../../prune.js'
+import type { Context } from '../../context.js'
 
 export const prune = verb({
   name: 'prune',
@@ -34,13 +34,13 @@ export const prune = verb({
     if (!flags.force && !(await confirmWarning(context, question))) return 0
     const options = { filters, all: flags.all, volumes: flags.volumes }
     if (!members) {
-      await pruneHost(context.api, options, (text) => context.stdout.write(text))
+      await pruneHost(context, options, (text) => context.stdout.write(text))
       return 0
     }
     const { answers, errors } = await askMembers(context, members, async ({ api, name }) => {
       let report = ''
       try {
-        return await pruneHost(api, options, (text) => (report += text))
+        return await pruneHost({ ...context, api }, options, (text) => (report += text))
       } finally {
         // A node that fails halfway has removed something too.
         if (report !== '') context.stdout.write(`${nodeHeading(name)}${report}\n`)
@@ -54,10 +54,11 @@ export const prune = verb({
 
 /** Prunes one host, reports each step, and returns the reclaimed bytes. */
 async function pruneHost(
-  api: EngineApi,
+  context: Context,
   { filters, ...flags }: { filters: Record<string, string[]>; all: boolean; volumes: boolean },
   report: (text: string) => void,
 ): Promise<number> {
+  const { api } = context
   // Containers come first, because what they used becomes unused.
   const containers = await api.containers.prune(filters)
   report(prunedText('Deleted Containers', containers.ContainersDeleted))
@@ -65,6 +66,7 @@ async function pruneHost(
   report(prunedText('Deleted Networks', networks.NetworksDeleted))
   const volumes = flags.volumes ? await api.volumes.prune(filters) : undefined
   report(prunedText('Deleted Volumes', volumes?.VolumesDeleted))
+  printRemovalNotes(context, volumes?.Skep?.Notes)
   const images = await api.images.prune({ ...filters, dangling: [String(!flags.all)] })
   const items = (images.ImagesDeleted ?? []).map(({ Untagged: untagged, Deleted: deleted }) =>
     untagged ? `untagged: ${untagged}` : `deleted: ${deleted ?? ''}`,

@@ -4,7 +4,7 @@ import { invalid, messageOf } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import type { BackupOptions } from '#client/volume-backups.js'
 import type { BackupMessage, BackupProgress, RestoreResult, VolumeBackup } from '#model/data/volume-backup.js'
-import { chooseBackup, describeKept, isVolumeId, restoreEmpty, restoreFromNode } from './choose-copy.js'
+import { chooseCopy, describeKept, isVolumeId, restoreEmpty, restoreFromNode } from './choose-copy.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
@@ -93,8 +93,9 @@ export const backups = verb({
 
 export const restore = verb({
   name: 'restore',
-  summary: 'Restore a local volume from its last backup, or an earlier one',
+  summary: 'Bring a removed volume back, or restore a local volume from a backup',
   details: [
+    "A stack's removed volume comes back, unless a backup is newer, or you name a repository, an id or a time.",
     'Restores all volumes of the backup, or none. No running container may be using them.',
     'A member of a cluster, or a replica with its own volume, is stopped and started again while the others run.',
     'Their current data is kept as an old copy. With --node, the tasks that use them move to that node.',
@@ -112,7 +113,7 @@ export const restore = verb({
     at: flag.string('Restore the last backup up to this time, such as 2026-03-01T14:00:00Z, or 2h for two hours ago'),
     empty: flag.bool('Give up the data, and go on with empty volumes'),
     from: flag.string(repositoryHelp),
-    id: flag.string('Restore this backup, old copy or unused volume from "skep volume copies"'),
+    id: flag.string('Restore this backup, old copy, or removed or unused volume from "skep volume copies"'),
     node: flag.string("The node to restore on (default: the volume's node)"),
     quiet,
   },
@@ -122,8 +123,8 @@ export const restore = verb({
     const choice = { at, as: flags.as, id: flags.id, alone: flags.alone, allowForeign: flags['allow-foreign'] }
     const given = { ...(await readAccess(flags.from, flags)), ...choice }
     if (flags.empty) return restoreEmpty(context, volume, given)
-    if (isVolumeId(volume, flags.id)) return restoreFromNode(context, volume, flags.id, given)
-    const options = await chooseBackup(context, volume, given)
+    const options = await chooseCopy(context, volume, given)
+    if (isVolumeId(volume, options.id)) return restoreFromNode(context, volume, options.id, options)
     const onProgress = progressOf(context, volume, flags.quiet)
     const result = await context.api.volumes.backups.restore(volume, options, onProgress)
     if (flags.as !== undefined)

@@ -12,10 +12,12 @@ import {
   type VolumeCopy,
 } from '#model/data/volume-copy.js'
 import { hasShrunk } from '#model/data/volume-loss.js'
+import { isRemovedId } from '#model/data/removed-volume.js'
 import type { Context } from '../../context.js'
 import { ExitError } from '../../errors.js'
 import { askYesNo } from '../../prune.js'
 import { escapeInLines } from '../../terminal-text.js'
+import { chooseRemoved, namesBackup } from './choose-removed.js'
 
 /**
  * The copies of a volume, after a warning for each place that could not be asked, except for the one that the command
@@ -39,16 +41,35 @@ export function warnOfNewer(context: Context, newer: readonly VolumeCopy[]): voi
     warn(context, `there is newer data in ${describeCopy(copy)}. To use it, run ${commandForCopy(copy)}`)
 }
 
+/** Returns the options with the id of a removed volume, if that is what the user means, and otherwise those for a backup. */
+export async function chooseCopy(context: Context, volume: string, options: BackupOptions): Promise<BackupOptions> {
+  if (isVolumeId(volume, options.id)) return options
+  if (namesBackup(options)) return chooseBackup(context, volume, options)
+  const copies = await listCopies(context, volume)
+  const named = options.node ?? context.api.volumes.copies.node
+  const { copy, warnings } = chooseRemoved(
+    copies,
+    named === 'self' ? (await context.api.system.info()).Swarm?.NodeID : named,
+  )
+  for (const warning of warnings) warn(context, warning)
+  return copy ? { ...options, id: copy.ID } : chooseBackup(context, volume, options, copies)
+}
+
 /**
  * The options for the restore of a backup, after a look at all copies. Before it passes over a newer one that the user
  * may not know, it asks on a terminal. A script gets the warning alone, since a restore removes no copy.
  */
-export async function chooseBackup(context: Context, volume: string, options: BackupOptions): Promise<BackupOptions> {
+async function chooseBackup(
+  context: Context,
+  volume: string,
+  options: BackupOptions,
+  listed?: VolumeCopy[],
+): Promise<BackupOptions> {
   const { id, at, as, repository } = options
   if (id !== undefined) return repository === undefined ? withRepositoryOf(context, volume, id, options) : options
   if (at !== undefined) return repository === undefined ? withRepositoryAt(context, volume, at, options) : options
   if (as !== undefined) return options
-  const copies = await listCopies(context, volume, repository)
+  const copies = (listed ?? (await listCopies(context, volume, repository))).filter(({ Kind }) => Kind !== 'removed')
   warnOfShrunkBackup(context, copies, repository)
   // The user wants the live data replaced, and the standby copy has the same.
   const liveIds = copies
@@ -120,7 +141,7 @@ function inRepositoryOf(backup: VolumeCopy | undefined, options: BackupOptions):
 
 /** Whether `--id` names a volume on a node, and not a backup. */
 export function isVolumeId(volume: string, id: string | undefined): id is string {
-  return id === volume || id?.includes('.old-') === true
+  return id !== undefined && (id === volume || id.includes('.old-') || isRemovedId(id))
 }
 
 export async function restoreFromNode(

@@ -53,7 +53,7 @@ export const copies = verb({
   name: 'copies',
   summary: 'List the copies of a volume, or the data at risk if a host fails',
   details: [
-    'Lists the live volume, its standby copy, its old copies and its backups.',
+    'Lists the live volume, its standby copy, its old and removed copies, and its backups.',
     'Warns about each unreachable node and repository.',
     'Without VOLUME, shows how much data each service would lose if its node failed now.',
   ].join('\n'),

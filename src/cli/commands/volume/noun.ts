@@ -10,7 +10,7 @@ import { forEachArgument, inspectEach } from '../../each.js'
 import { filterValues, inspectFormatHelp, listFlags, printInspect, type Listing } from '../../formatter.js'
 import { labelsOf, optionsOf } from '../../options/key-value.js'
 import { naturalOrder } from '../../table.js'
-import { confirmWarning, printPruned, pruneFilters, pruneFlags } from '../../prune.js'
+import { confirmWarning, printPruned, printRemovalNotes, pruneFilters, pruneFlags } from '../../prune.js'
 import { humanSize } from '#base/byte-size.js'
 import { labelsText } from '../container/ls.js'
 import { backup, backups, restore } from './backup.js'
@@ -175,10 +175,13 @@ const rm = verb({
   usage: 'VOLUME [VOLUME...]',
   minArgs: 1,
   maxArgs: Infinity,
-  flags: { force: flag.bool('Force the removal of one or more volumes', { short: 'f' }) },
+  flags: {
+    force: flag.bool('Force the removal of one or more volumes', { short: 'f' }),
+    purge: flag.bool("Delete a stack's volume for good, with its snapshots, even if it is removed already"),
+  },
   run: ({ context, args, flags }) =>
     forEachArgument(context, args, async (name) => {
-      await context.api.volumes.remove(name, flags.force)
+      printRemovalNotes(context, await context.api.volumes.removeWithNotes(name, flags))
       return name
     }),
 })
@@ -189,17 +192,27 @@ const prune = verb({
   flags: {
     ...pruneFlags('label=<label>'),
     all: flag.bool('Remove all unused volumes, not just anonymous ones', { short: 'a' }),
+    purge: flag.bool("Delete stacks' volumes for good, with their snapshots, and also all that are removed already"),
   },
   async run({ context, flags }) {
     const which = flags.all ? 'all local volumes' : 'anonymous local volumes'
+    const forGood = flags.purge ? ' They and all volumes that were removed earlier cannot be brought back.' : ''
     if (
       !flags.force &&
-      !(await confirmWarning(context, `WARNING! This will remove ${which} not used by at least one container.`))
+      !(await confirmWarning(
+        context,
+        `WARNING! This will remove ${which} not used by at least one container.${forGood}`,
+      ))
     )
       return 0
     const filters = { ...pruneFilters(context, flags.filter), ...(flags.all && { all: ['true'] }) }
-    const { VolumesDeleted: names, SpaceReclaimed: bytes } = await context.api.volumes.prune(filters)
+    const {
+      VolumesDeleted: names,
+      SpaceReclaimed: bytes,
+      Skep: more,
+    } = await context.api.volumes.prune(filters, flags.purge)
     printPruned(context, 'Deleted Volumes', names, bytes)
+    printRemovalNotes(context, more?.Notes)
     return 0
   },
 })

@@ -1,7 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { createRestoreControl } from '#manager/backups/restore/requests.js'
-import { applyChanges } from '#manager/changes/apply.js'
-import { planChanges } from '#manager/changes/plan.js'
+import { createChangeControl } from '#manager/backups/restore/removed/requests.js'
 import { createControl } from '#manager/control/control.js'
 import type { ControlDeps } from '#manager/control/deps.js'
 import { kindOf, type ErrorKind } from '#base/errors.js'
@@ -25,8 +24,8 @@ export function controlFixture(test: TestStore = createTestStore(), over: Partia
     images: { isComplete: true, holdersOf: () => [] },
     serviceLogs: async function* () {},
     mergedLogs: async function* () {},
-    plan: (...request) => planChanges(deps, ...request),
-    apply: (...request) => applyChanges(deps, ...request),
+    plan: (...request) => createChangeControl(deps).plan(...request),
+    apply: (...request) => createChangeControl(deps).apply(...request),
     get restores() {
       return createRestoreControl(deps)
     },

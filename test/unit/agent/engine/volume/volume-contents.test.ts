@@ -44,7 +44,7 @@ describe('the measurement of a volume whose directory goes just before the walk'
   afterEach(() => removeTree(root))
 
   it('finds no fault if a user removes the volume', async () => {
-    let removed: Promise<void> | undefined
+    let removed: Promise<unknown> | undefined
     beforeWalk = () =>
       new Promise((resolve) => {
         onTreeRemoved = resolve

@@ -1,0 +1,130 @@
+/*
+ * Clients remove a stack object by object, and no request says that others will follow. So the first step records the
+ * whole stack as a draft. The removal of the last service turns the draft into the stack's snapshot, and a deployment or
+ * a pause ends it.
+ */
+import { groupBy } from '#base/group.js'
+import type { Actor } from '#model/access/actor.js'
+import { coversStack } from '#model/access/user.js'
+import { stackBackupsSince, type StackDescription } from '#model/backups/stack-backup.js'
+import type { StackRemoval, StackSnapshot } from '#model/backups/stack-snapshot.js'
+import { boundPathOfMount } from '#model/data/bound-paths.js'
+import { isDrillCopyName, isRehearsalName } from '#model/stacks/stack-seal.js'
+import type { StackSource } from '#model/stacks/stack-source.js'
+import { isStackName } from '#model/stacks/stack.js'
+import { listSavedServices } from './policy.js'
+import { findDeployedSinceMs, removalIdOf } from './removed-stacks.js'
+import { describeForSnapshot } from './snapshot-contents.js'
+import { dropSnapshot, explainTooLarge, listSnapshots, startSnapshot } from './snapshots.js'
+import { listChosenData } from './stack-data.js'
+import { listFailedDigests, sourceOf } from '../../stacks/rules/source.js'
+import { managersBefore } from '../../store/releases.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
+
+/** The steps of one removal may be this far apart, which allows for the election of a new leader. */
+export const removalPauseMaxMs = 30_000
+/** Each may have a megabyte, in the memory of every manager. */
+export const removedStacksMax = 50
+
+const draftIdOf = (stack: string): string => `removing-${stack}`
+
+type Contents = Pick<StackSnapshot, 'state' | 'error' | 'description' | 'removal'>
+
+/** Call it in a transaction that has removed services of the stack, or its source. */
+export function recordRemovalStep(tx: WriteTx, stack: string, { actor, nowMs }: { actor: Actor; nowMs: number }): void {
+  if (!mayKeep(tx.base, stack)) return
+  const stored = tx.get('stackSnapshot', draftIdOf(stack))
+  const draft = stored && stored.expiresAtMs > nowMs ? stored : undefined
+  const isLast = listSavedServices(tx, stack).length === 0
+  // A draft lasts for two pauses, so that most steps need not write it again.
+  if (!isLast && draft && draft.expiresAtMs - nowMs >= removalPauseMaxMs) return
+  const { state, error, description, removal } = draft ?? describeContents(tx.base, stack)
+  const row = isLast ? { id: removalIdOf(stack) } : { id: draftIdOf(stack), expiresAtMs: nowMs + 2 * removalPauseMaxMs }
+  dropRemovalDraft(tx, stack)
+  dropSnapshot(tx, row.id)
+  makeRoom(tx, isLast ? removalIdOf('') : draftIdOf(''))
+  const contents = { state, error, description, ...(removal && { removal }) }
+  startSnapshot(tx, { ...row, ...contents, stack, actor, cause: 'removal', beforeRevision: 0 }, nowMs)
+}
+
+/** Call it when a change shows that the stack stays. */
+export function dropRemovalDraft(tx: WriteTx, stack: string): void {
+  dropSnapshot(tx, draftIdOf(stack))
+}
+
+function mayKeep(tx: ReadTx, stack: string): boolean {
+  if (!isStackName(stack) || isDrillCopyName(stack) || isRehearsalName(stack)) return false
+  return managersBefore(tx, stackBackupsSince).length === 0 && listSavedServices(tx, stack).length > 0
+}
+
+/** Whoever has removed the most stacks loses the oldest, so that a stream of previews does not push out production. */
+function makeRoom(tx: WriteTx, idPrefix: string): void {
+  const oldestFirst = tx
+    .byIdPrefix('stackSnapshot', idPrefix, Infinity)
+    .toSorted((a, b) => a.meta.version - b.meta.version)
+  if (oldestFirst.length < removedStacksMax) return
+  const byActor = [...groupBy(oldestFirst, ({ actor }) => JSON.stringify(actor)).values()]
+  const oldest = byActor.sort((a, b) => b.length - a.length)[0]?.[0]
+  if (oldest) dropSnapshot(tx, oldest.id)
+}
+
+/** A stack that is too large gets a row too. Otherwise a later step would keep the part that is left, as if it were all. */
+function describeContents(tx: ReadTx, stack: string): Contents {
+  const description = describeWithAllData(tx, stack)
+  const deployers = tx.list('user').filter((user) => user.role !== 'viewer' && coversStack(user, stack))
+  const owners = { sinceMs: findDeployedSinceMs(tx, stack), deployers: deployers.map(({ id }) => id) }
+  const error = explainTooLarge(description)
+  if (error === undefined)
+    return { state: 'kept', error: '', description, removal: { ...owners, ...listRows(tx, stack) } }
+  const objects = {
+    services: [],
+    secrets: [],
+    configs: [],
+    networks: [],
+    external: [],
+    completed: [],
+    hasDefaults: false,
+  }
+  const empty = { ...description, objects, data: [], images: [], leftOut: [] }
+  return { state: 'failed', error, description: empty, removal: owners }
+}
+
+/** Nothing is copied, so no mount opts out. A volume that only binds a directory stands for that directory. */
+function describeWithAllData(tx: ReadTx, stack: string): StackDescription {
+  const choice = { findSchedule: () => '', listOptedOutParts: () => [] }
+  const data = listChosenData(tx, stack, listSavedServices(tx, stack), choice)
+  const included = data.included.map((one) => {
+    const path = one.source.path ?? boundPathOfMount(one.mount)
+    return path === undefined ? one : { ...one, source: { ...one.source, path } }
+  })
+  const { description } = describeForSnapshot(tx, stack, { ...data, included })
+  // A revision that still waits for its snapshot has never run, and must not come back without one.
+  const awaited = listSnapshots(tx, stack).find(({ cause, state }) => cause === 'deployment' && state === 'taking')
+  const { objects, images } = awaited?.description ?? description
+  return { ...description, objects, images }
+}
+
+function listRows(tx: ReadTx, stack: string): Pick<StackRemoval, 'record' | 'settings' | 'source'> {
+  const [record, settings, source] = [tx.get('stack', stack), tx.get('stackGrants', stack), sourceOf(tx, stack)]
+  return {
+    ...(record && { record: { ...record, revisions: [] } }),
+    ...(settings && { settings }),
+    ...(source && { source: withoutHistory(tx, source) }),
+  }
+}
+
+/** The digests stay, so that the stack's return deploys neither the same commit again, nor one that has failed. */
+function withoutHistory(tx: ReadTx, source: StackSource): StackSource {
+  const { id, meta, settings, applied } = source
+  const last = applied && { applied: { commit: applied.commit, digest: applied.digest } }
+  return {
+    id,
+    meta,
+    settings,
+    request: 1,
+    answered: 0,
+    error: '',
+    failedDigests: listFailedDigests(tx, source),
+    ...last,
+  }
+}

@@ -1,0 +1,128 @@
+import { strict as assert } from 'node:assert'
+import { execFileSync } from 'node:child_process'
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { idSource } from '#base/id.js'
+import { seededRng } from '#base/rng.js'
+import { drillCopyNameOf, rehearsalNameOf } from '#model/stacks/stack-seal.js'
+import { stackLabel } from '#model/stacks/stack.js'
+import { removeStackVolume } from '#node/stack-volumes.js'
+import { ManualClock } from '../support/clocks/manual-clock.js'
+import { VolumeHost } from '../support/data/volume-host.js'
+
+describe('the removed volumes of a host', () => {
+  const deps = { ids: idSource(seededRng(1)), clock: new ManualClock() }
+  let root: string
+  let host: VolumeHost
+
+  beforeEach(() => {
+    root = mkdtempSync('/tmp/skep-removed-')
+    execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=4m', 'tmpfs', root])
+    host = new VolumeHost(root, deps)
+  })
+  afterEach(() => {
+    execFileSync('umount', ['--lazy', root])
+    rmSync(root, { recursive: true })
+  })
+
+  const listKept = (): string[] => readdirSync(join(root, '.kept'))
+
+  async function writeAndRemove(name: string, word: string, stack?: string): Promise<string> {
+    await host.write(name, word, stack)
+    return host.volumes.remove(name, false)
+  }
+
+  async function restore(volume: string, beside: string[] = []) {
+    const id = (await host.copies.list(volume)).removed?.at(-1)?.id ?? ''
+    return host.copies.restore({ volume, id, beside, labels: {}, isDryRun: false })
+  }
+
+  function addSnapshot(id: string, name: string, timeMs = deps.clock.nowMs()): Promise<void> {
+    const sources = [{ name, labels: {}, bytes: 0 }]
+    const set = { id, stack: 'shop', kind: 'snapshot' as const, timeMs, expiresAtMs: timeMs + 60_000, sources }
+    return host.volumes.kept.addCopies(set, async (_, target) => mkdirSync(target))
+  }
+
+  it('are gone for clients, and come back with their labels', async () => {
+    const events: string[] = []
+    host.volumes.onEvent(({ action, name }) => events.push(`${action} ${name}`))
+    assert.equal(await writeAndRemove('shop_db', 'monday'), 'kept')
+    assert.deepEqual(events, ['create shop_db', 'destroy shop_db'])
+    assert.deepEqual(await host.volumes.list({ usage: true }), [])
+    await assert.rejects(host.volumes.remove('shop_db', false), /no such volume/)
+    await restore('shop_db')
+    assert.equal(host.read('shop_db'), 'monday')
+    assert.deepEqual(host.volumes.labelsOf('shop_db'), { [stackLabel]: 'shop' })
+    assert.deepEqual(listKept(), [])
+  })
+
+  it('do not include those of no stack, a drill or a rehearsal', async () => {
+    for (const stack of ['', drillCopyNameOf('abcdefgh'), rehearsalNameOf('shop', 'abc123')])
+      assert.equal(await writeAndRemove('db', 'monday', stack), 'deleted')
+    assert.deepEqual(readdirSync(root), [])
+  })
+
+  it('free their room at once on a full disk', async () => {
+    assert.equal(await writeAndRemove('shop_db', 'x'.repeat(4_100_000)), 'no-room')
+    assert.deepEqual(readdirSync(root), [])
+  })
+
+  it('replace no volume that is in use, and keep the one that they replace', async () => {
+    await writeAndRemove('shop_db', 'monday')
+    await host.write('shop_db', 'tuesday')
+    host.users.set('shop_db', ['db'])
+    await assert.rejects(restore('shop_db'), /in use by container db/)
+    host.users.clear()
+    const [restored] = await restore('shop_db')
+    assert.deepEqual([host.read('shop_db'), host.read(restored?.KeptAs ?? '')], ['monday', 'tuesday'])
+  })
+
+  it("bring their task's other volumes of the same removal along", async () => {
+    await writeAndRemove('shop_old', 'sunday')
+    await deps.clock.advance(3_600_000)
+    for (const name of ['shop_db', 'shop_wal', 'shop_other']) await writeAndRemove(name, 'monday')
+    assert.deepEqual(await restore('shop_db', ['shop_wal', 'shop_old']), [{ Name: 'shop_db' }, { Name: 'shop_wal' }])
+  })
+
+  it('outlive a crash between the rename and the removal of the record', async () => {
+    await host.write('shop_db', 'monday')
+    await host.volumes.removed.keep('shop_db')
+    host = new VolumeHost(root, deps, host.db)
+    await host.volumes.recover()
+    assert.equal(host.read('shop_db'), 'missing')
+    await restore('shop_db')
+    assert.equal(host.read('shop_db'), 'monday')
+  })
+
+  it('are purged with their snapshots, or not at all while a restore uses one', async () => {
+    await addSnapshot('with', 'shop_db')
+    await addSnapshot('without', 'shop_files')
+    await writeAndRemove('shop_db', 'monday')
+    await host.write('shop_db', 'tuesday')
+    {
+      using _held = host.volumes.kept.hold('with')
+      await assert.rejects(host.volumes.remove('shop_db', false, true), /a restore or a fork is using/)
+      assert.deepEqual([host.read('shop_db'), listKept().length], ['tuesday', 3])
+    }
+    assert.equal(await host.volumes.remove('shop_db', false, true), 'deleted')
+    assert.deepEqual([host.read('shop_db'), listKept()], ['missing', ['without']])
+  })
+
+  it('are pruned for good without the snapshots of a later volume of their name', async () => {
+    await addSnapshot('earlier', 'shop_db')
+    await writeAndRemove('shop_db', 'monday')
+    await addSnapshot('later', 'shop_db', deps.clock.nowMs() + 1)
+    assert.deepEqual(await host.volumes.removed.purgeMatching(() => false), [])
+    await host.volumes.removed.purgeMatching(() => true)
+    assert.deepEqual(listKept(), ['later'])
+  })
+
+  it("can be purged only by their own stack's deployers", async () => {
+    await writeAndRemove('shop_eu_db', 'monday', 'shop_eu')
+    const node = { ...deps, volumes: host.volumes, listNeeds: () => assert.fail('no volume is left to ask about') }
+    const purge = (stack: string) =>
+      removeStackVolume(node, { name: 'shop_eu_db', stacks: [stack], purge: true }, new AbortController().signal)
+    assert.deepEqual([(await purge('shop')).length, listKept().length], [0, 1])
+    assert.deepEqual([(await purge('shop_eu')).length, listKept().length], [1, 0])
+  })
+})
