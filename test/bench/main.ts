@@ -21,7 +21,7 @@ import { benchAtRest } from './at-rest.js'
 import { benchFollowing } from './following.js'
 import { benchAutoscale } from './autoscale.js'
 import { benchBackup } from './backup.js'
-import { benchStackBackup } from './stack-backup.js'
+import { benchBackupMemory, benchStackBackup } from './stack-backup.js'
 import type { Bench, BenchContext } from './bench.js'
 import { benchBuild } from './build.js'
 import { BuildahEngine } from './buildah-engine.js'
@@ -131,6 +131,7 @@ const otherBenches: Readonly<Record<string, Bench>> = {
   hosts: (context) => benchHosts(context, resolve(values.daemon)),
   backup: (context) => benchBackup(context, resolve(values.daemon)),
   'stack-backup': (context) => benchStackBackup(context, resolve(values.daemon)),
+  'backup-memory': (context) => benchBackupMemory(context, resolve(values.daemon)),
   standby: (context) => benchStandby(context, resolve(values.daemon), isEarlierRelease(peer) ? peer : undefined),
   rollout: (context) => benchRollout(context, { daemon: resolve(values.daemon), peer: peer === 'docker' }),
   stack: (context) => benchStack(context, { daemon: resolve(values.daemon), peer: peer === 'docker' }),

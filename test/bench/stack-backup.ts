@@ -21,19 +21,28 @@ volumes:
   data: {labels: {skep.max-pause-seconds: "600"}}
 `
 
-/** A stack's first backup and its restore beside restic alone, and the same bytes in ten times the files. */
-export async function benchStackBackup(context: BenchContext, daemon: string): Promise<Figure[]> {
+/** A stack's first backup and its restore, beside restic alone. */
+export function benchStackBackup(context: BenchContext, daemon: string): Promise<Figure[]> {
+  return measureStack(context, daemon, 'stack-backup')
+}
+
+/** The growth of the daemon for the same bytes in ten times the files. Takes over 20 minutes. */
+export function benchBackupMemory(context: BenchContext, daemon: string): Promise<Figure[]> {
+  return measureStack(context, daemon, 'backup-memory')
+}
+
+async function measureStack(context: BenchContext, daemon: string, bench: 'stack-backup' | 'backup-memory'): Promise<Figure[]> {
   const figures: Figure[] = []
-  for (const factor of [1, 10]) {
-    const [bytes, files] = [usualBytes * context.scale, Math.ceil(usualFiles * context.scale) * factor]
+  const bytes = usualBytes * context.scale
+  const files = Math.ceil(usualFiles * context.scale) * (bench === 'backup-memory' ? 10 : 1)
     const size = `${Math.round(bytes / 1e6)} MB in ${files} files`
-    context.say(`stack-backup: ${size}`)
+    context.say(`${bench}: ${size}`)
     const lab = await Lab.create({ hosts: 1, daemon: [daemon] })
     try {
       const host = lab.host(1)
       const data = await deployStack(lab)
       writeFiles(data, files, Math.round(bytes / files))
-      const alone = factor === 1 ? await measureRestic(lab, data) : undefined
+      const alone = bench === 'stack-backup' ? await measureRestic(lab, data) : undefined
       const backup = await measureSkep(host, ['backup', 'now', 'shop'])
       rmSync(join(data, 'd0/f0'))
       const restore = await measureSkep(host, ['backup', 'restore', 'shop', '--yes'])
@@ -42,7 +51,7 @@ export async function benchStackBackup(context: BenchContext, daemon: string): P
         ['first backup', backup, alone?.backup],
         ['restore', restore, alone?.restore],
       ] as const) {
-        const about = { bench: 'stack-backup', subject: `${action} of ${size}` }
+        const about = { bench, subject: `${action} of ${size}` }
         for (const [peerName, peerMs] of Object.entries(peers ?? {}))
           figures.push({ ...about, figure: 'time', unit: 'ms', skep: rounded(ms), peer: rounded(peerMs), peerName })
         figures.push({ ...about, figure: 'growth of the daemon', unit: 'MB', skep: rounded(growthMb) })
@@ -51,7 +60,6 @@ export async function benchStackBackup(context: BenchContext, daemon: string): P
       // Other programs on the machine may look like a leak. Tests check for leaks, not benchmarks.
       await lab.close().catch((thrown: unknown) => context.say(String(thrown)))
     }
-  }
   return figures
 }
 
