@@ -21,9 +21,12 @@ const rsyncPort = 873
 const rsyncFlags = ['-aHAXS', '--atimes', '--open-noatime', '--numeric-ids', '--delete', '--inplace']
 const patiently = { timeoutMs: 600_000, everyMs: 10 }
 
-/** Reports when it has started and when it is told to stop, and stops only once the bench has changed the data. */
-const taskScript = `trap 'touch /marks/stopping; until [ -e /marks/changed ]; do usleep 10000; done; exit' TERM
-touch /marks/started-$NODE
+/**
+ * Reports when it has started and when it is told to stop, and stops only once the bench has changed the data.
+ * A bound directory outside of /run would count as data, which keeps the task on its node.
+ */
+const taskScript = `trap 'touch /run/marks/stopping; until [ -e /run/marks/changed ]; do usleep 10000; done; exit' TERM
+touch /run/marks/started-$NODE
 sleep 10000 & wait`
 
 interface Times {
@@ -126,7 +129,14 @@ async function timeMove(lab: Lab, change: () => void): Promise<Times & { growthM
   await setAvailability(source, target, 'pause')
   await source.docker(
     ...['service', 'create', '-d', '--no-resolve-image', '--name', 'db', '--env', 'NODE={{.Node.Hostname}}'],
-    ...['--stop-grace-period', '5m', '--mount', 'src=data,dst=/data', '--mount', `type=bind,src=${marks},dst=/marks`],
+    ...[
+      '--stop-grace-period',
+      '5m',
+      '--mount',
+      'src=data,dst=/data',
+      '--mount',
+      `type=bind,src=${marks},dst=/run/marks`,
+    ],
     ...['busybox', 'sh', '-c', taskScript],
   )
   await converged(source, 'db', 1)

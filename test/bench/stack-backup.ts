@@ -31,35 +31,39 @@ export function benchBackupMemory(context: BenchContext, daemon: string): Promis
   return measureStack(context, daemon, 'backup-memory')
 }
 
-async function measureStack(context: BenchContext, daemon: string, bench: 'stack-backup' | 'backup-memory'): Promise<Figure[]> {
+async function measureStack(
+  context: BenchContext,
+  daemon: string,
+  bench: 'stack-backup' | 'backup-memory',
+): Promise<Figure[]> {
   const figures: Figure[] = []
   const bytes = usualBytes * context.scale
   const files = Math.ceil(usualFiles * context.scale) * (bench === 'backup-memory' ? 10 : 1)
-    const size = `${Math.round(bytes / 1e6)} MB in ${files} files`
-    context.say(`${bench}: ${size}`)
-    const lab = await Lab.create({ hosts: 1, daemon: [daemon] })
-    try {
-      const host = lab.host(1)
-      const data = await deployStack(lab)
-      writeFiles(data, files, Math.round(bytes / files))
-      const alone = bench === 'stack-backup' ? await measureRestic(lab, data) : undefined
-      const backup = await measureSkep(host, ['backup', 'now', 'shop'])
-      rmSync(join(data, 'd0/f0'))
-      const restore = await measureSkep(host, ['backup', 'restore', 'shop', '--yes'])
-      assert.equal(readdirSync(data).flatMap((name) => readdirSync(join(data, name))).length, files)
-      for (const [action, { ms, growthMb }, peers] of [
-        ['first backup', backup, alone?.backup],
-        ['restore', restore, alone?.restore],
-      ] as const) {
-        const about = { bench, subject: `${action} of ${size}` }
-        for (const [peerName, peerMs] of Object.entries(peers ?? {}))
-          figures.push({ ...about, figure: 'time', unit: 'ms', skep: rounded(ms), peer: rounded(peerMs), peerName })
-        figures.push({ ...about, figure: 'growth of the daemon', unit: 'MB', skep: rounded(growthMb) })
-      }
-    } finally {
-      // Other programs on the machine may look like a leak. Tests check for leaks, not benchmarks.
-      await lab.close().catch((thrown: unknown) => context.say(String(thrown)))
+  const size = `${Math.round(bytes / 1e6)} MB in ${files} files`
+  context.say(`${bench}: ${size}`)
+  const lab = await Lab.create({ hosts: 1, daemon: [daemon] })
+  try {
+    const host = lab.host(1)
+    const data = await deployStack(lab)
+    writeFiles(data, files, Math.round(bytes / files))
+    const alone = bench === 'stack-backup' ? await measureRestic(lab, data) : undefined
+    const backup = await measureSkep(host, ['backup', 'now', 'shop'])
+    rmSync(join(data, 'd0/f0'))
+    const restore = await measureSkep(host, ['backup', 'restore', 'shop', '--yes'])
+    assert.equal(readdirSync(data).flatMap((name) => readdirSync(join(data, name))).length, files)
+    for (const [action, { ms, growthMb }, peers] of [
+      ['first backup', backup, alone?.backup],
+      ['restore', restore, alone?.restore],
+    ] as const) {
+      const about = { bench, subject: `${action} of ${size}` }
+      for (const [peerName, peerMs] of Object.entries(peers ?? {}))
+        figures.push({ ...about, figure: 'time', unit: 'ms', skep: rounded(ms), peer: rounded(peerMs), peerName })
+      figures.push({ ...about, figure: 'growth of the daemon', unit: 'MB', skep: rounded(growthMb) })
     }
+  } finally {
+    // Other programs on the machine may look like a leak. Tests check for leaks, not benchmarks.
+    await lab.close().catch((thrown: unknown) => context.say(String(thrown)))
+  }
   return figures
 }
 

@@ -24,11 +24,11 @@ const patiently = { timeoutMs: 600_000, everyMs: 10 }
  * The task never rests, or a round would have nothing to do in its freeze. It appends to a log and, like a database,
  * writes to every large file while the mark `busy` exists. It does not stop while the mark `hold` exists.
  */
-const taskScript = `trap 'touch /marks/stopping; while [ -e /marks/hold ]; do usleep 10000; done; exit' TERM
-touch /marks/started-$NODE
+const taskScript = `trap 'touch /run/marks/stopping; while [ -e /run/marks/hold ]; do usleep 10000; done; exit' TERM
+touch /run/marks/started-$NODE
 while :; do
   echo >>/data/log
-  if [ -e /marks/busy ]; then for file in /data/large-*; do echo $RANDOM 1<>$file; done; fi
+  if [ -e /run/marks/busy ]; then for file in /data/large-*; do echo $RANDOM 1<>$file; done; fi
   usleep 20000
 done`
 
@@ -108,7 +108,7 @@ class CopiedVolume {
     }
     await primary.docker(
       ...['service', 'create', '-d', '--no-resolve-image', '--name', 'db', '--env', 'NODE={{.Node.Hostname}}'],
-      ...['--mount', 'src=data,dst=/data', '--mount', `type=bind,src=${marks},dst=/marks`],
+      ...['--mount', 'src=data,dst=/data', '--mount', `type=bind,src=${marks},dst=/run/marks`],
       ...['--stop-grace-period', '5m', 'busybox', 'sh', '-c', taskScript],
     )
     await converged(primary, 'db', 1)
