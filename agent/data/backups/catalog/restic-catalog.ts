@@ -168,9 +168,10 @@ class ResticCatalog implements BackupCatalog {
   }
 
   private async checkHasParts(record: CatalogRecord): Promise<void> {
-    const present = new Set(listWholeParts((await this.readInventory()).runs).map(partIdOf))
     // The swarm's state is worth having even if a service outside the stacks has lost an earlier backup.
     const needed = record.kind === 'swarm' ? record.imageIds : listNeededParts(record)
+    if (needed.length === 0) return
+    const present = new Set(listWholeParts((await this.readInventory()).runs).map(partIdOf))
     const missing = needed.find((id) => !present.has(id))
     if (missing === undefined) return
     const what = record.imageIds.includes(missing) ? 'image' : 'snapshot'
