@@ -3,6 +3,7 @@ import type { Clock, Timer } from '#base/clock.js'
 
 /** Shorter buffers are too small to matter. */
 const longBufferBytes = 64 * 1024
+const longStreamBytes = 4 * 1024 * 1024
 const idleAfterMs = 30_000
 /**
  * Without it, V8 also collects the whole heap after every 64 MB of buffers, which takes seconds with a million tasks.
@@ -23,6 +24,9 @@ const v8: Engine = {
   setFlags: setFlagsFromString,
 }
 
+/** The flags belong to the engine. When one pace ends, another one sets them again with its next piece of work. */
+const growthPercents = new WeakMap<Engine, number>()
+
 /** How far a heap may grow between two collections while long buffers arrive, in percent of what is alive. */
 const growthPercentOf = (heapBytes: number): number => (heapBytes < 500e6 ? 200 : heapBytes < 1e9 ? 100 : 40)
 
@@ -35,7 +39,7 @@ const growthPercentOf = (heapBytes: number): number => (heapBytes < 500e6 ? 200 
 export class CollectionPace implements Disposable {
   private timer: Timer | undefined
   private lastMs = 0
-  private growthPercent = 0
+  private streamedBytes = 0
 
   constructor(
     private readonly clock: Clock,
@@ -45,6 +49,14 @@ export class CollectionPace implements Disposable {
   /** Call it for each buffer that is received and kept. */
   keeps({ length }: Uint8Array): void {
     if (length >= longBufferBytes) this.allowGrowth()
+  }
+
+  /** Call it for each buffer of a stream, which may be short and is dropped at once. */
+  countStreamed(bytes: number): void {
+    this.streamedBytes += bytes
+    if (this.streamedBytes < longStreamBytes) return
+    this.streamedBytes = 0
+    this.allowGrowth()
   }
 
   /** Call it for each piece of work that replaces many objects of a large heap. */
@@ -64,8 +76,8 @@ export class CollectionPace implements Disposable {
 
   /** 0 leaves it to V8. */
   private allow(growthPercent: number): void {
-    if (growthPercent === this.growthPercent) return
-    this.growthPercent = growthPercent
+    if (growthPercent === growthPercents.get(this.engine)) return
+    growthPercents.set(this.engine, growthPercent)
     this.engine.setFlags(`--heap-growing-percent=${growthPercent}`)
     if (this.engine.majorVersion === 13) this.engine.setFlags(`--${growthPercent > 0 ? '' : 'no-'}${countBuffersFlag}`)
   }

@@ -33,7 +33,11 @@ const round = fc.tuple(edits, edits)
 const mapped: FileEdit[] = [{ kind: 'mmap', path: 'a', other: '', page: 0, byte: 0 }]
 
 const overTheWire = (changes: AsyncIterable<Change>): AsyncIterable<Change> =>
-  decodeChanges(Readable.from(encodeChanges(changes)), () => undefined)
+  decodeChanges(Readable.from(copyEach(encodeChanges(changes))), () => undefined)
+
+async function* copyEach(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  for await (const chunk of chunks) yield Buffer.from(chunk)
+}
 
 /** The full comparison, by other programs. */
 const describeAll = (folder: string): string[] =>
@@ -143,6 +147,28 @@ describe('the short cut of a capture', function () {
     })
     await fc.assert(property, { numRuns: 3 * numRuns, examples: [[mapped, [], mapped]] })
   })
+
+  for (const fileSystem of ['ext4', 'xfs', 'btrfs'] as const)
+    it(`follows files of many chunks that change, grow, shrink and get holes, on ${fileSystem}`, async () => {
+      useDisk(fileSystem)
+      const source = await makeSource()
+      runShell(source, 'for name in changed grown shrunk sparse; do head -c 9000001 /dev/urandom >$name; done')
+      const log = { ...nullLogger, warn: () => assert.fail('it has fallen back to rsync') }
+      const copy = new LocalCopy({ ...deps, log }, `${source}.home`, false, { bound: undefined })
+      const [target, remote] = [mkdtempSync(`${source}.`), new RemoteCopy(deps)]
+      await copy.prepare(source, { version: '1', isFull: true, interruptWriters, signal })
+      await applyChanges(target, overTheWire(remote.findChanges('1', { source, interruptWriters, signal })))
+      runShell(
+        source,
+        `for at in 0 65533 1048573 4300000 8999995; do echo hello | dd of=changed bs=1 seek=$at conv=notrunc status=none; done
+         echo more >>grown; truncate -s 5000003 shrunk
+         fallocate -p -o 1M -l 5M sparse; fallocate -p -o 7M -l 2M sparse`,
+      )
+      await copy.take(source, signal)
+      await copy.finish(signal)
+      await applyChanges(target, overTheWire(remote.findChanges('2', { source, signal })))
+      for (const folder of [copy.folder, target]) assert.deepEqual(describeAll(folder), describeAll(source), folder)
+    })
 
   it('changes nothing outside of the copy, whatever the paths are', async () => {
     runShell(root, 'mkdir copy; echo own > file; chmod 600 file; ln -s .. copy/up; ln -s ../file copy/link')

@@ -109,14 +109,28 @@ const utimensat = syscall<[number, Uint8Array, Uint8Array, number]>(
 /** AT_SYMLINK_NOFOLLOW of fcntl.h. */
 const doNotFollow = 0x100
 const nsPerSecond = 1_000_000_000n
+const timespecs = new BigInt64Array(4)
 
 /** Sets the times of a file or link to the nanosecond, which Node.js cannot (utimensat(2)). */
 export function setTimes(path: RawPath, accessedNs: bigint, modifiedNs: bigint): void {
-  const times = [accessedNs, modifiedNs].flatMap((ns) => {
+  for (const [index, ns] of [accessedNs, modifiedNs].entries()) {
     const fraction = ((ns % nsPerSecond) + nsPerSecond) % nsPerSecond
-    return [(ns - fraction) / nsPerSecond, fraction]
-  })
-  utimensat(workingFolder, cPath(path), new Uint8Array(BigInt64Array.from(times).buffer), doNotFollow)
+    timespecs[2 * index] = (ns - fraction) / nsPerSecond
+    timespecs[2 * index + 1] = fraction
+  }
+  utimensat(workingFolder, cPath(path), new Uint8Array(timespecs.buffer), doNotFollow)
+}
+
+const syncRange = asyncSyscall<[number, number, number, number]>(
+  'int sync_file_range(int fd, off_t offset, off_t nbytes, unsigned int flags)',
+)
+
+/** SYNC_FILE_RANGE_WRITE of fcntl.h. */
+const beginWriting = 2
+
+/** Has the kernel begin to write a file's dirty pages (sync_file_range(2)). Only a later sync reports the disk's errors. */
+export async function startWriteback(fd: number): Promise<void> {
+  await syncRange(fd, 0, 0, beginWriting).catch(() => undefined)
 }
 
 const syncfsCall = asyncSyscall<[number]>('int syncfs(int fd)')

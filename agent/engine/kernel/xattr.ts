@@ -27,10 +27,9 @@ const listCall = syscall<[Uint8Array, Uint8Array, number]>(
 
 /** Converts a path for C: bytes with a zero at the end. Throws `RangeError` for a path with a zero inside. */
 export function cPath(path: RawPath): Uint8Array {
-  const bytes = typeof path === 'string' ? Buffer.from(path, 'utf8') : path
-  if (bytes.includes(0)) throw new RangeError('a path cannot hold a zero byte')
-  const terminated = new Uint8Array(bytes.length + 1)
-  terminated.set(bytes)
+  // A small `Uint8Array` of its own would have to be moved out of V8's heap for the call. Buffers share a pool.
+  const terminated = typeof path === 'string' ? Buffer.from(`${path}\0`) : Buffer.concat([path], path.length + 1)
+  if (terminated.indexOf(0) < terminated.length - 1) throw new RangeError('a path cannot hold a zero byte')
   return terminated
 }
 
@@ -75,6 +74,7 @@ export function listXattrs(path: RawPath): string[] {
   const buffer = scratch
   try {
     const size = withDetail(printablePath(path), () => listCall(cPath(path), buffer, buffer.length))
+    if (size === 0) return []
     return Buffer.from(buffer.subarray(0, size)).toString('utf8').split('\0').filter(Boolean)
   } catch (thrown) {
     if (errnoOf(thrown) === 'ENOTSUP') return []

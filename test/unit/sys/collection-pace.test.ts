@@ -27,6 +27,21 @@ describe('the pace of garbage collections', () => {
     assert.equal(flags.at(-1), '--heap-growing-percent=0')
   })
 
+  it('is slower during a long stream, also after another one has ended', () => {
+    const flags: string[] = []
+    const engine = { majorVersion: 11, heapBytes: () => 1e8, setFlags: (set: string) => flags.push(set) }
+    const [one, other] = [new CollectionPace(new SimClock(), engine), new CollectionPace(new SimClock(), engine)]
+    for (const pace of [one, other]) pace.countStreamed(3e6)
+    assert.equal(flags.length, 0)
+    for (const pace of [one, other]) pace.countStreamed(3e6)
+    one[Symbol.dispose]()
+    other.countStreamed(6e6)
+    assert.deepEqual(
+      flags,
+      [200, 0, 200].map((percent) => `--heap-growing-percent=${percent}`),
+    )
+  })
+
   it('lets a large heap grow less, and counts buffers with the heap where V8 can', () => {
     const flags: string[] = []
     let heapBytes = 0

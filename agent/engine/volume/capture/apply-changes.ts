@@ -16,7 +16,7 @@ import { promisify } from 'node:util'
 import { errnoOf, invalid } from '#base/errors.js'
 import { TimeSlice } from '#base/time-slice.js'
 import { removeTree } from '#sys/remove-tree.js'
-import { freeRange, setTimes } from '../../kernel/files.js'
+import { freeRange, setTimes, startWriteback } from '../../kernel/files.js'
 import { makeNode, unpackDevice } from '../../kernel/mknod.js'
 import { removeXattr, setXattr } from '../../kernel/xattr.js'
 import { osPath } from '../../snapshot/paths.js'
@@ -29,20 +29,33 @@ import { listPortableXattrs, type Attributes } from './listing.js'
 const writeInPool = promisify(write)
 const truncateInPool = promisify(ftruncate)
 
+const writebackBytes = 8 * 1024 * 1024
+
 /**
  * Changes a copy in place, without waiting for the disk. No change can reach a file outside of it. Each change is
- * applied before the next is asked for. Throws `NoRoomError`.
+ * applied before the next is asked for. If the caller will sync the copy, `writesEarly` lets the disk work meanwhile.
+ * Throws `NoRoomError`.
  */
-export async function applyChanges(folder: string, changes: AsyncIterable<Change>): Promise<void> {
+export async function applyChanges(
+  folder: string,
+  changes: AsyncIterable<Change>,
+  { writesEarly = false } = {},
+): Promise<void> {
   using tree = new HeldTree(folder)
   const slice = new TimeSlice()
   let file: OpenFile | undefined
+  let dirtyBytes = 0
   try {
     for await (const change of changes) {
       await slice.pause()
       if (change.kind === 'write' || change.kind === 'zero') {
         if (!file) throw invalid('a copy has blocks that belong to no file')
         await writeBlocks(file.fd, change)
+        dirtyBytes += change.length
+        if (writesEarly && dirtyBytes >= writebackBytes) {
+          dirtyBytes = 0
+          await startWriteback(file.fd)
+        }
         continue
       }
       file?.[Symbol.dispose]()

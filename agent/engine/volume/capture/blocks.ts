@@ -1,4 +1,3 @@
-import { hash } from 'node:crypto'
 import { fstatSync, read, readSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { TimeSlice } from '#base/time-slice.js'
@@ -13,6 +12,11 @@ export const chunkBytes = 1024 * 1024
 /** For a smaller read or write, the way through the thread pool costs more than the call. */
 export const pooledBytesMin = 64 * 1024
 
+/** Two files are first compared in spans of this size, because most are equal and each call has its price. */
+const spanBytes = 64 * 1024
+/** Reads go on while a chunk is compared and sent or written. */
+const chunksAtOnce = 3
+
 const zeros = Buffer.alloc(chunkBytes)
 
 /** Tells which blocks of a file the copy already has. */
@@ -21,8 +25,8 @@ export interface Baseline {
   blockBytes: number
   /** False only if the copy surely has nothing but zeros there. */
   mayHaveData(start: number, end: number): Promise<boolean> | boolean
-  /** Called before the blocks of this range are asked for. */
-  load?(offset: number, length: number): Promise<void>
+  /** Set if the copy is an open file of this host. Equal blocks of the two files are then passed over. */
+  fd?: number
   has(block: Buffer, offset: number): boolean
 }
 
@@ -31,71 +35,98 @@ export const unknownBaseline: Baseline = { blockBytes: pageBytes, mayHaveData: (
 /** A copy that has just been created. */
 export const emptyBaseline: Baseline = { blockBytes: pageBytes, mayHaveData: () => false, has: isZero }
 
-/** The hashes of a file's blocks by their offsets. Blocks of zeros have none. */
-export type BlockHashes = Map<number, string>
+/** A copy in an open file of this host. */
+export function fileBaseline(fd: number): Baseline {
+  return { ...unknownBaseline, fd, mayHaveData: async (start, end) => (await findDataStart(fd, start)) < end }
+}
 
-/** A copy on another node, of which `before` is known. Fills `after` for the next pass. */
-export function hashBaseline(before: BlockHashes | undefined, after: BlockHashes, blockBytes: number): Baseline {
-  return {
-    blockBytes,
-    mayHaveData: () => before !== undefined,
-    has(block, offset) {
-      if (!isZero(block)) after.set(offset, hash('sha256', block, 'binary'))
-      return before?.get(offset) === after.get(offset)
-    },
-  }
+interface Chunk {
+  offset: number
+  data: Buffer
+  /** The same range of the baseline's file. */
+  old: Buffer | undefined
+  /** The buffers are filled once these have succeeded. */
+  reads: Promise<PromiseSettledResult<void>[]>
 }
 
 /** Compares files block by block, one at a time. */
 export class BlockReader {
-  private readonly chunk = Buffer.allocUnsafe(chunkBytes)
-  private readonly oldChunk = Buffer.allocUnsafe(chunkBytes)
+  private readonly buffers: Buffer[] = []
   private readonly slice = new TimeSlice()
 
   constructor(private readonly signal: AbortSignal) {}
 
-  /** A copy in an open file of this host. */
-  fileBaseline(fd: number): Baseline {
-    let loadedAt = 0
-    return {
-      blockBytes: pageBytes,
-      mayHaveData: async (start, end) => (await findDataStart(fd, start)) < end,
-      load: (offset, length) => {
-        loadedAt = offset
-        return fill(this.oldChunk.subarray(0, length), fd, offset)
-      },
-      has: (block, offset) => block.compare(this.oldChunk, offset - loadedAt, offset - loadedAt + block.length) === 0,
-    }
+  /** The blocks in a range of a file that the copy lacks. Long holes are not read. */
+  compare(fd: number, start: number, end: number, baseline: Baseline): AsyncGenerator<BlockChange> {
+    return end - start > chunkBytes && isSparse(fd)
+      ? this.compareSparse(fd, start, end, baseline)
+      : this.compareDense(fd, start, end, baseline)
   }
 
-  /** The blocks in a range of a file that the copy lacks. Long holes are not read. */
-  async *compare(fd: number, start: number, end: number, baseline: Baseline): AsyncGenerator<BlockChange> {
-    const mayHaveHoles = end - start > chunkBytes && isSparse(fd)
+  private async *compareSparse(
+    fd: number,
+    start: number,
+    end: number,
+    baseline: Baseline,
+  ): AsyncGenerator<BlockChange> {
     for (let offset = start; offset < end; ) {
-      await this.slice.pause()
-      this.signal.throwIfAborted()
-      const dataStart = mayHaveHoles ? await findDataStart(fd, offset) : offset
-      const holeEnd = Math.min(end, Math.floor(dataStart / chunkBytes) * chunkBytes)
+      const holeEnd = Math.min(end, Math.floor((await findDataStart(fd, offset)) / chunkBytes) * chunkBytes)
       if (holeEnd > offset) {
         if (await baseline.mayHaveData(offset, holeEnd)) yield { kind: 'zero', offset, length: holeEnd - offset }
         offset = holeEnd
-        continue
+      } else {
+        yield* this.compareDense(fd, offset, Math.min(end, offset + chunkBytes), baseline)
+        offset += chunkBytes
       }
-      const chunk = this.chunk.subarray(0, Math.min(chunkBytes, end - offset))
-      // Both reads have to end before an error lets the caller close the files.
-      for (const result of await Promise.allSettled([fill(chunk, fd, offset), baseline.load?.(offset, chunk.length)]))
-        if (result.status === 'rejected') throw result.reason
-      yield* findChanges(chunk, offset, baseline)
-      offset += chunk.length
+    }
+  }
+
+  private async *compareDense(fd: number, start: number, end: number, baseline: Baseline): AsyncGenerator<BlockChange> {
+    const ahead: Chunk[] = []
+    let begun = 0
+    const takeChunk = (): Chunk | undefined => {
+      for (; ahead.length < chunksAtOnce && start + begun * chunkBytes < end; begun++) {
+        const offset = start + begun * chunkBytes
+        const length = Math.min(chunkBytes, end - offset)
+        const buffer = (this.buffers[begun % chunksAtOnce] ??= Buffer.allocUnsafe(2 * chunkBytes))
+        ahead.push(readChunk(buffer, fd, baseline.fd, offset, length))
+      }
+      return ahead.shift()
+    }
+    try {
+      for (let chunk = takeChunk(); chunk; chunk = takeChunk()) {
+        for (const result of await chunk.reads) if (result.status === 'rejected') throw result.reason
+        await this.slice.pause()
+        this.signal.throwIfAborted()
+        for (const change of findChanges(chunk, baseline)) yield change
+      }
+    } finally {
+      // All reads have to end before the caller closes the files.
+      for (const { reads } of ahead) await reads
     }
   }
 }
 
+function readChunk(buffer: Buffer, fd: number, oldFd: number | undefined, offset: number, length: number): Chunk {
+  const data = buffer.subarray(0, length)
+  if (oldFd === undefined) return { offset, data, old: undefined, reads: Promise.allSettled([fill(data, fd, offset)]) }
+  const old = buffer.subarray(length, 2 * length)
+  return { offset, data, old, reads: Promise.allSettled([fill(data, fd, offset), fill(old, oldFd, offset)]) }
+}
+
 /** Neighbouring blocks share a change. */
-function findChanges(chunk: Buffer, chunkOffset: number, baseline: Baseline): BlockChange[] {
+function findChanges({ offset: chunkOffset, data: chunk, old }: Chunk, baseline: Baseline): BlockChange[] {
+  const { blockBytes } = baseline
+  const isUnchanged = (start: number, length: number): boolean => {
+    const end = Math.min(chunk.length, start + length)
+    return old?.compare(chunk, start, end, start, end) === 0
+  }
   const runs: { kind: BlockChange['kind']; start: number; end: number }[] = []
-  for (let start = 0; start < chunk.length; start += baseline.blockBytes) {
-    const block = chunk.subarray(start, start + baseline.blockBytes)
+  let isSpanUnchanged = false
+  for (let start = 0; start < chunk.length; start += blockBytes) {
+    if (start % spanBytes === 0) isSpanUnchanged = isUnchanged(start, spanBytes)
+    if (isSpanUnchanged || isUnchanged(start, blockBytes)) continue
+    const block = chunk.subarray(start, start + blockBytes)
     if (baseline.has(block, chunkOffset + start)) continue
     const kind = isZero(block) ? 'zero' : 'write'
     const last = runs.at(-1)
@@ -108,7 +139,7 @@ function findChanges(chunk: Buffer, chunkOffset: number, baseline: Baseline): Bl
   })
 }
 
-function isZero(block: Buffer): boolean {
+export function isZero(block: Buffer): boolean {
   return block.compare(zeros, 0, block.length) === 0
 }
 

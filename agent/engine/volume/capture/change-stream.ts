@@ -1,4 +1,4 @@
-import type { Readable } from 'node:stream'
+import { PassThrough, pipeline, type Readable } from 'node:stream'
 import { internal, invalid, messageOf, unavailable } from '#base/errors.js'
 import { complete, count, mapOf, text, variants } from '#model/schema/json-check.js'
 import { chunkBytes } from './blocks.js'
@@ -18,6 +18,8 @@ type Header =
 
 const lengthBytes = 4
 const batchBytesMin = 256 * 1024
+/** So many chunks, of 16 KiB with TLS, can arrive while a change is applied. */
+const waitingChunksMax = 32
 
 const checkHeader = variants<Header, 'kind'>('kind', {
   remove: { path: text },
@@ -41,6 +43,7 @@ const checkHeader = variants<Header, 'kind'>('kind', {
   failure: { message: text },
 })
 
+/** A buffer is valid only until the next one is asked for. */
 export async function* encodeChanges(changes: AsyncIterable<Change>): AsyncGenerator<Buffer> {
   const batch: Buffer[] = []
   let batchBytes = 0
@@ -49,10 +52,11 @@ export async function* encodeChanges(changes: AsyncIterable<Change>): AsyncGener
       const header = encodeHeader(change)
       const data = change.kind === 'write' ? change.data : Buffer.alloc(0)
       batchBytes += header.length + data.length
-      // The data is copied either way, because its buffer is used again.
+      // Data that waits is copied, because its buffer is used again.
       if (batchBytes < batchBytesMin) batch.push(header, Buffer.from(data))
       else {
-        yield Buffer.concat([...batch.splice(0), header, data])
+        yield Buffer.concat([...batch.splice(0), header])
+        if (data.length > 0) yield data
         batchBytes = 0
       }
     }
@@ -72,7 +76,9 @@ function encodeHeader(header: Header): Buffer {
 
 /** Throws the stream's error, `unavailable` if it ends early, `invalid`, and `internal` with the sender's failure. */
 export async function* decodeChanges(stream: Readable, onBytes: (count: number) => void): AsyncGenerator<Change> {
-  const chunks = stream[Symbol.asyncIterator]() as AsyncIterator<Buffer>
+  // The iterator of a byte stream would copy all waiting chunks into a new buffer. It gets the error of the pipeline.
+  const queue = new PassThrough({ objectMode: true, highWaterMark: waitingChunksMax / 2 })
+  const chunks = pipeline(stream, queue, () => undefined)[Symbol.asyncIterator]() as AsyncIterator<Buffer>
   const buffer = Buffer.allocUnsafe(chunkBytes)
   let rest: Buffer = Buffer.alloc(0)
   const read = async (length: number): Promise<Buffer> => {

@@ -12,7 +12,7 @@ import { canClone } from '../tree-clone.js'
 import { copyTreeLocally } from '../tree-copy.js'
 import { measureTree, surveyTree, type TreeSize, type TreeSurvey } from '../tree-size.js'
 import { applyChanges } from './apply-changes.js'
-import { BlockReader, chunkBytes, emptyBaseline, pageBytes } from './blocks.js'
+import { BlockReader, chunkBytes, emptyBaseline, fileBaseline, pageBytes } from './blocks.js'
 import { boundSizeMax, TooLargeError, type BoundSource } from './bound-source.js'
 import type { CaptureDeps, CaptureMethod, Capturer, Preparation } from './capturer.js'
 import { ChangeLog } from './change-log.js'
@@ -31,8 +31,8 @@ export interface SingleMoment {
 
 /**
  * Captures moments in a copy on this host, of which each pass writes only the changed blocks. Where files can share
- * blocks, a large file is only reflinked during the freeze, and compared after it. The copy's listing is kept only in
- * memory, so the copy is of no use after a failure or to the next daemon.
+ * blocks, a large file is only reflinked during the freeze, and a series compares it afterwards. The copy's listing is
+ * kept only in memory, so the copy is of no use after a failure or to the next daemon.
  */
 export class LocalCopy implements Capturer {
   readonly folder: string
@@ -159,13 +159,14 @@ export class LocalCopy implements Capturer {
     // The exact pass will read a busy file anyway. It should only not have much to write.
     if (!isExact && !entry.isSettled && old && entry.size <= old.size * 1.1) return
     using file = copy.open(path, constants.O_RDWR)
-    if (this.method === 'reflink') {
-      if (!old && (await cloneContent(fd, file.fd))) return
-      if (isExact && entry.size > chunkBytes && (await this.stageFile(path, fd, entry))) return
-    }
     // Only a series has to know which blocks were written.
+    if (this.method === 'reflink') {
+      const isSlowToCompare = isExact && entry.size > chunkBytes
+      if ((!old || (this.once && isSlowToCompare)) && (await cloneContent(fd, file.fd))) return
+      if (!this.once && isSlowToCompare && (await this.stageFile(path, fd, entry))) return
+    }
     if (this.once && !old && (await copyWholeFile(fd, file.fd, entry.size, signal))) return
-    yield* reader.compare(fd, 0, entry.size, old || this.once ? reader.fileBaseline(file.fd) : emptyBaseline)
+    yield* reader.compare(fd, 0, entry.size, old || this.once ? fileBaseline(file.fd) : emptyBaseline)
   }
 
   /** False if the file cannot be reflinked: on btrfs, one with `chattr +C`. */
@@ -186,7 +187,7 @@ export class LocalCopy implements Capturer {
       using clone = openFile(join(this.stage, String(index)), constants.O_RDONLY)
       using file = copy.open(path)
       yield { kind: 'content', path, size }
-      yield* reader.compare(clone.fd, 0, size, reader.fileBaseline(file.fd))
+      yield* reader.compare(clone.fd, 0, size, fileBaseline(file.fd))
       yield { kind: 'attributes', path, attributes }
     }
   }

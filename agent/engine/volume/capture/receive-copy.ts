@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { PassThrough, type Duplex } from 'node:stream'
 import { onAbort } from '#base/abort.js'
 import { internal, kindOf, messageOf } from '#base/errors.js'
+import { CollectionPace } from '#sys/collection-pace.js'
 import { isSubvolume } from '../../kernel/btrfs.js'
 import { setTimes, syncFileSystem } from '../../kernel/files.js'
 import { readFrames } from '../copy-frames.js'
@@ -55,7 +56,14 @@ export interface ReceivedCopy {
  * Makes a directory equal to what `sendCopy` has, in the cheapest form that both nodes can use, and resolves once that
  * is on disk. The last resort is rsync, which compares everything. Throws like `receiveTree`.
  */
-export async function receiveCopy(deps: CaptureDeps, copy: IncomingCopy): Promise<ReceivedCopy> {
+export async function receiveCopy(deps: CaptureDeps, given: IncomingCopy): Promise<ReceivedCopy> {
+  // TLS puts every 16 KiB into a new buffer. At V8's own pace, collecting them takes half of the receiver's CPU time.
+  using pace = new CollectionPace(deps.clock)
+  const onBytes = (count: number): void => {
+    pace.countStreamed(count)
+    given.onBytes(count)
+  }
+  const copy = { ...given, onBytes }
   const { environment, log } = deps
   const { folder, version, base, isExact, signal } = copy
   await makeDataFolder(folder, environment)
@@ -108,7 +116,7 @@ async function receiveShortCut(
   if (base === undefined) return undefined
   return request<ReceivedCopy>(copy, { form: 'changes', version, base }, async (stream) => {
     const log = new ChangeLog()
-    await applyChanges(folder, log.record(decodeChanges(stream, copy.onBytes)))
+    await applyChanges(folder, log.record(decodeChanges(stream, copy.onBytes)), { writesEarly: true })
     return { form: 'changes', log }
   })
 }

@@ -1,5 +1,6 @@
 import { measureTree } from '../tree-size.js'
-import { BlockReader, chunkBytes, hashBaseline, type BlockHashes } from './blocks.js'
+import { BlockHasher, type BlockHashes } from './block-hashes.js'
+import { BlockReader, chunkBytes } from './blocks.js'
 import type { CaptureDeps } from './capturer.js'
 import { ChangeTracker, type SuspectFile, type TrackedPass } from './change-tracker.js'
 import type { BlockChange, Change } from './changes.js'
@@ -17,6 +18,7 @@ export class RemoteCopy {
   version: string | undefined = ''
   private readonly tracker: ChangeTracker
   private readonly hashes = new Map<string, BlockHashes>()
+  private readonly hasher = new BlockHasher()
   private blockBytes = blockBytesMin
 
   constructor(private readonly deps: CaptureDeps) {
@@ -33,7 +35,7 @@ export class RemoteCopy {
     const reader = new BlockReader(pass.signal)
     const compare = ({ path, fd, entry, old }: SuspectFile): AsyncIterable<BlockChange> => {
       const after: BlockHashes = new Map()
-      const baseline = hashBaseline(old && this.hashes.get(path), after, this.blockBytes)
+      const baseline = this.hasher.createBaseline(old && this.hashes.get(path), after, this.blockBytes)
       this.hashes.set(path, after)
       return reader.compare(fd, 0, entry.size, baseline)
     }

@@ -1,7 +1,7 @@
 import { closeSync, statSync } from 'node:fs'
-import type { Duplex } from 'node:stream'
-import { pipeline } from 'node:stream/promises'
-import { onAbort } from '#base/abort.js'
+import { addAbortSignal, type Duplex } from 'node:stream'
+import { finished, pipeline } from 'node:stream/promises'
+import { onAbort, unlessAborted } from '#base/abort.js'
 import { invalid, messageOf, StatusError } from '#base/errors.js'
 import { oneOf, shape, text, type Check } from '#model/schema/json-check.js'
 import { openPipe } from '../../kernel/posix-spawn.js'
@@ -38,6 +38,7 @@ export const wantedCopy = shape<WantedCopy>({
 
 export interface CopyCall {
   wanted: WantedCopy
+  /** The stream must be done with a chunk when it calls back, as a socket is. */
   accept(): Duplex
   signal: AbortSignal
 }
@@ -74,8 +75,18 @@ export async function sendCopy(tree: Sendable, call: CopyCall, environment: Node
   throw new StatusError('unsupported', `the volume cannot be sent in the form "${form}"`)
 }
 
-function sendAll(call: CopyCall, chunks: AsyncIterable<Buffer>): Promise<void> {
-  return pipeline(chunks, call.accept().resume(), { signal: call.signal })
+/** Asks for a chunk only once the stream has called back for the one before, so that chunks can share a buffer. */
+async function sendAll(call: CopyCall, chunks: AsyncIterable<Buffer>): Promise<void> {
+  const stream = call.accept().resume()
+  const closed = new AbortController()
+  const ended = finished(addAbortSignal(call.signal, stream), { readable: false })
+  ended.catch((thrown: unknown) => closed.abort(thrown))
+  for await (const chunk of chunks) {
+    const written = new Promise<Error | null | undefined>((resolve) => stream.write(chunk, resolve))
+    if (await unlessAborted(written, closed.signal)) return ended
+  }
+  stream.end()
+  return ended
 }
 
 async function* encodeDigest(folder: string, signal: AbortSignal): AsyncGenerator<Buffer> {

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { unavailable } from '#base/errors.js'
 import { mayHaveNestedSubvolume } from '../../kernel/btrfs.js'
 import { syncFileSystem } from '../../kernel/files.js'
-import { BlockReader, emptyBaseline } from './blocks.js'
+import { BlockReader, emptyBaseline, fileBaseline } from './blocks.js'
 import type { CaptureDeps, Capturer, Preparation } from './capturer.js'
 import { hasClockStepped, readClockOffsetMs, settleMs } from './change-tracker.js'
 import { planChanges, type Change } from './changes.js'
@@ -97,6 +97,6 @@ async function* compareSnapshots(
     if (change.kind !== 'content') continue
     using file = tree.open(change.path)
     using old = created === change.path ? undefined : oldTree.open(change.path)
-    yield* reader.compare(file.fd, 0, change.size, old ? reader.fileBaseline(old.fd) : emptyBaseline)
+    yield* reader.compare(file.fd, 0, change.size, old ? fileBaseline(old.fd) : emptyBaseline)
   }
 }
