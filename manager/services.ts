@@ -44,6 +44,7 @@ import type { Store } from './store/store.js'
 import { Authority } from './trust/ca/authority.js'
 import { Returns } from './trust/ca/returns.js'
 import { createUnlockKey } from './trust/keys/unlock-key.js'
+import { createForkControl } from './backups/fork/requests.js'
 
 export interface ServiceDeps {
   identity: IdentitySource
@@ -179,7 +180,7 @@ function createLeaderControl(
   const changeDeps = { ...deps, askNode, images: dispatcher.images }
   const controlDeps: ControlDeps = {
     ...changeDeps,
-    restores: createRestoreControl(changeDeps),
+    restores: { ...createRestoreControl(changeDeps), ...createForkControl(changeDeps) },
     secrets: { mintJoinToken: createJoinToken, mintUnlockKey: createUnlockKey },
     serviceLogs: (selector, options, signal) => logBroker.serviceLogs(selector, options, signal),
     mergedLogs: (selector, options, signal) => logBroker.mergedLogs(selector, options, signal),

@@ -12,6 +12,7 @@ import { withProjectMounts } from '../specs/project-mounts.js'
 import { runSteps } from '../store/steps.js'
 import { locateFilledVolumes } from './filled-volumes.js'
 import { planRollback } from './rollback.js'
+import { adaptToCopy } from '../backups/rules/copy/copy-request.js'
 
 /** A request with all that has to be known before its transaction, which cannot wait for anything. */
 export interface Deployment extends VolumeSurvey {
@@ -38,7 +39,7 @@ export async function prepareDeployment(deps: ChangeDeps, given: ChangeRequest, 
       () => deps.store.nextTurn(),
     ))
   else if (stack !== undefined) {
-    request = withStackLabels(given, stack)
+    request = withStackLabels(adaptToCopy(view, given, stack), stack)
     request = { ...request, services: await withImpliedVolumes(deps, request.services, request.defaults) }
   }
   // The nodes are asked about the volumes that take the place of a new service's binds, too.

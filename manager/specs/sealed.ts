@@ -6,47 +6,66 @@ import type { NetworkSpec } from '#model/network.js'
 import { deepEqual } from '#model/schema/equality.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import { isRehearsalName, type StackSeal } from '#model/stacks/stack-seal.js'
 import { membersOf } from '../stacks/rules/members.js'
 import { ownerOf } from '../stacks/rules/owner.js'
 import { isDrillCopy, sealOf } from '../stacks/rules/seal.js'
-import { isSealedNetwork, sealNetwork } from '../stacks/rules/seal/network.js'
+import { egressNetworkNameOf, isSealedNetwork, sealNetwork } from '../stacks/rules/seal/network.js'
 import { sealService } from '../stacks/rules/seal/service.js'
 import type { ReadTx } from '../store/store.js'
 import { imageAccess } from './access/owners.js'
 import { imagesOf } from './access/services.js'
 import { forEach, type Check } from './check.js'
 import { withNetworkIds } from './networks.js'
+import { withCopiedMounts } from '../backups/rules/copy/copied-mounts.js'
+import { listOutsideVariables, listVariables } from '../stacks/rules/seal/outside-addresses.js'
 
 /** The spec as the seal of its stack allows it, if there is one. Helper jobs are made from specs that are sealed already. */
 export function withSeal(
   tx: ReadTx,
   given: ServiceSpec,
   present: Service | undefined,
-  actor: Actor,
+  { actor, isEdit }: { actor: Actor; isEdit: boolean },
 ): { spec: ServiceSpec; warnings: string[] } {
   const [before, stack] = [present?.spec.labels[stackLabel], given.labels[stackLabel]]
   if (present && before !== stack && (sealOf(tx, before) || sealOf(tx, stack)))
     throw conflict(`service ${given.name} cannot join or leave a sealed copy: keep its label ${stackLabel}`)
   const seal = sealOf(tx, stack)
+  // The deployers of the original have rights to this name. They must not get an unsealed stack beyond their limits by it.
+  if (!seal && isRehearsalName(stack ?? ''))
+    throw conflict(`the name ${stack} is reserved for a rehearsal, and none is under way`)
   if (!seal || stack === undefined) return { spec: given, warnings: [] }
   checkNotDrillCopy(tx, stack, actor)
   const own = membersOf(tx, stack, 'network').filter(({ spec }) => isSealedNetwork(spec, stack))
-  const { spec, losses } = sealService(withNetworkIds(tx, given), {
+  const mounted = seal.lineage ? withCopiedMounts({ ...seal.lineage, stack }, given) : given
+  const { spec, losses } = sealService(withNetworkIds(tx, mounted), {
     ...seal,
+    isEdit,
     stack,
     findNetwork: (id) => tx.get('network', id)?.spec,
     fallbackNetwork: (own.find((one) => one.spec.name === `${stack}_default`) ?? own[0])?.id,
+    egressNetwork: membersOf(tx, stack, 'network').find((one) => one.spec.name === egressNetworkNameOf(stack))?.id,
   })
   const warning = `service ${spec.name} runs without ${losses.join(', ')}, because ${stack} is a sealed copy`
+  const warnings = [...(losses.length > 0 ? [warning] : []), ...warnOfNewAddresses(seal, spec, present)]
   // The store and the loops recognize an unchanged task by its identity.
-  return { spec: deepEqual(spec, given) ? given : spec, warnings: losses.length > 0 ? [warning] : [] }
+  return { spec: deepEqual(spec, given) ? given : spec, warnings }
+}
+
+/** The user has agreed to a way out with the addresses that the service had then. */
+function warnOfNewAddresses({ openings }: StackSeal, spec: ServiceSpec, present: Service | undefined): string[] {
+  if (!present || !openings?.egress.includes(spec.name)) return []
+  return listOutsideVariables(spec, listVariables(present.spec)).map(
+    (name) => `service ${spec.name} has a way out, and its new value of ${name} names a host outside the fork`,
+  )
 }
 
 /** The network as the seal of its stack allows it, if there is one. */
 export function withNetworkSeal(tx: ReadTx, spec: NetworkSpec, actor: Actor): NetworkSpec {
   const stack = spec.labels[stackLabel]
   checkNotDrillCopy(tx, stack, actor)
-  return sealOf(tx, stack) ? sealNetwork(spec) : spec
+  const seal = sealOf(tx, stack)
+  return seal ? sealNetwork(spec, seal) : spec
 }
 
 /** The drill would remove whatever a user adds to its copy, and a change would falsify its result. */

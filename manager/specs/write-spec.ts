@@ -87,7 +87,7 @@ export function writeSpec(tx: WriteTx, change: SpecChange, origin: Origin): Writ
   const owner = 'owner' in change ? change.owner : undefined
   const { spec: given, warnings: ofSeal } = owner
     ? { spec: mounted, warnings: [] }
-    : withSeal(tx, mounted, present, actor)
+    : withSeal(tx, mounted, present, { actor, isEdit: !file })
   const isFromFile = file !== undefined
   // The other causes are steps of loops, which keep the defaults that the spec has.
   const isNewSpec = isRollback || change.cause === 'create' || change.cause === 'update'

@@ -18,9 +18,11 @@ import { sourceOf } from './rules/source.js'
 import { entriesOf, objectsAt } from './rules/stack-entries.js'
 import { summarizeSource } from './rules/source-summary.js'
 import { routeDifferences } from '#model/services/spec-differences.js'
+import { summarizeCopy } from '#model/stacks/copy-summary.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
 import { listSnapshots } from '../backups/rules/snapshots.js'
+import { sealOf } from './rules/seal.js'
 
 const summaryLengthMax = 100
 
@@ -61,6 +63,7 @@ export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<S
   const [source, hold, expiry] = [sourceOf(tx, name), holdOf(tx, name), expiryOf(tx, name)]
   const maintenance = maintenanceOf(tx, name)
   const failedDeployment = findFailedDeployment(tx, name)
+  const seal = sealOf(tx, name)
   const origin = tx.get('stack', name)?.origin
   const { commit } = revisions.findLast(decidesCommit) ?? source?.applied ?? {}
   return {
@@ -76,6 +79,7 @@ export function* describeStack(tx: ReadTx, name: string, nowMs: number): Steps<S
     ...(maintenance && { maintenance }),
     ...(expiry && { expiry }),
     ...(hasDefaults(tx, name) && { hasDefaults: true }),
+    ...(seal && { copy: summarizeCopy(name, seal) }),
     ...(origin && { origin }),
     ...(failedDeployment && { failedDeployment }),
     revisions: revisions.map(({ isScaling: _, undoesFailure: _own, ...revision }) => {

@@ -1,4 +1,4 @@
-import { StatusError } from '#base/errors.js'
+import { conflict, StatusError } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
 import { matchesStack } from '#model/access/user.js'
 import {
@@ -8,6 +8,7 @@ import {
   type Lifetime,
   type StackLifetime,
 } from '#model/stacks/stack-lifetime.js'
+import { isRehearsalName } from '#model/stacks/stack-seal.js'
 import { listStacksWithServices } from './rules/members.js'
 import { updateStackRow } from './rules/stack-row.js'
 import { holdsSchedules } from '../activities/rules/schedule-hold.js'
@@ -40,6 +41,7 @@ export function renewLifetime(tx: WriteTx, stack: string, actor: Actor, nowMs: n
       'forbidden',
       `the grant for stack ${stack} limits its lifetime to ${formatLifetime(granted)}: ask for less, or leave --lifetime out`,
     )
+  if (asked && old && isRehearsalName(stack)) throw conflict('a rehearsal keeps its lifetime: use a fork instead')
   const own = asked ?? (old && !old.isFromGrant && !old.hasEnded ? old : undefined)
   const next = own ?? granted
   // A stack needs a record of living for ever only as an exception from a grant.
@@ -68,6 +70,12 @@ export function listLifetimeChanges(tx: ReadTx, nowMs: number): [stack: string, 
   })
 }
 
+/** The lifetime that is left when a stack's last service is removed. A rehearsal's volumes go even if its client dies now. */
+export function findLifetimeAfterRemoval(tx: ReadTx, stack: string): StackLifetime | undefined {
+  const lifetime = tx.get('stackGrants', stack)?.lifetime
+  return lifetime && isRehearsalName(stack) ? { ...lifetime, hasEnded: true } : undefined
+}
+
 /** After a suspension, the stack gets its whole lifetime again. Volumes that an expiry had yet to remove then stay. */
 export function restartLifetime(tx: WriteTx, stack: string, nowMs: number): void {
   const old = tx.get('stackGrants', stack)?.lifetime
@@ -93,7 +101,7 @@ export function relaxLifetimes(tx: WriteTx): void {
 }
 
 /** Undefined if the grants let the stack live for ever. Its name beats all patterns, and the longer pattern the shorter. */
-function grantedLifetimeOf(tx: ReadTx, stack: string): Lifetime | undefined {
+export function grantedLifetimeOf(tx: ReadTx, stack: string): Lifetime | undefined {
   const [best] = tx
     .list('stackGrants')
     .flatMap(({ id, grants }) => {

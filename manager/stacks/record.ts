@@ -7,6 +7,7 @@ import { deployedServicesMax, isStackName } from '#model/stacks/stack.js'
 import type { Stack, StoredRevision } from '#model/stacks/stack-record.js'
 import type { Lifetime } from '#model/stacks/stack-lifetime.js'
 import { isGitFollower } from '#model/stacks/stack-source.js'
+import { isRehearsalName } from '#model/stacks/stack-seal.js'
 import { changesOnlyReplicas, writeEntries, type ServiceChange } from './entries.js'
 import { adoptsChanges, unfollowIfRemoved } from './followed-commit.js'
 import { hasDefaults } from './rules/defaults.js'
@@ -102,7 +103,9 @@ export function* recordChanges(tx: WriteTx, origin: Origin, intent: Intent = {})
     }
     const own = deployment?.stack === name ? deployment : undefined
     const isRollback = origin.isRestore || own?.rollbackTo !== undefined || Boolean(intent.rolledBackServices?.length)
-    const revision = yield* recordStack(tx, name, touched, origin, own, !isRollback && hasDefaults(tx, name))
+    // A failed rehearsal stays as it is, so that its client can read the logs.
+    const undoesFailure = !isRollback && hasDefaults(tx, name) && !isRehearsalName(name)
+    const revision = yield* recordStack(tx, name, touched, origin, own, undoesFailure)
     if (hasDefaults(tx, name))
       gateOnSnapshot(tx, name, origin, { isRollback, skipsSnapshot: intent.skipsSnapshot === true })
     if (own) deployed = revision

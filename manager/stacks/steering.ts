@@ -12,7 +12,7 @@ import { cancelRestore } from '../backups/rules/restores.js'
 import { changesOnlyReplicas, type ServiceChange } from './entries.js'
 import { recordRollback } from './followed-commit.js'
 import { describeNewHold, holdAfterRollback } from './holds.js'
-import { expiryOf, renewLifetime } from './lifetime.js'
+import { expiryOf, findLifetimeAfterRemoval, renewLifetime } from './lifetime.js'
 import { membersOf, stackOf } from './rules/members.js'
 import type { Intent, Touched } from './record.js'
 import { describeDroppedSnapshots } from './removal.js'
@@ -56,7 +56,12 @@ export function steerStack(
     // A restore that is still downloading would bring the removed stack back.
     if (isRemoving) cancelRestore(tx, stack, nowMs)
     if (isRemoving && tx.get('stackGrants', stack))
-      updateStackRow(tx, stack, { hold: undefined, lifetime: undefined, maintenance: undefined, page: undefined })
+      updateStackRow(tx, stack, {
+        hold: undefined,
+        lifetime: findLifetimeAfterRemoval(tx, stack),
+        maintenance: undefined,
+        page: undefined,
+      })
     return
   }
   const writes = touched.hasNewContent || touched.services.some(({ after }) => after)

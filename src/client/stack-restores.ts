@@ -8,6 +8,7 @@ import type {
   StackRestoreJson,
 } from '#model/backups/restore-requests.js'
 import { stackBackupsSince } from '#model/backups/stack-backup.js'
+import type { ForkPlanJson, ForkRequestJson } from '#model/stacks/stack-fork.js'
 import type { Client } from './client.js'
 import { explainMissing } from './stacks.js'
 
@@ -35,6 +36,16 @@ export class StackRestoresClient {
 
   startRollback(stack: string, body: DataRollbackJson): Promise<StackRestoreJson> {
     return this.client.json<StackRestoreJson>('POST', pathOf(stack, 'data-rollback'), { body })
+  }
+
+  planFork(stack: string, body: ForkRequestJson): Promise<ForkPlanJson> {
+    return this.client
+      .json<ForkPlanJson>('POST', pathOf(stack, 'fork/plan'), { body })
+      .catch(explainMissing('cannot fork stacks', stackBackupsSince))
+  }
+
+  startFork(stack: string, body: ForkRequestJson): Promise<StackRestoreJson> {
+    return this.client.json<StackRestoreJson>('POST', pathOf(stack, 'fork'), { body })
   }
 
   inspect(stack: string): Promise<StackRestoreJson> {

@@ -24,6 +24,7 @@ import type { Issuer, IssuerSpec, RefusedSignIn, RuleSpec, SignedIn, VerifiedSig
 import type { InvitationRequest, KeyRef, NewUser, Redemption, User, UserChange, UserKey } from './access/user.js'
 import type { Volume, VolumeSpec } from './volume.js'
 import type { BackupDrill } from './backups/backup-drill.js'
+import type { ForkControl } from './stacks/stack-fork.js'
 
 /** Selects tasks that match all given fields. */
 export interface TaskSelection {
@@ -39,7 +40,7 @@ export interface TaskSelection {
  * `StatusError`s with Docker's texts. Updates name their base version, and are refused with `outOfSequence` if it is
  * not the current one. Calls that deployers may make name their `actor`, whose rights the leader checks.
  */
-export interface Control extends RestoreControl {
+export interface Control extends RestoreControl, ForkControl {
   getCluster(): Promise<Cluster>
   updateCluster(version: number, spec: ClusterSpec, rotate: TokenRotation, actor?: Actor): Promise<Cluster>
 

@@ -166,6 +166,14 @@ const layers: Record<string, readonly string[]> = {
     'manager/control',
     'manager/changes',
   ],
+  'manager/backups/fork': [
+    ...onOrchestrator,
+    'manager/specs',
+    'manager/stacks',
+    'manager/data',
+    'manager/control',
+    'manager/backups/restore',
+  ],
   'manager/changes': [...onOrchestrator, 'manager/specs', 'manager/stacks', 'manager/control', 'manager/allocator'],
   'manager/swarm-backup': [
     ...withWire,

@@ -2,6 +2,7 @@ import { invalid } from '#base/errors.js'
 import type { RestoreTarget } from '#model/backups/backup-jobs.js'
 import type { SavedGroup, StackDescription, StackObjects } from '#model/backups/stack-backup.js'
 import type { RestoreOrder, ServiceSlot } from '#model/backups/stack-restore.js'
+import { describeEgress } from '#model/stacks/copy-summary.js'
 import { renameStack } from '../rules/copy/rename-stack.js'
 import { sealObjects } from '../rules/copy/seal-objects.js'
 import {
@@ -31,12 +32,12 @@ export const placeNameOf = ({ to }: RestoreTarget): string => to.path ?? to.name
 
 /** What the restored stack consists of. It does not depend on the swarm, so every leader gets the same. */
 export function listContents(order: RestoreOrder, backup: StackDescription, isSealed: boolean): Contents {
-  const { stack, original, isDrill, recovery, fromSnapshot } = order
+  const { stack, original, isDrill, recovery, fromSnapshot, fork } = order
   const description = fromSnapshot ? backup : withUnsavedMembers(backup)
   const copy = stack === original ? undefined : renameStack(description, stack)
   const named = copy?.objects ?? description.objects
   const { objects, changes } = isSealed
-    ? sealObjects(named, { stack, original, isDrill })
+    ? sealObjects(named, { stack, original, isDrill, ...(fork && { openings: fork.openings }) })
     : { objects: named, changes: [] }
   checkVolumeNames(objects)
   const rename = (slots: readonly ServiceSlot[]): ServiceSlot[] =>
@@ -65,7 +66,8 @@ export function listContents(order: RestoreOrder, backup: StackDescription, isSe
   const ofUnsaved = (fromSnapshot ? [] : listUnsavedReplicas(description))
     .flatMap(({ sources }) => sources.filter(({ name }) => !backup.leftOut.some(({ source }) => source === name)))
     .map(({ name }) => `${name} is not in the backup, and ${copy ? 'its copy starts empty' : 'stays as it is'}`)
-  const ofSeal = isSealed ? [`${stack} is a sealed copy, with no way out and no backups`, ...changes] : []
+  const egress = describeEgress(fork?.openings.egress ?? [])
+  const ofSeal = isSealed ? [`${stack} is a sealed copy, with ${egress} and no backups`, ...changes] : []
   return { objects, groups, notes: [...ofSeal, ...ofUnsaved, ...choices.map(describeChoice)] }
 }
 

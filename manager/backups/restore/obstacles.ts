@@ -7,6 +7,7 @@ import { protectedError } from '#model/access/protection.js'
 import type { AskDeps } from '#model/questions/question.js'
 import { checkStackName } from '#model/stacks/stack.js'
 import { listRunningMigrations, waitForMigration } from '../../orchestrator/rules/migrations.js'
+import { checkMayFork } from '../../specs/access/forks.js'
 import { checkMayDeploy } from '../../specs/access/refusal.js'
 import { shownServiceName } from '../../specs/access/shown-names.js'
 import { explainHold, holdOf } from '../../stacks/rules/hold.js'
@@ -28,7 +29,8 @@ export function choosePlace(tx: ReadTx, order: Pick<RestoreOrder, 'place'>): Bac
   return place
 }
 
-export function checkRights(tx: ReadTx, { stack, original, actor, place }: Omit<RestoreOrder, 'backupId'>): void {
+export function checkRights(tx: ReadTx, { stack, original, actor, place, fork }: Omit<RestoreOrder, 'backupId'>): void {
+  if (fork) return checkMayFork(tx, actor, original, stack)
   for (const name of [original, stack]) {
     checkStackName(name)
     checkMayDeploy(tx, actor, name)

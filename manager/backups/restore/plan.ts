@@ -5,6 +5,7 @@ import { slotCountOf } from '#model/data/local-volumes.js'
 import { nodeName, type Node } from '#model/node.js'
 import type { ChangeDeps } from '../../control/deps.js'
 import { newTask } from '../../orchestrator/task-factory.js'
+import { isGranted } from '../../specs/access/owners.js'
 import { checkMayUseBackup } from '../../specs/access/saved-data.js'
 import { changeBytesMax } from '../../stacks/record.js'
 import { membersOf } from '../../stacks/rules/members.js'
@@ -37,9 +38,11 @@ export async function planRestore(
   const before = deps.store.view()
   checkMayRestore(before, order)
   if (description.stack !== original) throw notFound(`stack ${original} has no backup ${order.backupId}`)
-  checkMayUseBackup(before, order.actor, description, stack !== original)
+  // The grant covers all that the original has, also what only admins could have mounted there.
+  if (!order.fork || !isGranted(before, [stack], 'fork', original))
+    checkMayUseBackup(before, order.actor, description, stack !== original)
   const hasOriginal = stack !== original && membersOf(before, original, 'service').length > 0
-  const isSealed = decided?.isSealed ?? (order.isDrill || hasOriginal)
+  const isSealed = decided?.isSealed ?? (order.isDrill || order.fork !== undefined || hasOriginal)
   const { objects, groups: all, notes } = listContents(order, description, isSealed)
   const groups = all.filter(({ saved }) => decided?.parts.some((part) => part.snapshotId === saved.snapshotId) ?? true)
   checkNoMoves(before, groups)

@@ -51,7 +51,7 @@ export function createRestoreControl(deps: Deps): RestoreControl {
   }
 }
 
-function getRestore(tx: ReadTx, stack: string): StackRestore {
+export function getRestore(tx: ReadTx, stack: string): StackRestore {
   const found = tx.get('stackRestore', stack)
   if (!found) throw notFound(`stack ${stack} has no recent restore`)
   const { place: _, ...restore } = found

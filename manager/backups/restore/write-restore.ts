@@ -18,10 +18,11 @@ import { keepsItsFiles } from '../../data/rules/directory-homes.js'
 import { checkFileAccess } from '../../specs/access/objects.js'
 import { holdAfterRollback } from '../../stacks/holds.js'
 import { membersOf } from '../../stacks/rules/members.js'
-import { sealStack } from '../../stacks/rules/seal.js'
+import { sealOf, sealStack } from '../../stacks/rules/seal.js'
 import { updateStackRow } from '../../stacks/rules/stack-row.js'
 import type { Steps } from '../../store/steps.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
+import { traceLineage } from '../rules/copy/lineage.js'
 import { adaptHostConstraints } from '../rules/host-constraints.js'
 import { revisionOfSnapshot } from '../rules/snapshot-choice.js'
 import { getKeptSnapshot } from './from-snapshot.js'
@@ -49,10 +50,10 @@ export function* writeRestore(
   restoration: Restoration,
 ): Steps<{ revision: number; notes: string[] }> {
   const { order, description, objects, isSealed, parts } = restoration
-  const { stack, original, actor } = order
+  const { stack, actor } = order
   const nowMs = deps.clock.nowMs()
   checkMayRestore(tx, order)
-  if (isSealed && !order.isDrill) sealStack(tx, stack, { original, isDrill: false })
+  if (isSealed && !order.isDrill) sealCopy(tx, restoration)
   const ofExternal = createExternals(tx, deps, restoration)
   const hosts = tx.list('node').filter(keepsItsFiles)
   const adapted = objects.services.map((spec) => {
@@ -66,6 +67,7 @@ export function* writeRestore(
   const unfinished = isRollback(order) ? listUnfinishedRuns(objects) : []
   const completed = [...objects.completed, ...unfinished]
   const request = toChangeRequest(tx, stack, { ...objects, services, completed }, parts)
+  if (order.fork) request.lifetime = order.fork.lifetime
   if (!order.fromSnapshot) takeOverVolumes(tx, deps, stack, parts, description.timeMs)
   // `checkMayRestore` has decided about both. The deployment would take the replaced services for lost ones.
   const { hold, isProtected } = tx.get('stackGrants', stack) ?? {}
@@ -114,6 +116,11 @@ export function toChangeRequest(
     defaults: objects.hasDefaults,
     ...(objects.commit !== undefined && { commit: objects.commit }),
   }
+}
+
+function sealCopy(tx: WriteTx, { order: { stack, original, fork }, description }: Restoration): void {
+  const lineage = traceLineage(description, stack, sealOf(tx, original)?.lineage)
+  sealStack(tx, stack, { original, isDrill: false, lineage, ...(fork && { openings: fork.openings }) })
 }
 
 /** Creates what the stack uses without defining it, if the swarm lacks it. Others may depend on one that exists. */

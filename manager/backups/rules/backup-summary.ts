@@ -2,6 +2,7 @@ import type { BackupSummary } from '#model/backups/backup-summary.js'
 import { wholeSwarm, type StackBackupRecord } from '#model/backups/stack-backup-record.js'
 import { backupStatusOf, type BackupStatus } from '#model/data/backup-status.js'
 import type { Service } from '#model/service.js'
+import { encodeCopySummary, summarizeCopy } from '#model/stacks/copy-summary.js'
 import { listMissingBackups, namesOfMissing } from './missing-backups.js'
 import { findBackupPlace } from './place.js'
 import { backupPolicyOf } from './policy.js'
@@ -27,7 +28,7 @@ export function findSwarmBackupStatus(tx: ReadTx, nowMs: number): BackupStatus |
 export function summarizeBackups(tx: ReadTx, stack: string, services: Service[], nowMs: number): BackupSummary {
   const restoring = findRunningRestore(tx, stack) && { IsRestoring: true }
   const seal = sealOf(tx, stack)
-  if (seal) return { State: 'off', Missing: [], SealedCopyOf: seal.original, ...restoring }
+  if (seal) return { State: 'off', Missing: [], Copy: encodeCopySummary(summarizeCopy(stack, seal)), ...restoring }
   if (backupPolicyOf(tx, stack, services).schedule === undefined) return { State: 'off', Missing: [], ...restoring }
   const record = tx.get('stackBackup', stack)
   const status = record && stackBackupStatusOf(tx, record, nowMs)

@@ -24,6 +24,7 @@ const ownedKinds: readonly Grant['kind'][] = ['secret', 'config', 'volume', 'net
 export function describeRisk(tx: ReadTx, stack: string, grant: Grant, options: RiskOptions = {}): string | undefined {
   if (amountsToRoot(grant)) return rootRisk
   if (grant.kind === 'lifetime') return describeNewExpiries(tx, stack, grant)
+  if (grant.kind === 'fork') return 'gives access to all data and secrets of that stack'
   const [field, name = '*'] = grant.value.split('=')
   if (grant.kind === 'allow' && field === 'skep.backup.secret')
     return describeRisk(tx, stack, { kind: 'secret', value: name }, options)

@@ -6,6 +6,8 @@ import type { ServiceSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { coversStack, matchesStack as matches, type Rights } from '#model/access/user.js'
 import { isShippedImage } from '#model/images/shipped-image.js'
+import { listMountedImages } from '#model/images/pinned-image.js'
+import { withoutRehearsal } from '#model/stacks/stack-seal.js'
 import { ownerOf } from '../../stacks/rules/owner.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -24,9 +26,9 @@ export function stacksWithVolume(tx: ReadTx, name: string): string[] {
   return [...new Set(tx.list('service').flatMap(({ spec }) => (defines(spec) && spec.labels[stackLabel]) || []))]
 }
 
-/** Whether the record is for one of these stacks or patterns. */
+/** Whether the record is for one of these stacks or patterns. A rehearsal has the grants of its original. */
 export function isRecordFor({ id }: Pick<StackGrants, 'id'>, stacks: readonly string[]): boolean {
-  return stacks.some((stack) => matches(id, stack) || matches(stack, id))
+  return stacks.map(withoutRehearsal).some((stack) => matches(id, stack) || matches(stack, id))
 }
 
 export function grantsOf(tx: ReadTx, stacks: readonly string[]): Grant[] {
@@ -71,8 +73,19 @@ export function imageAccess(tx: ReadTx, stacks: readonly string[], image: string
   const best = claims.filter(({ weight }) => claims.every((other) => other.weight <= weight))
   const claim = best.find((one) => isRecordFor(one, stacks))
   if (claim && (claim.weight === Infinity || !isRunWithoutGrant(tx, name))) return 'own'
-  if (grantsOf(tx, stacks).some((grant) => isCovered(grant, 'image'))) return 'granted'
+  if (grantsOf(tx, stacks).some((grant) => isCovered(grant, 'image') || lendsBuild(tx, grant, name))) return 'granted'
   return claims.length > 0 ? 'foreign' : 'open'
+}
+
+/** The grant to fork a stack includes the builds that it runs. */
+function lendsBuild(tx: ReadTx, { kind, value }: Grant, name: string): boolean {
+  if (kind !== 'fork') return false
+  return tx.list('service').some(({ spec: { labels, task, before } }) => {
+    const stack = labels[stackLabel]
+    if (stack === undefined || !matches(value, stack)) return false
+    const parts = [task.container ?? [], listMountedImages(task), before?.preStart ?? []].flat()
+    return parts.some(({ image, fixedImage }) => fixedImage && imageRepositoryOf(image) === name)
+  })
 }
 
 /** A pattern does not take an image from a stack that admins deploy, which needs no grants. */

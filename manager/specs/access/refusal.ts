@@ -93,7 +93,7 @@ function takeFitting(texts: readonly string[], room: number): string[] {
 /** Throws a `Refusal` unless the stack's grants cover all needs. */
 export function checkNeeds(
   { tx, stack, name }: RuleContext,
-  kind: ObjectKind | 'volume',
+  kind: ObjectKind | 'volume' | 'stack',
   needs: readonly Need[],
 ): void {
   const grants = grantsOf(tx, [stack])

@@ -13,7 +13,7 @@ import { imageAccess, isGranted, ownerOfTask, seesNetwork } from './owners.js'
 import { hasStackPrefix } from './references.js'
 import { checkNeeds, contextOfWrite, deployerRights } from './refusal.js'
 import { portRule, serviceRule, taskRule } from './service-rules.js'
-import { sealOf } from '../../stacks/rules/seal.js'
+import { listAncestors } from '../../stacks/rules/seal.js'
 import type { ReadTx } from '../../store/store.js'
 
 /**
@@ -37,10 +37,12 @@ export function checkServiceAccess(
   checkNeeds(context, 'service', [...ofName, ...needs])
 }
 
-/** A sealed copy runs the builds and shipped files of its original, which a deployer of both stacks may use anyway. */
+/** A sealed copy runs the builds and shipped files of its ancestors, if the deployer may deploy or fork those. */
 function listImageOwners(tx: ReadTx, actor: Actor, stack: string): string[] {
-  const [rights, original] = [deployerRights(tx, actor), sealOf(tx, stack)?.original]
-  return rights && original !== undefined && coversStack(rights, original) ? [stack, original] : [stack]
+  const rights = deployerRights(tx, actor)
+  if (!rights) return [stack]
+  const isReadable = (one: string): boolean => coversStack(rights, one) || isGranted(tx, [stack], 'fork', one)
+  return [stack, ...listAncestors(tx, stack).filter(isReadable)]
 }
 
 /** Throws `forbidden` if a deployer has written the service, and its stack lacks the grant for a private port of `spec`. */

@@ -11,6 +11,12 @@ export function sealOf(tx: ReadTx, stack: string | undefined): StackSeal | undef
   return stack === undefined ? undefined : tx.get('stackGrants', stack)?.seal
 }
 
+/** The stacks that a sealed copy descends from. Any other stack has none. */
+export function listAncestors(tx: ReadTx, stack: string): string[] {
+  const seal = sealOf(tx, stack)
+  return seal ? (seal.lineage?.ancestors ?? [seal.original]) : []
+}
+
 export function isDrillCopy(tx: ReadTx, stack: string | undefined): boolean {
   return sealOf(tx, stack)?.isDrill === true
 }

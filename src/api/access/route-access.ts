@@ -87,6 +87,8 @@ export const routeAccess: Readonly<Record<string, Access>> = {
   'DELETE /skep/v1/stacks/:name/hold': { role: 'deployer', check: 'stack' },
   'POST /skep/v1/stacks/:name/data-rollback/plan': { role: 'deployer', check: 'stack' },
   'POST /skep/v1/stacks/:name/data-rollback': { role: 'deployer', check: 'stack' },
+  'POST /skep/v1/stacks/:name/fork/plan': { role: 'deployer', check: 'stack' },
+  'POST /skep/v1/stacks/:name/fork': { role: 'deployer', check: 'stack' },
   'POST /skep/v1/stacks/:name/restore/plan': { role: 'deployer', check: 'stack' },
   'POST /skep/v1/stacks/:name/restore': { role: 'deployer', check: 'stack' },
   'GET /skep/v1/stacks/:name/restore': { role: 'deployer', check: 'stack' },

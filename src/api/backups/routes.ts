@@ -2,6 +2,7 @@ import type { ApiDeps } from '../backends.js'
 import type { Route } from '../route.js'
 import { backupContentsRoutes } from './contents.js'
 import { runRoutes } from './now.js'
+import { forkRoutes } from './fork.js'
 import { restoreRoutes } from './restore.js'
 import { setupRoutes } from './setup.js'
 import { drillRoutes } from './test.js'
@@ -12,6 +13,7 @@ const routeLists: readonly ((deps: ApiDeps) => Route[])[] = [
   runRoutes,
   backupContentsRoutes,
   restoreRoutes,
+  forkRoutes,
 ]
 
 /** The backups of whole stacks. They are not in Docker's API. */

@@ -3,6 +3,7 @@ import type { EngineApi } from '#client/engine.js'
 import type { Changes } from '#client/plans.js'
 import { isAtLeast } from '#model/release.js'
 import { defaultsSince, explainOlderManagers } from '#model/stacks/stack-defaults.js'
+import type { StackJson } from '#model/stacks/stack-history.js'
 import type { StackFile } from './load.js'
 import { scopedName } from './names.js'
 
@@ -10,18 +11,22 @@ import { scopedName } from './names.js'
  * Whether a deployment of the stack has the defaults of `skep deploy`: it asks for them, or the stack has them. Throws
  * `conflict` if it asks for them in vain.
  */
-export async function findHasDefaults(api: EngineApi, stack: string, isAsked = false): Promise<boolean> {
-  if (await isStoredWithDefaults(api, stack)) return true
+export async function findHasDefaults(
+  api: EngineApi,
+  present: StackJson | undefined,
+  isAsked = false,
+): Promise<boolean> {
+  if (present?.Defaults) return true
   if (isAsked) await checkManagers(api)
   return isAsked
 }
 
-async function isStoredWithDefaults(api: EngineApi, stack: string): Promise<boolean> {
+export async function findStack(api: EngineApi, stack: string): Promise<StackJson | undefined> {
   try {
-    return (await api.stacks.inspect(stack)).Defaults === true
+    return await api.stacks.inspect(stack)
   } catch (thrown) {
     // The stack is new, or the daemon or an authorization plugin knows only Docker's routes.
-    if (['notFound', 'unsupported', 'forbidden'].includes(kindOf(thrown))) return false
+    if (['notFound', 'unsupported', 'forbidden'].includes(kindOf(thrown))) return undefined
     throw thrown
   }
 }

@@ -1,4 +1,4 @@
-import { invalid, kindOf } from '#base/errors.js'
+import { conflict, invalid, kindOf } from '#base/errors.js'
 import type { Changes } from '#client/plans.js'
 import { hasPinnedImage } from '#client/service-images.js'
 import type { AppliedChangesJson, ChangePlanJson } from '#model/stacks/change-plan.js'
@@ -10,7 +10,7 @@ import { escapeInLines } from '../terminal-text.js'
 import { applyChanges, printChanges, type Deployed } from './apply.js'
 import { StackBuilds } from './builds.js'
 import { withImageNames } from './built-images.js'
-import { checkHasServices, describeFile, findHasDefaults } from './defaults.js'
+import { checkHasServices, describeFile, findHasDefaults, findStack } from './defaults.js'
 import { warnOfFile } from './file-warnings.js'
 import type { StackFile } from './load.js'
 import { ofStack, scopedName } from './names.js'
@@ -23,13 +23,21 @@ import { withShippingNotes } from './shipping/shipping-notes.js'
 import { findProject } from './takeover/project.js'
 import { Takeover } from './takeover/take-over.js'
 
+/** A deployment whose plan has changes and no errors. */
+export interface PlannedDeployment {
+  changes: Changes
+  isTakeover: boolean
+}
+
 export interface DeployOptions
-  extends Omit<ImageOptions, 'needsApproval' | 'isUnattended' | 'findProject' | 'hasDefaults' | 'mayAsk'>,
+  extends Omit<ImageOptions, 'needsApproval' | 'isUnattended' | 'findProject' | 'hasDefaults' | 'isCopy' | 'mayAsk'>,
     ReviewOptions {
   prune: boolean
   /** Gives the stack the defaults of `skep deploy`. */
   defaults?: boolean
   origin?: StackOriginJson
+  /** Tries the changes before the builds get their names, and returns whether to go on. `--plan` calls it too. */
+  rehearse?: (planned: PlannedDeployment) => Promise<boolean>
   /** It is called just before the stack is changed. */
   onApply?: () => void
   /** As `--lifetime` takes it. */
@@ -57,9 +65,11 @@ export async function deployStack(
   const { ifPlan } = options
   await using builds = new StackBuilds(context, stack)
   if (ifPlan !== undefined && !options.build) await builds.takeFromPlan(withImageNames(file, stack), ifPlan)
-  const hasDefaults = await findHasDefaults(context.api, stack, options.defaults)
+  const present = await findStack(context.api, stack)
+  const isCopy = present?.Copy !== undefined
+  const hasDefaults = await findHasDefaults(context.api, present, options.defaults)
   if (hasDefaults) checkHasServices(stack, file)
-  const deployed = await deployWith(context, stack, file, { ...options, hasDefaults }, builds).catch(
+  const deployed = await deployWith(context, stack, file, { ...options, hasDefaults, isCopy }, builds).catch(
     (thrown: unknown) => {
       // With the defaults, a bind that is left is meant for the nodes, unless it leads out of a followed repository.
       throw hasDefaults && file.checkoutRoot === undefined ? thrown : withConfigHints(thrown, stack, file)
@@ -73,7 +83,7 @@ async function deployWith(
   context: Context,
   stack: string,
   file: StackFile,
-  options: DeployOptions & { hasDefaults: boolean },
+  options: DeployOptions & { hasDefaults: boolean; isCopy: boolean },
   builds: StackBuilds,
 ): Promise<Deployed | number> {
   const needsApproval = showsPlan(context, options) || options.ifPlan !== undefined
@@ -114,15 +124,22 @@ async function deployWith(
   const isReviewed =
     showsPlan(context, options) || (needsApproval && builds.awaitApproval) || takeover || paths.needsPlan
   const shown = isReviewed ? await review() : undefined
-  if (options.plan && made?.Changes.length && made.Errors.length === 0) await builds.keepForPlan(made.Id)
+  const rehearse = () => options.rehearse?.({ changes, isTakeover: takeover !== undefined })
+  if (options.plan && made?.Changes.length && made.Errors.length === 0) {
+    await rehearse()
+    await builds.keepForPlan(made.Id)
+  }
   if (typeof shown === 'number') return shown
   if (!showsPlan(context, options))
     for (const note of [...paths.listNotes(), ...(prepared.shipment?.notes ?? [])])
       context.stderr.write(escapeInLines(`note: ${note}\n`))
   await prepared.shipment?.upload()
+  if (made?.Changes.length && (await rehearse()) === false) return 1
   const filled = await paths.copyData(shown, options)
   if (!filled) return 1
-  await builds.approve()
+  // A copy runs its builds by their ids, because their names are the original's.
+  if (options.isCopy) await checkStillSealed(context, stack)
+  else await builds.approve()
   const { commit, subject } = file
   const request = {
     ...changes,
@@ -147,6 +164,12 @@ async function deployWith(
   const plan = shown ?? (await review())
   if (typeof plan === 'number') return plan
   return { stack, specs, rollouts: await deployOneByOne(context, prepared, options.prune, plan) }
+}
+
+/** A fork may expire during a long build. A new stack of its name would have the original's settings, and no seal. */
+async function checkStillSealed({ api }: Context, stack: string): Promise<void> {
+  if (!(await findStack(api, stack))?.Copy)
+    throw conflict(`the copy ${stack} was removed meanwhile, so nothing was deployed. Make it again`)
 }
 
 /** Lets a brief review see the project that the stack replaces. */

@@ -59,7 +59,7 @@ async function checkNoneIsDown({ api }: Context, stack: string): Promise<void> {
 
 const nameOf = ({ Spec: spec }: SwarmService): string => spec?.Name ?? ''
 
-function awaitedNamesOf({ Spec: spec }: SwarmService): string[] {
+export function awaitedNamesOf({ Spec: spec }: SwarmService): string[] {
   return (spec?.Skep?.DependsOn ?? []).flatMap(({ Service: name = '', Condition: condition }) =>
     condition === StartCondition.completed ? name : [],
   )

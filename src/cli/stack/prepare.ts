@@ -35,6 +35,8 @@ export interface ImageOptions extends ResolveOptions {
   needsApproval?: boolean
   /** The stack has the defaults of `skep deploy`, or is about to get them. */
   hasDefaults?: boolean
+  /** The stack is a sealed copy, whose networks the leader names and configures. */
+  isCopy?: boolean
   /** A terminal may be asked what a path of the project is. */
   mayAsk?: boolean
   /** Looks for a project that the stack replaces. It is called only for a file without mistakes. */
@@ -83,7 +85,7 @@ export async function prepareStack(
   // Its bridges become networks of the swarm.
   await refuseMissingNetworks(context, converted.networks, project?.bridges.map(({ Name = '' }) => Name) ?? [])
   const names = services.map(([key]) => scopedName(stack, key))
-  for (const warning of await checkPresentObjects(context, stack, converted.networks.own, names))
+  for (const warning of await checkPresentObjects(context, stack, options.isCopy ? [] : converted.networks.own, names))
     context.stderr.write(warning)
   if (options.build && services.some(([, { build }]) => build)) {
     // A host that is no manager refuses now, and not after the builds.

@@ -21,6 +21,7 @@ export const grantKinds = [
   'image',
   'build',
   'allow',
+  'fork',
   'lifetime',
   'max-stacks',
 ] as const
@@ -231,6 +232,7 @@ const parsers: Record<GrantKind, (value: string) => string> = {
   volume: parseName,
   secret: parseName,
   config: parseName,
+  fork: parseName,
   image: parseImageName,
   build(value) {
     const name = parseImageName(value)

@@ -1,7 +1,7 @@
 import { invalid } from '#base/errors.js'
 import type { Meta } from '../object.js'
 import type { SignInOrigin } from './issuer.js'
-import { isDrillCopyName } from '../stacks/stack-seal.js'
+import { isDrillCopyName, isRehearsalName, withoutRehearsal } from '../stacks/stack-seal.js'
 
 /** The first release whose managers have the table `user`, and serve the API port. */
 export const usersSince = '0.3.0'
@@ -115,8 +115,8 @@ export function matchesStack(pattern: string, name: string): boolean {
   const [first = '', ...middle] = pattern.split('*')
   const last = middle.pop()
   if (last === undefined) return name === pattern
-  // The copy in a test of a backup has the data of another stack, so no pattern gives rights to it.
-  if (!name.startsWith(first) || isDrillCopyName(name)) return false
+  // The copy in a rehearsal or in a test of a backup has the data of another stack, so no pattern gives rights to it.
+  if (!name.startsWith(first) || isDrillCopyName(name) || isRehearsalName(name)) return false
   let from = first.length
   for (const part of middle) {
     const at = name.indexOf(part, from)
@@ -129,7 +129,8 @@ export function matchesStack(pattern: string, name: string): boolean {
 /** Whether the rights extend to a stack. `undefined` stands for the objects that belong to none. */
 export function coversStack({ role, stacks }: Rights, stack: string | undefined): boolean {
   if (role === 'admin' || (role === 'viewer' && stacks.length === 0)) return true
-  return stack !== undefined && stacks.some((pattern) => matchesStack(pattern, stack))
+  // A rehearsal belongs to the users of its original.
+  return stack !== undefined && stacks.some((pattern) => matchesStack(pattern, withoutRehearsal(stack)))
 }
 
 /** Whether `next` allows all that `before` does. */

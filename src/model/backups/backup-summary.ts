@@ -1,6 +1,7 @@
 import { listSome } from '#base/list-some.js'
 import type { BackupStatus } from '../data/backup-status.js'
 import type { Tone } from '../monitoring/health.js'
+import { describeCopy, describeEgress, type CopySummaryJson } from '../stacks/copy-summary.js'
 
 /** How the backups of a stack fare, as `skep status` and the dashboard show it. Times are in RFC 3339. */
 export interface BackupSummary {
@@ -14,8 +15,8 @@ export interface BackupSummary {
   Test?: { Passed: boolean; Time: string; Seconds: number }
   /** Set while a restore of the stack runs. */
   IsRestoring?: boolean
-  /** For a sealed copy, the stack from whose backup it was made. */
-  SealedCopyOf?: string
+  /** Present for a fork, and for any other sealed copy. */
+  Copy?: CopySummaryJson
 }
 
 export interface BackupLine {
@@ -30,7 +31,7 @@ const weekdays = ['Sunday', 'Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Frida
 
 /** The lines for people. A stack without data has none before the setup. */
 export function describeBackups(summary: BackupSummary, nowMs: number): BackupLine[] {
-  const { State, LastTime, Error: error = '', Missing, Test, IsRestoring, SealedCopyOf } = summary
+  const { State, LastTime, Error: error = '', Missing, Test, IsRestoring, Copy } = summary
   const lines: BackupLine[] = []
   const add = (kind: BackupLine['kind'], tone: Tone, text: string): void => void lines.push({ kind, tone, text })
   if (LastTime !== undefined) {
@@ -40,7 +41,7 @@ export function describeBackups(summary: BackupSummary, nowMs: number): BackupLi
   if (Test?.Passed) add('last', 'good', `test: restored ${describeDay(Test.Time, nowMs)}, in ${Test.Seconds} s`)
   else if (Test) add('last', 'bad', `test: FAILED ${describeDay(Test.Time, nowMs)}`)
   if (IsRestoring) add('note', 'busy', 'a restore is in progress')
-  if (SealedCopyOf !== undefined) add('note', 'idle', `sealed copy of ${SealedCopyOf}: no way out, and no backups`)
+  if (Copy) add('note', 'idle', `${describeCopy(Copy)}: ${describeEgress(Copy.Egress)}, and no backups`)
   else if (State === 'off') add('note', 'idle', 'backups are off')
   else if (State === 'failed') add('note', 'bad', `BACKUP FAILED: ${error}`)
   else if (State === 'overdue') add('note', 'bad', 'BACKUP OVERDUE')

@@ -1,6 +1,8 @@
 import type { Actor } from '../access/actor.js'
 import type { Meta } from '../object.js'
 import type { BackupPlace } from './backup-place.js'
+import type { Lifetime } from '../stacks/stack-lifetime.js'
+import type { SealOpenings } from '../stacks/stack-seal.js'
 
 /**
  * Up to `staging`, the stack is untouched. One transaction then replaces its services, whose tasks wait during `stopping`
@@ -19,6 +21,8 @@ export interface RestoreOrder {
   fromSnapshot?: boolean
   actor: Actor
   isDrill: boolean
+  /** Set if the copy is a fork. Its variables may hold passwords. */
+  fork?: { openings: SealOpenings; lifetime: Lifetime }
   /** Set for a backup of another swarm, until its data is on the nodes. */
   place?: BackupPlace
   /** Set if the swarm is being recovered. The stack is then restored even if it is held or protected. */

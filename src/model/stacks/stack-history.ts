@@ -11,6 +11,7 @@ import type { Failure } from '../monitoring/failure.js'
 import { failureField, type FailureJson } from '../monitoring/failure-json.js'
 import { failureOfRevision } from '../monitoring/failure-of.js'
 import type { DataFate } from '../data/removed-volume.js'
+import { encodeCopySummary, type CopySummary, type CopySummaryJson } from './copy-summary.js'
 
 /**
  * How a revision came about:
@@ -91,6 +92,7 @@ export interface StackDetails {
   /** Whether it has the defaults of `skep deploy`. */
   hasDefaults?: boolean
   origin?: StackOrigin
+  copy?: CopySummary
   failedDeployment?: FailedDeployment
   /** Oldest first. */
   revisions: Revision[]
@@ -148,6 +150,8 @@ export interface StackJson {
   Defaults?: boolean
   /** The project from which `skep deploy` has last deployed the stack. */
   Origin?: StackOriginJson
+  /** Present for a fork, and for any other sealed copy. */
+  Copy?: CopySummaryJson
   /** Present after a failed deployment that the swarm rolls back by itself, until the next deployment. */
   FailedDeployment?: FailedDeploymentJson
   Revisions: RevisionJson[]
@@ -165,6 +169,7 @@ export function encodeStack(stack: StackDetails): StackJson {
     Volumes: stack.volumes,
     ...(stack.source && { Source: encodeSourceSummary(stack.source) }),
     ...(stack.commit !== undefined && { Commit: stack.commit }),
+    ...(stack.copy && { Copy: encodeCopySummary(stack.copy) }),
     ...(stack.hold && { Hold: encodeHold(stack.hold) }),
     ...(stack.maintenance && { Maintenance: encodeMaintenance(stack.maintenance) }),
     ...(stack.expiry && { Expiry: encodeExpiry(stack.expiry) }),

@@ -3100,6 +3100,12 @@ export namespace skep {
             /** StackSeal isDrill. */
             isDrill: boolean;
 
+            /** StackSeal lineage. */
+            lineage?: (skep.v1.CopyLineage.$Properties|null);
+
+            /** StackSeal openings. */
+            openings?: (skep.v1.SealOpenings.$Properties|null);
+
             /**
              * Creates a new StackSeal instance using the specified properties.
              * @param [properties] Properties to set
@@ -3138,12 +3144,652 @@ export namespace skep {
                 /** StackSeal isDrill */
                 isDrill?: (boolean|null);
 
+                /** StackSeal lineage */
+                lineage?: (skep.v1.CopyLineage.$Properties|null);
+
+                /** StackSeal openings */
+                openings?: (skep.v1.SealOpenings.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StackSeal. */
             type $Shape = skep.v1.StackSeal.$Properties;
+        }
+
+        /**
+         * Properties of a SealOpenings.
+         * @deprecated Use skep.v1.SealOpenings.$Properties instead.
+         */
+        interface ISealOpenings extends skep.v1.SealOpenings.$Properties {
+        }
+
+        /** Represents a SealOpenings. */
+        class SealOpenings {
+
+            /**
+             * Constructs a new SealOpenings.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SealOpenings.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SealOpenings routes. */
+            routes: { [k: string]: string };
+
+            /** SealOpenings egress. */
+            egress: string[];
+
+            /** SealOpenings env. */
+            env: string[];
+
+            /**
+             * Creates a new SealOpenings instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SealOpenings instance
+             */
+            static create(properties: skep.v1.SealOpenings.$Shape): skep.v1.SealOpenings & skep.v1.SealOpenings.$Shape;
+            static create(properties?: skep.v1.SealOpenings.$Properties): skep.v1.SealOpenings;
+
+            /**
+             * Encodes the specified SealOpenings message. Does not implicitly {@link skep.v1.SealOpenings.verify|verify} messages.
+             * @param message SealOpenings message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SealOpenings.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SealOpenings message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SealOpenings & skep.v1.SealOpenings.$Shape} SealOpenings
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SealOpenings & skep.v1.SealOpenings.$Shape;
+        }
+
+        namespace SealOpenings {
+
+            /** Properties of a SealOpenings. */
+            interface $Properties {
+
+                /** SealOpenings routes */
+                routes?: ({ [k: string]: string }|null);
+
+                /** SealOpenings egress */
+                egress?: (string[]|null);
+
+                /** SealOpenings env */
+                env?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SealOpenings. */
+            type $Shape = skep.v1.SealOpenings.$Properties;
+        }
+
+        /**
+         * Properties of a CopyLineage.
+         * @deprecated Use skep.v1.CopyLineage.$Properties instead.
+         */
+        interface ICopyLineage extends skep.v1.CopyLineage.$Properties {
+        }
+
+        /** Represents a CopyLineage. */
+        class CopyLineage {
+
+            /**
+             * Constructs a new CopyLineage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.CopyLineage.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CopyLineage ancestors. */
+            ancestors: string[];
+
+            /** CopyLineage names. */
+            names: skep.v1.CopiedName.$Properties[];
+
+            /** CopyLineage mounts. */
+            mounts: skep.v1.CopiedMount.$Properties[];
+
+            /**
+             * Creates a new CopyLineage instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CopyLineage instance
+             */
+            static create(properties: skep.v1.CopyLineage.$Shape): skep.v1.CopyLineage & skep.v1.CopyLineage.$Shape;
+            static create(properties?: skep.v1.CopyLineage.$Properties): skep.v1.CopyLineage;
+
+            /**
+             * Encodes the specified CopyLineage message. Does not implicitly {@link skep.v1.CopyLineage.verify|verify} messages.
+             * @param message CopyLineage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.CopyLineage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CopyLineage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.CopyLineage & skep.v1.CopyLineage.$Shape} CopyLineage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CopyLineage & skep.v1.CopyLineage.$Shape;
+        }
+
+        namespace CopyLineage {
+
+            /** Properties of a CopyLineage. */
+            interface $Properties {
+
+                /** CopyLineage ancestors */
+                ancestors?: (string[]|null);
+
+                /** CopyLineage names */
+                names?: (skep.v1.CopiedName.$Properties[]|null);
+
+                /** CopyLineage mounts */
+                mounts?: (skep.v1.CopiedMount.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CopyLineage. */
+            type $Shape = skep.v1.CopyLineage.$Properties;
+        }
+
+        /**
+         * Properties of a CopiedName.
+         * @deprecated Use skep.v1.CopiedName.$Properties instead.
+         */
+        interface ICopiedName extends skep.v1.CopiedName.$Properties {
+        }
+
+        /** Represents a CopiedName. */
+        class CopiedName {
+
+            /**
+             * Constructs a new CopiedName.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.CopiedName.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CopiedName kind. */
+            kind: string;
+
+            /** CopiedName original. */
+            original: string;
+
+            /** CopiedName copy. */
+            copy: string;
+
+            /**
+             * Creates a new CopiedName instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CopiedName instance
+             */
+            static create(properties: skep.v1.CopiedName.$Shape): skep.v1.CopiedName & skep.v1.CopiedName.$Shape;
+            static create(properties?: skep.v1.CopiedName.$Properties): skep.v1.CopiedName;
+
+            /**
+             * Encodes the specified CopiedName message. Does not implicitly {@link skep.v1.CopiedName.verify|verify} messages.
+             * @param message CopiedName message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.CopiedName.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CopiedName message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.CopiedName & skep.v1.CopiedName.$Shape} CopiedName
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CopiedName & skep.v1.CopiedName.$Shape;
+        }
+
+        namespace CopiedName {
+
+            /** Properties of a CopiedName. */
+            interface $Properties {
+
+                /** CopiedName kind */
+                kind?: (string|null);
+
+                /** CopiedName original */
+                original?: (string|null);
+
+                /** CopiedName copy */
+                copy?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CopiedName. */
+            type $Shape = skep.v1.CopiedName.$Properties;
+        }
+
+        /**
+         * Properties of a CopiedMount.
+         * @deprecated Use skep.v1.CopiedMount.$Properties instead.
+         */
+        interface ICopiedMount extends skep.v1.CopiedMount.$Properties {
+        }
+
+        /** Represents a CopiedMount. */
+        class CopiedMount {
+
+            /**
+             * Constructs a new CopiedMount.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.CopiedMount.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CopiedMount service. */
+            service: string;
+
+            /** CopiedMount source. */
+            source: string;
+
+            /** CopiedMount subpath. */
+            subpath: string;
+
+            /** CopiedMount projectPath. */
+            projectPath: string;
+
+            /** CopiedMount copy. */
+            copy?: (skep.v1.MountSpec.$Properties|null);
+
+            /**
+             * Creates a new CopiedMount instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CopiedMount instance
+             */
+            static create(properties: skep.v1.CopiedMount.$Shape): skep.v1.CopiedMount & skep.v1.CopiedMount.$Shape;
+            static create(properties?: skep.v1.CopiedMount.$Properties): skep.v1.CopiedMount;
+
+            /**
+             * Encodes the specified CopiedMount message. Does not implicitly {@link skep.v1.CopiedMount.verify|verify} messages.
+             * @param message CopiedMount message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.CopiedMount.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CopiedMount message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.CopiedMount & skep.v1.CopiedMount.$Shape} CopiedMount
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CopiedMount & skep.v1.CopiedMount.$Shape;
+        }
+
+        namespace CopiedMount {
+
+            /** Properties of a CopiedMount. */
+            interface $Properties {
+
+                /** CopiedMount service */
+                service?: (string|null);
+
+                /** CopiedMount source */
+                source?: (string|null);
+
+                /** CopiedMount subpath */
+                subpath?: (string|null);
+
+                /** CopiedMount projectPath */
+                projectPath?: (string|null);
+
+                /** CopiedMount copy */
+                copy?: (skep.v1.MountSpec.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CopiedMount. */
+            type $Shape = skep.v1.CopiedMount.$Properties;
+        }
+
+        /**
+         * Properties of a ForkOrder.
+         * @deprecated Use skep.v1.ForkOrder.$Properties instead.
+         */
+        interface IForkOrder extends skep.v1.ForkOrder.$Properties {
+        }
+
+        /** Represents a ForkOrder. */
+        class ForkOrder {
+
+            /**
+             * Constructs a new ForkOrder.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ForkOrder.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ForkOrder openings. */
+            openings?: (skep.v1.SealOpenings.$Properties|null);
+
+            /** ForkOrder lifetime. */
+            lifetime?: (skep.v1.Lifetime.$Properties|null);
+
+            /**
+             * Creates a new ForkOrder instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ForkOrder instance
+             */
+            static create(properties: skep.v1.ForkOrder.$Shape): skep.v1.ForkOrder & skep.v1.ForkOrder.$Shape;
+            static create(properties?: skep.v1.ForkOrder.$Properties): skep.v1.ForkOrder;
+
+            /**
+             * Encodes the specified ForkOrder message. Does not implicitly {@link skep.v1.ForkOrder.verify|verify} messages.
+             * @param message ForkOrder message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ForkOrder.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ForkOrder message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ForkOrder & skep.v1.ForkOrder.$Shape} ForkOrder
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ForkOrder & skep.v1.ForkOrder.$Shape;
+        }
+
+        namespace ForkOrder {
+
+            /** Properties of a ForkOrder. */
+            interface $Properties {
+
+                /** ForkOrder openings */
+                openings?: (skep.v1.SealOpenings.$Properties|null);
+
+                /** ForkOrder lifetime */
+                lifetime?: (skep.v1.Lifetime.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ForkOrder. */
+            type $Shape = skep.v1.ForkOrder.$Properties;
+        }
+
+        /**
+         * Properties of a ForkRequest.
+         * @deprecated Use skep.v1.ForkRequest.$Properties instead.
+         */
+        interface IForkRequest extends skep.v1.ForkRequest.$Properties {
+        }
+
+        /** Represents a ForkRequest. */
+        class ForkRequest {
+
+            /**
+             * Constructs a new ForkRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ForkRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ForkRequest stack. */
+            stack: string;
+
+            /** ForkRequest original. */
+            original: string;
+
+            /** ForkRequest http. */
+            http: string[];
+
+            /** ForkRequest egress. */
+            egress: string[];
+
+            /** ForkRequest env. */
+            env: string[];
+
+            /** ForkRequest lifetime. */
+            lifetime?: (skep.v1.Lifetime.$Properties|null);
+
+            /**
+             * Creates a new ForkRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ForkRequest instance
+             */
+            static create(properties: skep.v1.ForkRequest.$Shape): skep.v1.ForkRequest & skep.v1.ForkRequest.$Shape;
+            static create(properties?: skep.v1.ForkRequest.$Properties): skep.v1.ForkRequest;
+
+            /**
+             * Encodes the specified ForkRequest message. Does not implicitly {@link skep.v1.ForkRequest.verify|verify} messages.
+             * @param message ForkRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ForkRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ForkRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ForkRequest & skep.v1.ForkRequest.$Shape} ForkRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ForkRequest & skep.v1.ForkRequest.$Shape;
+        }
+
+        namespace ForkRequest {
+
+            /** Properties of a ForkRequest. */
+            interface $Properties {
+
+                /** ForkRequest stack */
+                stack?: (string|null);
+
+                /** ForkRequest original */
+                original?: (string|null);
+
+                /** ForkRequest http */
+                http?: (string[]|null);
+
+                /** ForkRequest egress */
+                egress?: (string[]|null);
+
+                /** ForkRequest env */
+                env?: (string[]|null);
+
+                /** ForkRequest lifetime */
+                lifetime?: (skep.v1.Lifetime.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ForkRequest. */
+            type $Shape = skep.v1.ForkRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ForkPlan.
+         * @deprecated Use skep.v1.ForkPlan.$Properties instead.
+         */
+        interface IForkPlan extends skep.v1.ForkPlan.$Properties {
+        }
+
+        /** Represents a ForkPlan. */
+        class ForkPlan {
+
+            /**
+             * Constructs a new ForkPlan.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ForkPlan.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ForkPlan bytes. */
+            bytes: number;
+
+            /** ForkPlan notes. */
+            notes: string[];
+
+            /** ForkPlan concerns. */
+            concerns: string[];
+
+            /**
+             * Creates a new ForkPlan instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ForkPlan instance
+             */
+            static create(properties: skep.v1.ForkPlan.$Shape): skep.v1.ForkPlan & skep.v1.ForkPlan.$Shape;
+            static create(properties?: skep.v1.ForkPlan.$Properties): skep.v1.ForkPlan;
+
+            /**
+             * Encodes the specified ForkPlan message. Does not implicitly {@link skep.v1.ForkPlan.verify|verify} messages.
+             * @param message ForkPlan message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ForkPlan.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ForkPlan message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ForkPlan & skep.v1.ForkPlan.$Shape} ForkPlan
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ForkPlan & skep.v1.ForkPlan.$Shape;
+        }
+
+        namespace ForkPlan {
+
+            /** Properties of a ForkPlan. */
+            interface $Properties {
+
+                /** ForkPlan bytes */
+                bytes?: (number|null);
+
+                /** ForkPlan notes */
+                notes?: (string[]|null);
+
+                /** ForkPlan concerns */
+                concerns?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ForkPlan. */
+            type $Shape = skep.v1.ForkPlan.$Properties;
+        }
+
+        /**
+         * Properties of a Lifetime.
+         * @deprecated Use skep.v1.Lifetime.$Properties instead.
+         */
+        interface ILifetime extends skep.v1.Lifetime.$Properties {
+        }
+
+        /** Represents a Lifetime. */
+        class Lifetime {
+
+            /**
+             * Constructs a new Lifetime.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Lifetime.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Lifetime durationMs. */
+            durationMs: number;
+
+            /** Lifetime removesVolumes. */
+            removesVolumes: boolean;
+
+            /**
+             * Creates a new Lifetime instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Lifetime instance
+             */
+            static create(properties: skep.v1.Lifetime.$Shape): skep.v1.Lifetime & skep.v1.Lifetime.$Shape;
+            static create(properties?: skep.v1.Lifetime.$Properties): skep.v1.Lifetime;
+
+            /**
+             * Encodes the specified Lifetime message. Does not implicitly {@link skep.v1.Lifetime.verify|verify} messages.
+             * @param message Lifetime message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Lifetime.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Lifetime message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Lifetime & skep.v1.Lifetime.$Shape} Lifetime
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Lifetime & skep.v1.Lifetime.$Shape;
+        }
+
+        namespace Lifetime {
+
+            /** Properties of a Lifetime. */
+            interface $Properties {
+
+                /** Lifetime durationMs */
+                durationMs?: (number|null);
+
+                /** Lifetime removesVolumes */
+                removesVolumes?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Lifetime. */
+            type $Shape = skep.v1.Lifetime.$Properties;
         }
 
         /**
@@ -12261,6 +12907,9 @@ export namespace skep {
             /** StackRestore recovery. */
             recovery?: (skep.v1.RestoreInRecovery.$Properties|null);
 
+            /** StackRestore fork. */
+            fork?: (skep.v1.ForkOrder.$Properties|null);
+
             /** StackRestore isMixed. */
             isMixed: boolean;
 
@@ -12364,6 +13013,9 @@ export namespace skep {
 
                 /** StackRestore recovery */
                 recovery?: (skep.v1.RestoreInRecovery.$Properties|null);
+
+                /** StackRestore fork */
+                fork?: (skep.v1.ForkOrder.$Properties|null);
 
                 /** StackRestore isMixed */
                 isMixed?: (boolean|null);
@@ -28965,77 +29617,6 @@ export namespace skep {
         }
 
         /**
-         * Properties of a Lifetime.
-         * @deprecated Use skep.v1.Lifetime.$Properties instead.
-         */
-        interface ILifetime extends skep.v1.Lifetime.$Properties {
-        }
-
-        /** Represents a Lifetime. */
-        class Lifetime {
-
-            /**
-             * Constructs a new Lifetime.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: skep.v1.Lifetime.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Lifetime durationMs. */
-            durationMs: number;
-
-            /** Lifetime removesVolumes. */
-            removesVolumes: boolean;
-
-            /**
-             * Creates a new Lifetime instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Lifetime instance
-             */
-            static create(properties: skep.v1.Lifetime.$Shape): skep.v1.Lifetime & skep.v1.Lifetime.$Shape;
-            static create(properties?: skep.v1.Lifetime.$Properties): skep.v1.Lifetime;
-
-            /**
-             * Encodes the specified Lifetime message. Does not implicitly {@link skep.v1.Lifetime.verify|verify} messages.
-             * @param message Lifetime message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: skep.v1.Lifetime.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Lifetime message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {skep.v1.Lifetime & skep.v1.Lifetime.$Shape} Lifetime
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Lifetime & skep.v1.Lifetime.$Shape;
-        }
-
-        namespace Lifetime {
-
-            /** Properties of a Lifetime. */
-            interface $Properties {
-
-                /** Lifetime durationMs */
-                durationMs?: (number|null);
-
-                /** Lifetime removesVolumes */
-                removesVolumes?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Lifetime. */
-            type $Shape = skep.v1.Lifetime.$Properties;
-        }
-
-        /**
          * Properties of an Expiry.
          * @deprecated Use skep.v1.Expiry.$Properties instead.
          */
@@ -29989,6 +30570,9 @@ export namespace skep {
             /** StackDetails failedDeployment. */
             failedDeployment?: (skep.v1.FailedDeployment.$Properties|null);
 
+            /** StackDetails copy. */
+            copy?: (skep.v1.CopySummary.$Properties|null);
+
             /**
              * Creates a new StackDetails instance using the specified properties.
              * @param [properties] Properties to set
@@ -30072,12 +30656,98 @@ export namespace skep {
                 /** StackDetails failedDeployment */
                 failedDeployment?: (skep.v1.FailedDeployment.$Properties|null);
 
+                /** StackDetails copy */
+                copy?: (skep.v1.CopySummary.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StackDetails. */
             type $Shape = skep.v1.StackDetails.$Properties;
+        }
+
+        /**
+         * Properties of a CopySummary.
+         * @deprecated Use skep.v1.CopySummary.$Properties instead.
+         */
+        interface ICopySummary extends skep.v1.CopySummary.$Properties {
+        }
+
+        /** Represents a CopySummary. */
+        class CopySummary {
+
+            /**
+             * Constructs a new CopySummary.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.CopySummary.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CopySummary original. */
+            original: string;
+
+            /** CopySummary project. */
+            project: string;
+
+            /** CopySummary isFork. */
+            isFork: boolean;
+
+            /** CopySummary egress. */
+            egress: string[];
+
+            /**
+             * Creates a new CopySummary instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CopySummary instance
+             */
+            static create(properties: skep.v1.CopySummary.$Shape): skep.v1.CopySummary & skep.v1.CopySummary.$Shape;
+            static create(properties?: skep.v1.CopySummary.$Properties): skep.v1.CopySummary;
+
+            /**
+             * Encodes the specified CopySummary message. Does not implicitly {@link skep.v1.CopySummary.verify|verify} messages.
+             * @param message CopySummary message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.CopySummary.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CopySummary message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.CopySummary & skep.v1.CopySummary.$Shape} CopySummary
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CopySummary & skep.v1.CopySummary.$Shape;
+        }
+
+        namespace CopySummary {
+
+            /** Properties of a CopySummary. */
+            interface $Properties {
+
+                /** CopySummary original */
+                original?: (string|null);
+
+                /** CopySummary project */
+                project?: (string|null);
+
+                /** CopySummary isFork */
+                isFork?: (boolean|null);
+
+                /** CopySummary egress */
+                egress?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CopySummary. */
+            type $Shape = skep.v1.CopySummary.$Properties;
         }
 
         /**

@@ -53,6 +53,7 @@ import {
 } from '../encoding/object-codecs.js'
 import { emptyCodec, serverStream, service, unary, type CallerRole, type Handlers } from '../service-table.js'
 import type { BackupDrill } from '#model/backups/backup-drill.js'
+import type { ForkPlan, ForkRequest } from '#model/stacks/stack-fork.js'
 
 export interface RefRequest {
   ref: string
@@ -200,6 +201,8 @@ export const controlService = service('Control', {
   ),
   getRestore: unary(refCodec, codec<StackRestore>(skep.v1.StackRestore), managers, readOnly),
   cancelRestore: unary(refCodec, emptyCodec, managers),
+  planFork: unary(codec<ForkRequest>(skep.v1.ForkRequest), codec<ForkPlan>(skep.v1.ForkPlan), managers, readOnly),
+  forkStack: unary(codec<ForkRequest>(skep.v1.ForkRequest), codec<StackRestore>(skep.v1.StackRestore), managers),
   changeGrants: unary(codec<GrantChange>(skep.v1.GrantChange), emptyCodec, managers),
 
   volumeWarnings: unary(
@@ -361,6 +364,8 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     requestDrill: ({ ref }, { actor }) => control.requestDrill(ref, actor),
     getDrill: ({ ref }) => control.getDrill(ref),
     holdStack: ({ stack, reason }, { actor }) => done(control.holdStack(stack, reason, actor)),
+    planFork: (request, { actor }) => control.planFork(request, actor),
+    forkStack: (request, { actor }) => control.forkStack(request, actor),
     planRestore: (request, { actor }) => control.planRestore(request, actor),
     restoreStack: (request, { actor }) => control.restoreStack(request, actor),
     getRestore: ({ ref }, { actor }) => control.getRestore(ref, actor),

@@ -297,6 +297,12 @@ export class FakeControl implements Control {
   removeSource(stack: string): Promise<never> {
     return this.getSource(stack)
   }
+  planFork({ stack }: { stack: string }): Promise<never> {
+    return this.getStack(stack)
+  }
+  forkStack({ stack }: { stack: string }): Promise<never> {
+    return this.getStack(stack)
+  }
   planRestore({ stack }: { stack: string }): Promise<never> {
     return this.getStack(stack)
   }

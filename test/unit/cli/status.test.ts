@@ -69,7 +69,9 @@ describe('skep status', () => {
     const stacks = [
       stack('shop', { Backup: { State: 'ok', Missing: [], LastTime, Test } }),
       stack('blog', { Backup: { State: 'none', Missing: ['/srv/db'] } }),
-      stack('staging', { Backup: { State: 'off', Missing: [], SealedCopyOf: 'shop' } }),
+      stack('staging', {
+        Backup: { State: 'off', Missing: [], Copy: { Original: 'shop', IsFork: false, Egress: [] } },
+      }),
     ]
     const print = (rows: number): string =>
       statusText(report(stacks), { ...view, rows, nowMs: new Date(2021, 0, 1, 12).getTime() })

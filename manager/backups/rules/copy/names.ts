@@ -4,6 +4,8 @@ import type { Annotations } from '#model/object.js'
 import { shortName } from '#model/stacks/stack.js'
 
 const digestLength = 8
+/** Services and networks may have 63 characters, and secrets and configs 64. */
+export const objectNameLengthMax = 63
 
 /** Gives the objects of one kind distinct names that begin with the copy's. The same input gives the same names. */
 export class CopyNames {

@@ -5,7 +5,8 @@ import { serviceSettings } from '#model/settings/service-settings.js'
 import { valueOf } from '#model/settings/setting.js'
 import { shortName, stackLabel } from '#model/stacks/stack.js'
 import type { StackSeal } from '#model/stacks/stack-seal.js'
-import { sealNetwork } from '../../../stacks/rules/seal/network.js'
+import { httpRoutesOf } from '#model/http/http-route.js'
+import { egressNetworkNameOf, listEgressNetworks, sealNetwork } from '../../../stacks/rules/seal/network.js'
 import { sealService } from '../../../stacks/rules/seal/service.js'
 
 /** Seals the objects that `renameStack` has returned. `changes` has a note for each service that loses something. */
@@ -21,12 +22,18 @@ export function sealObjects(
     driver: { name: '', options: {} },
     ipv6Enabled: false,
   }
-  const networks = new Map([fallback, ...objects.networks].map((spec) => [spec.name, sealNetwork(spec)]))
+  const networks = new Map(
+    [fallback, ...objects.networks, ...listEgressNetworks(stack, seal)].map((spec) => [
+      spec.name,
+      sealNetwork(spec, seal),
+    ]),
+  )
   const skipped = seal.isDrill ? objects.services.filter(isSkippedByDrills).map(({ name }) => name) : []
   const sealed = objects.services.map((spec) =>
     sealService(keepReadiness(withoutDependencies(spec, skipped)), {
       ...seal,
       fallbackNetwork,
+      egressNetwork: egressNetworkNameOf(stack),
       findNetwork: (name) => networks.get(name),
     }),
   )
@@ -42,8 +49,13 @@ export function sealObjects(
 
 /** Without its routes and ports, the defaults would take a server for a worker, and not wait until it listens. */
 function keepReadiness(spec: ServiceSpec): ServiceSpec {
-  if (spec.defaults?.role !== 'server' || valueOf(serviceSettings.ready, spec.labels) !== 'port') return spec
+  const isServer = spec.defaults?.role === 'server' || isReachedFromOutside(spec)
+  if (!spec.defaults || !isServer || valueOf(serviceSettings.ready, spec.labels) !== 'port') return spec
   return { ...spec, defaults: { ...spec.defaults, isExposed: true } }
+}
+
+export function isReachedFromOutside({ labels, endpoint }: ServiceSpec): boolean {
+  return httpRoutesOf(labels).length > 0 || Boolean(endpoint?.ports.length)
 }
 
 function withoutDependencies(spec: ServiceSpec, names: readonly string[]): ServiceSpec {

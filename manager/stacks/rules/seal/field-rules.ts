@@ -3,6 +3,8 @@ import type { StackSeal } from '#model/stacks/stack-seal.js'
 export interface SealContext extends StackSeal {
   /** The name of the sealed stack. */
   stack: string
+  /** Set if a user changes the service by hand, and so may not expect that the fork's own routes and variables win. */
+  isEdit?: boolean
   /** Notes something that the service loses, as the object of "runs without". */
   lose(what: string): void
 }

@@ -1,23 +1,22 @@
 import { mtuOption, type NetworkSpec } from '#model/network.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import type { StackSeal } from '#model/stacks/stack-seal.js'
 
 /**
  * An internal overlay network has its bridge in a namespace of its own. So its containers get no gateway, cannot reach
  * their node, and have no names forwarded. The swarm chooses its subnets, because the original has those of the file.
  */
-export function sealNetwork({
-  name,
-  labels,
-  driver,
-  ipv6Enabled,
-}: Pick<NetworkSpec, 'name' | 'labels' | 'driver' | 'ipv6Enabled'>): NetworkSpec {
+export function sealNetwork(
+  { name, labels, driver, ipv6Enabled }: Pick<NetworkSpec, 'name' | 'labels' | 'driver' | 'ipv6Enabled'>,
+  { openings }: StackSeal,
+): NetworkSpec {
   const options = Object.entries(driver.options).filter(([key]) => key === 'encrypted' || key === mtuOption)
   return {
     name,
     labels,
     driver: { name: 'overlay', options: driver.name === 'overlay' ? Object.fromEntries(options) : {} },
     ipv6Enabled,
-    internal: true,
+    internal: !(openings?.egress.length && name === egressNetworkNameOf(labels[stackLabel] ?? '')),
     attachable: false,
     ingress: false,
     scope: 'swarm',
@@ -27,4 +26,14 @@ export function sealNetwork({
 
 export function isSealedNetwork({ labels, driver, internal, attachable }: NetworkSpec, stack: string): boolean {
   return labels[stackLabel] === stack && driver.name === 'overlay' && internal && !attachable
+}
+
+/** The only network of a fork that is not internal. The seal decides which services join it. */
+export const egressNetworkNameOf = (stack: string): string => `${stack}_skep-egress`
+
+/** The list is empty unless the stack is a fork with a way out. */
+export function listEgressNetworks(stack: string, seal: StackSeal): NetworkSpec[] {
+  if (!seal.openings?.egress.length) return []
+  const [name, labels] = [egressNetworkNameOf(stack), { [stackLabel]: stack }]
+  return [sealNetwork({ name, labels, driver: { name: '', options: {} }, ipv6Enabled: false }, seal)]
 }

@@ -16,13 +16,16 @@ import { shortName } from '#model/stacks/stack.js'
 import { hookRules, sealContainer } from './container.js'
 import { dropItems, each, fields, ifSet, keep, type SealContext } from './field-rules.js'
 import { sealLabels } from './labels.js'
-import { isSealedNetwork } from './network.js'
+import { egressNetworkNameOf, isSealedNetwork } from './network.js'
+import { withOpenings, withoutOpenedRoutes } from './openings.js'
 
 export interface SealedStack extends Omit<SealContext, 'lose'> {
   /** Finds a network by the name or id in a spec. */
   findNetwork(target: string): NetworkSpec | undefined
   /** A sealed network of the stack, for services that have no other. They would get the node's default bridge. */
   fallbackNetwork: string | undefined
+  /** The network for the services of a fork that have a way out. */
+  egressNetwork: string | undefined
 }
 
 const sealTask = fields<TaskSpec>({
@@ -91,9 +94,10 @@ const sealFields = fields<ServiceSpec>({
 export function sealService(given: ServiceSpec, sealed: SealedStack): { spec: ServiceSpec; losses: string[] } {
   const losses = new Set<string>()
   const context = { ...sealed, lose: (what: string) => void losses.add(what) }
-  const spec = withSealedNetworks(withoutSchedule(awake(given), context), context)
+  const spec = withSealedNetworks(withoutSchedule(awake(withoutOpenedRoutes(given, context)), context), context)
   const labels = sealLabels(spec.labels, context, listLabelTemplates(spec))
-  return { spec: sealFields({ ...spec, labels }, context), losses: [...losses] }
+  const opened = withOpenings(sealFields({ ...spec, labels }, context), context, sealed.egressNetwork)
+  return { spec: opened, losses: [...losses] }
 }
 
 function awake(spec: ServiceSpec): ServiceSpec {
@@ -119,6 +123,8 @@ function withSealedNetworks(spec: ServiceSpec, context: SealContext & SealedStac
   const networks = (spec.task.networks.length > 0 ? spec.task.networks : spec.networks).filter(({ target }) => {
     const network = context.findNetwork(target)
     const name = network?.name ?? target
+    // `withOpenings` adds it again for the services that may have it.
+    if (name === egressNetworkNameOf(stack)) return false
     if (name === 'none' || (network && isSealedNetwork(network, stack))) return true
     context.lose(`the network ${name}`)
     return false

@@ -17,11 +17,20 @@ export function filterStacks(scope: Scope, stacks: StackJson[]): StackJson[] {
   return stacks.filter(({ Name }) => scope.seesStack(Name)).map((stack) => filterStack(scope, stack))
 }
 
-export function filterStack(scope: Scope, stack: StackJson): StackJson {
+export function filterStack(scope: Scope, whole: StackJson): StackJson {
+  const stack = filterCopy(scope, whole)
   return filterHistory(
     scope,
     scope.seesValues ? stack : { ...stack, Revisions: stack.Revisions.map(revisionWithoutOutput) },
   )
+}
+
+/** Leaves out the names of the stacks that a copy descends from, unless the user sees them. */
+export function filterCopy<T extends Pick<StackJson, 'Copy'>>(scope: Scope, json: T): T {
+  if (!json.Copy) return json
+  const { Original = '', Project = '', ...rest } = json.Copy
+  const names = { ...(scope.seesStack(Original) && { Original }), ...(scope.seesStack(Project) && { Project }) }
+  return { ...json, Copy: { ...rest, ...names } }
 }
 
 export function filterRevision<T extends RevisionJson>(scope: Scope, revision: T): T {

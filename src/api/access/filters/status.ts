@@ -4,6 +4,7 @@ import type { Scope } from '../scope.js'
 import { filterFindings } from './problems.js'
 import { filterProtection } from './resources.js'
 import { filterMessages, filterTexts, pick } from './values.js'
+import { filterCopy } from './services.js'
 
 /** The report has only the stacks that the user sees, because no others were asked. */
 export function filterStatus(scope: Scope, report: StatusReport): StatusReport {
@@ -19,6 +20,5 @@ export function filterStatus(scope: Scope, report: StatusReport): StatusReport {
 }
 
 function filterBackup(scope: Scope, summary: BackupSummary): BackupSummary {
-  const isHidden = summary.SealedCopyOf !== undefined && !scope.seesStack(summary.SealedCopyOf)
-  return filterTexts(scope, filterMessages(scope, isHidden ? { ...summary, SealedCopyOf: 'another stack' } : summary))
+  return filterTexts(scope, filterMessages(scope, filterCopy(scope, summary)))
 }

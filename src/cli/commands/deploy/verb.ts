@@ -8,6 +8,7 @@ import type { Context } from '../../context.js'
 import { planFlags } from '../../plan-flags.js'
 import { waitFlags } from '../../progress/wait-flags.js'
 import { followApplied, type Deployed } from '../../stack/apply.js'
+import { withImageNames } from '../../stack/built-images.js'
 import { checkHasServices } from '../../stack/defaults.js'
 import { deployStack } from '../../stack/deploy.js'
 import { scopedName } from '../../stack/names.js'
@@ -15,6 +16,7 @@ import { readSettingsOf, readStackFile } from '../../stack/read-file.js'
 import { listDataConcerns } from './concerns.js'
 import { Interruption } from './interruption.js'
 import { compareOrigins, findOrigin } from './origin.js'
+import { rehearse } from './rehearse.js'
 import { reportServing, type Serving } from './serving.js'
 import { inspectTarget, offerSwarm } from './swarm.js'
 
@@ -24,6 +26,7 @@ const deployFlags = {
   ...planFlags,
   profile: flag.list('Also deploy the services of this profile'),
   quiet: flag.bool('Print only questions, warnings, failures and the addresses', { short: 'q' }),
+  rehearse: flag.bool('Deploy to a sealed fork of the stack first, and go on only if that works'),
   ...waitFlags,
   yes: flag.bool('Answer each question with yes, unless a database would start empty on its present image', {
     short: 'y',
@@ -34,7 +37,7 @@ export const deploy = verb({
   name: 'deploy',
   summary: 'Deploy the Compose project in this directory',
   details:
-    "Builds, shows the plan, and waits until the new version serves. It asks only where data is at stake. If a service fails, the stack goes back. What the file no longer has is removed, but never a volume. Without STACK, the name is the project's, as Compose finds it.\n\nThe exit code is 0 if the new version serves, and 2 if a canary or a maintenance page still keeps visitors from it.",
+    "Builds, shows the plan, and waits until the new version serves. It asks only where data is at stake. If a service fails, the stack goes back. What the file no longer has is removed, but never a volume. Without STACK, the name is the project's, as Compose finds it. If STACK is a fork, the new version runs on the fork's data, and stays sealed.\n\nThe exit code is 0 if the new version serves, and 2 if a canary or a maintenance page still keeps visitors from it.",
   usage: '[STACK]',
   maxArgs: 1,
   flags: deployFlags,
@@ -52,9 +55,12 @@ export const deploy = verb({
     using interruption = new Interruption(context, stack)
     const looking = Promise.all([inspectTarget(context, stack), findOrigin(folder, context.environment)])
     // A mistake in the file is reported first.
-    looking.catch(() => undefined)
-    const environment = { ...context.environment, COMPOSE_PROJECT_NAME: stack }
-    const file = await readStackFile(context, flags.file, { ...settings, stack, environment })
+    const copy = (await looking.catch(() => undefined))?.[0].present?.Copy
+    // The data of a fork fits the file as its original reads it, with that name in its variables and images.
+    const name = copy?.Project ?? stack
+    const environment = { ...context.environment, COMPOSE_PROJECT_NAME: name }
+    const read = await readStackFile(context, flags.file, { ...settings, stack: name, environment })
+    const file = copy ? withImageNames(read, name) : read
     const services = [...Object.keys(file.services), ...file.inactive].map((key) => scopedName(stack, key))
     checkHasServices(stack, file)
     const [{ isInSwarm, present }, origin] = await looking
@@ -78,6 +84,7 @@ export const deploy = verb({
           return { notes, concerns: [...concerns, ...listDataConcerns(plan)] }
         },
       },
+      ...(flags.rehearse && { rehearse: (planned) => rehearse(context, stack, planned, flags) }),
       onApply: () => interruption.beginApplying(),
       takeover: { quiet: flags.quiet, timeout: flags.timeout },
     }).catch((thrown: unknown) => interruption.explain(thrown))

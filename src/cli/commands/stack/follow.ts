@@ -15,7 +15,7 @@ import { forEachArgument } from '../../each.js'
 import { waitFlags } from '../../progress/wait-flags.js'
 import { tokenFrom } from '../../prompt.js'
 import { askYesNo } from '../../prune.js'
-import { findHasDefaults } from '../../stack/defaults.js'
+import { findStack } from '../../stack/defaults.js'
 import { commitVariable } from '../../stack/commit-variable.js'
 import { describeWaitingPlan, reportSync } from '../../stack/source-report.js'
 import { formatSource } from '../../stack/source-view.js'
@@ -79,7 +79,7 @@ export const follow = verb({
     // If this fails for another reason than a new stack, the change fails too.
     const before = address ? await context.api.stacks.inspectSource(stack).catch(() => undefined) : undefined
     const source = await context.api.stacks.follow(stack, change)
-    if (address && !before && !(await findHasDefaults(context.api, stack)))
+    if (address && !before && !(await findStack(context.api, stack))?.Defaults)
       context.stderr.write(
         `WARNING: Stack ${stack} follows without the defaults of "skep deploy", which need skep ${defaultsSince} on all managers\n`,
       )
@@ -176,7 +176,7 @@ export const deployCheckout = verb({
 })
 
 /** Files are read as Compose reads `.env`. */
-function readVariables(
+export function readVariables(
   { environment, stderr }: Context,
   files: readonly string[],
   items: readonly string[],

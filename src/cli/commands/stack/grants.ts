@@ -30,6 +30,7 @@ const kindFlags = {
   image: flag.list('Image to use that is not in a registry, or is built by another stack'),
   build: flag.list('Image to build, which other stacks then cannot use'),
   allow: flag.list('Restricted field, such as CapabilityAdd=NET_ADMIN (FIELD[=VALUE])'),
+  fork: flag.list('Stack to fork, with all its data and secrets'),
   lifetime: flag.list(
     'Remove each stack this long after its last deployment, also if an admin made that (7d, "7d,volumes" to delete its volumes too, or "none")',
   ),

@@ -17,6 +17,7 @@ import { describeSource, shortCommit, withoutStack } from '#model/stacks/revisio
 import type { StackJson } from '#model/stacks/stack-history.js'
 import type { ExpiryJson } from '#model/stacks/stack-lifetime.js'
 import { stackLabel } from '#model/stacks/stack.js'
+import { describeCopy } from '#model/stacks/copy-summary.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { listFormatHelp, printListing, type Columns } from '../../formatter.js'
@@ -43,7 +44,12 @@ function columnsAt(nowMs: number): Columns<Row> {
     Status: {
       header: 'STATUS',
       value: ({ health, details }) =>
-        [health?.label, details?.Maintenance && 'in maintenance', ...listSourceNotes(details, nowMs)]
+        [
+          health?.label,
+          details?.Copy && describeCopy(details.Copy),
+          details?.Maintenance && 'in maintenance',
+          ...listSourceNotes(details, nowMs),
+        ]
           .filter(Boolean)
           .join(', '),
     },
@@ -86,7 +92,7 @@ export const ls = verb({
   aliases: ['list'],
   summary: 'List stacks',
   details:
-    'The status counts the problems and warnings that "skep doctor" describes. A stack is "healthy" only if its services have health checks, and otherwise "running". For a followed stack, it also names a build, and the services that differ from the running commit. The columns Source, Commit, Expires and Hold appear if a stack has a value for them. Outside a terminal, the table has only Docker\'s two columns unless --format names others, and stacks with problems, differences or a hold are listed on standard error.',
+    'The status counts the problems and warnings that "skep doctor" describes. A stack is "healthy" only if its services have health checks, and otherwise "running". For a followed stack, it also names a build, and the services that differ from the running commit. The columns Source, Commit, Expires and Hold appear if a stack has a value for them. Outside a terminal, the table has only Docker\'s two columns unless --format names others, and forks and stacks with problems, differences or a hold are listed on standard error.',
   flags: { format: flag.string(listFormatHelp) },
   async run({ context, flags }) {
     const [services, stacks] = await Promise.all([
@@ -123,6 +129,7 @@ export const ls = verb({
       if (health && hasProblem(health)) context.stderr.write(`${stack}: ${health.label}. See "skep doctor".\n`)
       const notes = escapeControls(listSourceNotes(details, context.clock.nowMs()).join(', '))
       if (notes) context.stderr.write(`${stack}: ${notes}. See "skep stack source ${escapeControls(name)}".\n`)
+      if (details?.Copy) context.stderr.write(`${stack} is a ${describeCopy(details.Copy)}.\n`)
       if (details?.Hold) context.stderr.write(`${stack} is held: ${escapeControls(details.Hold.Reason)}\n`)
     }
   },

@@ -17,6 +17,7 @@ import { serviceListing } from '../service/ls.js'
 import { config, deploy } from './deploy.js'
 import { buildLog } from './build-log.js'
 import { approve, deployCheckout, follow, source, sync, unfollow } from './follow.js'
+import { fork } from './fork.js'
 import { grant, grants, revoke } from './grants.js'
 import { history } from './history.js'
 import { hold, resume } from './hold.js'
@@ -114,6 +115,7 @@ export const stack = noun('stack', 'Manage Swarm stacks', [
   deploy,
   deployCheckout,
   follow,
+  fork,
   grant,
   grants,
   history,

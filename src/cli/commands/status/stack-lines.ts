@@ -134,8 +134,8 @@ function sumUpData({ Data }: StackStatus): string {
 
 /** Shows the worst that there is to say, or else the age of the last backup. */
 function sumUpBackup({ Backup }: StackStatus, nowMs: number): string {
-  const { State = 'none', LastTime, Missing = [], Test, SealedCopyOf } = Backup ?? {}
-  if (SealedCopyOf !== undefined) return 'sealed'
+  const { State = 'none', LastTime, Missing = [], Test, Copy } = Backup ?? {}
+  if (Copy) return Copy.IsFork ? 'fork' : 'sealed'
   if (State === 'failed' || Test?.Passed === false) return 'FAILED'
   if (State === 'overdue') return 'OVERDUE'
   if (Missing.length > 0) return LastTime === undefined ? 'none' : 'partial'

@@ -83,7 +83,7 @@ function sumUp({ Role, Hostname, Stacks, Findings }: StatusReport): string {
   )
   const verdict =
     problems === 0 ? `No problems${Role === 'member' ? ` on ${Hostname}` : ''}` : count(problems, 'problem')
-  const bare = Stacks.flatMap(({ Data, Backup }) => (Backup?.SealedCopyOf ? [] : Data)).filter(losesEverything).length
+  const bare = Stacks.flatMap(({ Data, Backup }) => (Backup?.Copy ? [] : Data)).filter(losesEverything).length
   return [
     ...ofSites,
     ...(bare === 0 ? [] : [`${count(bare, 'piece')} of data ${bare === 1 ? 'has' : 'have'} no copy elsewhere.`]),

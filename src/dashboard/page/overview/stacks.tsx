@@ -110,7 +110,7 @@ function NameCell({ Name, Kind, health, status, details }: Row): VNode {
           <a href={Kind === 'stack' ? paths.stack(Name) : paths.service(Name)}>{Name}</a>
         )}
         {health && <Badge tone={health.tone} label={health.label} />}
-        {status?.Backup?.SealedCopyOf && <Badge tone="idle" label="sealed" />}
+        {status?.Backup?.Copy && <Badge tone="idle" label={status.Backup.Copy.IsFork ? 'fork' : 'sealed'} />}
       </div>
       {Kind !== 'stack' && (
         <div class="cell-note">{Kind === 'project' ? 'Compose project' : 'Service without a stack'}</div>

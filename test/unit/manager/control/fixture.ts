@@ -5,6 +5,7 @@ import { createControl } from '#manager/control/control.js'
 import type { ControlDeps } from '#manager/control/deps.js'
 import { kindOf, type ErrorKind } from '#base/errors.js'
 import { createTestStore, type TestStore } from '#test/support/cluster/memory-cluster.js'
+import { createForkControl } from '#manager/backups/fork/requests.js'
 
 /** A control API, with its own store unless one is given. `members` are the nodes in the Raft group. */
 export function controlFixture(test: TestStore = createTestStore(), over: Partial<ControlDeps> = {}) {
@@ -27,7 +28,7 @@ export function controlFixture(test: TestStore = createTestStore(), over: Partia
     plan: (...request) => createChangeControl(deps).plan(...request),
     apply: (...request) => createChangeControl(deps).apply(...request),
     get restores() {
-      return createRestoreControl(deps)
+      return { ...createRestoreControl(deps), ...createForkControl(deps) }
     },
     ...over,
   }

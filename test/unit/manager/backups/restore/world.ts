@@ -21,6 +21,7 @@ import { serviceSpec as serviceSchema, type ServiceSpec } from '#model/service.j
 import { emptyChangeRequest, type ChangeRequest } from '#model/stacks/change-plan.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
+import { createForkControl } from '#manager/backups/fork/requests.js'
 import { inJson } from '../../../../support/cluster/asked-nodes.js'
 import { TestManager } from '../../../../support/cluster/manager-loops.js'
 import {
@@ -98,7 +99,7 @@ export class World implements AsyncDisposable {
       openCatalog,
     }
     manager.leaveOut('stack restores')
-    this.control = createRestoreControl(this.deps)
+    this.control = { ...createRestoreControl(this.deps), ...createForkControl(this.deps) }
     this.loop = stackRestoreLoop(this.deps)
     this.loop.start()
   }

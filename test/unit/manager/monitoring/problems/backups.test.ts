@@ -89,7 +89,7 @@ describe('the state of backups', () => {
       await deploy('blog_db', ['posts'], { 'skep.backup': 'off' })
       await deploy('wiki_db', ['pages'], { 'skep.backup.paths': '{"/data0":"off"}' })
       await manager.store.update((tx) => sealStack(tx, 'shop', { original: 'store', isDrill: false }))
-      assert.deepEqual([await listIds(), summarize().SealedCopyOf], [['backup-missing/alone'], 'store'])
+      assert.deepEqual([await listIds(), summarize().Copy?.Original], [['backup-missing/alone'], 'store'])
     })
 
     it('is a note of only the deployment that brings the data', async () => {

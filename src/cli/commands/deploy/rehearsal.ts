@@ -1,0 +1,137 @@
+import { constants } from 'node:os'
+import { delay } from '#base/clock.js'
+import { kindOf } from '#base/errors.js'
+import { humanDuration } from '#base/human-duration.js'
+import type { Changes } from '#client/plans.js'
+import { isSwitching } from '#model/backups/stack-restore.js'
+import { rehearsalLifetimeMs } from '#model/stacks/stack-fork.js'
+import { findTroubles } from './service-troubles.js'
+import type { Context } from '../../context.js'
+import { errorText, ExitError } from '../../errors.js'
+import { endingSignals } from '../../progress/converge.js'
+import type { WaitFlags } from '../../progress/wait-flags.js'
+import { escapeInLines } from '../../terminal-text.js'
+import { waitUntil } from '../../wait-until.js'
+import { followApplied } from '../../stack/apply.js'
+import { listStackServices } from '../../stack/names.js'
+import { removeWholeStack } from '../../stack/remove.js'
+import { explainFailure, makeFork } from '../../stack/make-fork.js'
+import { MigrationTimes } from './migration-times.js'
+
+const samplePeriodMs = 100
+const swapWaitMs = 60_000
+
+/** One deployment to a fork that exists only for it. */
+export class Rehearsal {
+  private readonly context: Context
+  private interruption: NodeJS.Signals | undefined
+
+  constructor(
+    context: Context,
+    private readonly original: string,
+    private readonly stack: string,
+    private readonly flags: Omit<WaitFlags, 'detach'>,
+  ) {
+    // Only the innermost handler gets a signal, and each wait has its own.
+    const takeSignals: Context['takeSignals'] = (handler) =>
+      context.takeSignals((signal) => {
+        if (endingSignals.includes(signal)) this.interruption = signal
+        handler(signal)
+      })
+    this.context = Object.create(context, { takeSignals: { value: takeSignals } }) as Context
+  }
+
+  /** `changes` are those for the original. Throws an `ExitError` unless they work. The fork is removed either way. */
+  async run(changes: Changes): Promise<void> {
+    try {
+      await this.forkAndDeploy(changes)
+    } catch (thrown) {
+      const unchanged = `Stack ${this.original} was not changed.`
+      if (this.interruption)
+        throw new ExitError(128 + constants.signals[this.interruption], `Interrupted. ${unchanged}`)
+      const code = thrown instanceof ExitError ? thrown.code : 1
+      throw new ExitError(code, escapeInLines(`The rehearsal failed: ${errorText(thrown)}\n${unchanged}`))
+    } finally {
+      await this.remove()
+    }
+  }
+
+  private async forkAndDeploy(changes: Changes): Promise<void> {
+    const { context, stack, original, flags } = this
+    // A second signal ends the command at once, and leaves the fork to its lifetime.
+    using signals = context.takeSignals(() => {
+      if (this.interruption) signals[Symbol.dispose]()
+    })
+    // A deployment of nothing only begins the lifetime again.
+    using _renewal = repeat(context, rehearsalLifetimeMs / 10, () => context.api.plans.apply({ Stack: stack }))
+    const forked = await makeFork(context, stack, { From: original }, { goesOn: '', quiet: flags.quiet })
+    // The new version may be the very fix for that.
+    if (forked.Phase !== 'done')
+      context.stderr.write(escapeInLines(`WARNING: the present version does not run in the fork: ${forked.Error}\n`))
+    const times = new MigrationTimes(context, stack)
+    await times.sample()
+    using _sampling = repeat(context, samplePeriodMs, () => times.sample())
+    await this.deploy(changes)
+    await times.sample()
+    this.checkInterruption()
+    context.stdout.write([...times.describe(), 'The rehearsal has worked.\n'].join('\n'))
+  }
+
+  private async deploy(changes: Changes): Promise<void> {
+    const { context, stack } = this
+    const applied = await context.api.plans.apply({ ...changes, Stack: stack })
+    this.checkInterruption()
+    const specs = applied.Changes.flatMap(({ Kind, Action, Name }) =>
+      Kind === 'service' && Action !== 'remove' ? { Name } : [],
+    )
+    try {
+      await followApplied(context, { stack, specs, applied }, { ...this.flags, isUndone: true })
+    } catch (thrown) {
+      if (!(thrown instanceof ExitError) || thrown.code !== 1 || applied.Revision === undefined) throw thrown
+      // The report on the services advises commands for a stack that is about to go.
+      throw new ExitError(1, (await explainFailure(context, stack, applied.Revision)) ?? thrown.message)
+    }
+    // A migration can break a service that the deployment has not changed.
+    const { failures } = await findTroubles(context, await listStackServices(context.api, stack, true))
+    if (failures.length > 0) throw new ExitError(1, failures.join('\n'))
+  }
+
+  private checkInterruption(): void {
+    if (this.interruption) throw new ExitError(1, 'it was interrupted')
+  }
+
+  /** It waits for the volumes to go, because the original's snapshot may need their room. */
+  private async remove(): Promise<void> {
+    const { context, stack } = this
+    const { restores } = context.api
+    if (!this.flags.quiet) context.stdout.write(`Removing ${stack}\n`)
+    try {
+      await restores.cancel(stack).catch(async (thrown: unknown) => {
+        if (kindOf(thrown) === 'notFound') return
+        if (kindOf(thrown) !== 'conflict') throw thrown
+        // A swap that ended after the removal would leave its volumes behind.
+        await waitUntil(context, swapWaitMs, async () =>
+          isSwitching((await restores.inspect(stack)).Phase) ? ['its data is still being put in place'] : [],
+        )
+      })
+      const silent = Object.create(context, { stderr: { value: { write: () => true } } }) as Context
+      await removeWholeStack(silent, stack, { volumes: true, purge: true })
+    } catch (thrown) {
+      const outlook = `The swarm removes the rest in ${humanDuration(rehearsalLifetimeMs)}, or once its nodes are back.`
+      context.stderr.write(escapeInLines(`WARNING: cannot remove all of ${stack}: ${errorText(thrown)}\n${outlook}\n`))
+    }
+  }
+}
+
+/** Runs a step again and again until it is disposed of. The next round makes up for one that fails. */
+function repeat({ clock }: Context, periodMs: number, step: () => Promise<unknown>): Disposable {
+  const ended = new AbortController()
+  const runRounds = async (): Promise<never> => {
+    for (;;) {
+      await delay(clock, periodMs, ended.signal)
+      await step().catch(() => undefined)
+    }
+  }
+  runRounds().catch(() => undefined)
+  return { [Symbol.dispose]: () => ended.abort() }
+}
