@@ -17,6 +17,7 @@ import { findRunningRestore, replaceRestore } from '../rules/restores.js'
 import { chooseSnapshot, describeDefaultChoice, revisionOfSnapshot } from '../rules/snapshot-choice.js'
 import { confirmSnapshot } from '../rules/snapshot-losses.js'
 import { findSnapshotOf } from './from-snapshot.js'
+import { listMissingImages } from './missing-images.js'
 import { checkMayRestore, checkRights, checkStandaloneUsers } from './obstacles.js'
 import { planRestore } from './plan.js'
 import { describeOtherImages, describeStayingData } from './rollback-notes.js'
@@ -46,7 +47,8 @@ export async function planDataRollback(
   // A node may have deleted its part unnoticed, in which case the second choice throws.
   if (!(await confirmSnapshot(deps, snapshot))) chooseSnapshot(deps.store.view(), stack, summary.revision)
   const planned = await planRestore(deps, orderOf(stack, snapshot.id, actor), snapshot.description)
-  checkImages(deps, snapshot)
+  const missing = listMissingImages(deps, snapshot)
+  if (missing.length > 0) throw conflict(missing.join('\n'))
   using limit = new TimeLimit(deps.clock, planTimeoutMs, () => unavailable('the node does not answer'))
   await checkStandaloneUsers(deps, planned.parts, limit.signal)
   const services = planned.objects.services.map((spec) => ({ id: '' as ServiceId, spec }))
@@ -104,14 +106,4 @@ function describeRunning(tx: ReadTx, stack: string): RestorePlan | undefined {
 function checkNoOtherRestore(tx: ReadTx, stack: string): void {
   const obstacle = findRunningRestore(tx, stack) && explainRestore(tx, stack, false)
   if (obstacle) throw conflict(obstacle)
-}
-
-function checkImages({ images }: ChangeDeps, { description }: StackSnapshot): void {
-  const held = description.images.filter(({ id }) => images.holdersOf(id).length > 0)
-  const missing = description.images.find(({ name }) => !held.some((image) => image.name === name))
-  if (!missing) return
-  if (!images.isComplete)
-    throw unavailable(`no node has reported image ${missing.name} to the new leader yet: try again in a moment`)
-  const build = missing.id.replace('sha256:', '').slice(0, 12)
-  throw conflict(`the snapshot needs build ${build} of image ${missing.name}, which no node has. Load it first`)
 }

@@ -35,7 +35,10 @@ function listUndoneRevisions(tx: ReadTx, stack: string): number[] {
   return versions.slice(sound + 1).flatMap(({ number, cause }) => (cause === 'rollback' ? [] : number))
 }
 
-/** It may be gone. A revision whose snapshot has failed has not touched the data, so a later attempt counts instead. */
+/**
+ * The snapshot that a rollback without `--to` means, even if it is gone. A revision whose snapshot has failed has not touched
+ * the data, so a later attempt counts instead.
+ */
 export function findDefaultSnapshot(tx: ReadTx, stack: string): StackSnapshot | undefined {
   const snapshots = listUndoneRevisions(tx, stack).flatMap((number) => findSnapshotBefore(tx, stack, number) ?? [])
   return snapshots.find(({ state }) => state !== 'failed') ?? snapshots.at(-1)

@@ -4,7 +4,6 @@
  * stack is still removed, and the same request finds those volumes in place.
  */
 import { conflict } from '#base/errors.js'
-import { groupBy } from '#base/group.js'
 import { unknownActor, type Actor } from '#model/access/actor.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
 import type { Control } from '#model/control.js'
@@ -20,6 +19,7 @@ import { askUntilAnswered } from '../../../data/restore/ask-again.js'
 import { changeBytesMax } from '../../../stacks/record.js'
 import { updateStackRow } from '../../../stacks/rules/stack-row.js'
 import { findRemovedStack } from '../../rules/removed-stacks.js'
+import { listMissingImages } from '../missing-images.js'
 import { hasTasks } from '../transitions.js'
 import { toChangeRequest } from '../write-restore.js'
 import { findData } from './find-data.js'
@@ -65,16 +65,6 @@ async function prepareReturn(deps: ChangeDeps, snapshot: StackSnapshot, actor: A
 /** Whether the leader is still having the nodes remove the volumes of a stack whose lifetime has ended. */
 function isExpiring({ store }: ChangeDeps, stack: string): boolean {
   return store.view().get('stackGrants', stack)?.lifetime?.hasEnded === true
-}
-
-function listMissingImages({ images }: ChangeDeps, { description }: StackSnapshot): string[] {
-  return [...groupBy(description.images, ({ name }) => name)]
-    .filter(([, builds]) => builds.every(({ id }) => images.holdersOf(id).length === 0))
-    .map(([name]) =>
-      images.isComplete
-        ? `no node has the stack's build of image ${name}: load it, or deploy the stack again`
-        : `no node has reported image ${name} to the new leader yet: try again in a moment`,
-    )
 }
 
 async function planReturn(deps: ChangeDeps, planned: StackReturn): Promise<ChangePlan> {
