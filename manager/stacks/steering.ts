@@ -8,6 +8,7 @@ import type { ChangeRequest } from '#model/stacks/change-plan.js'
 import { describeLifetime } from '#model/stacks/stack-lifetime.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { explainRestore } from '../backups/rules/restore-gates.js'
+import { removalIdOf } from '../backups/rules/removed-stacks.js'
 import { cancelRestore } from '../backups/rules/restores.js'
 import { changesOnlyReplicas, type ServiceChange } from './entries.js'
 import { recordRollback } from './followed-commit.js'
@@ -17,6 +18,7 @@ import { membersOf, stackOf } from './rules/members.js'
 import type { Intent, Touched } from './record.js'
 import { describeDroppedSnapshots } from './removal.js'
 import { explainHold } from './rules/hold.js'
+import { sealOf } from './rules/seal.js'
 import { explainStackLimit } from './rules/stack-limit.js'
 import { updateStackRow } from './rules/stack-row.js'
 import type { Origin } from '../specs/write-spec.js'
@@ -24,7 +26,15 @@ import type { ReadTx, WriteTx } from '../store/store.js'
 
 /** Why the actor cannot deploy the stack at present, whatever the deployment holds. */
 export function findObstacle(tx: ReadTx, stack: string, actor: Actor): string | undefined {
-  return explainHold(tx, stack, actor) ?? explainStackLimit(tx, stack)
+  return explainHold(tx, stack, actor) ?? explainStackLimit(tx, stack) ?? explainRemovedFork(tx, stack)
+}
+
+/** A user who has missed the end of a fork's lifetime would start the original's file unsealed, on its external data. */
+function explainRemovedFork(tx: ReadTx, stack: string): string | undefined {
+  const wasFork = tx.get('stackSnapshot', removalIdOf(stack))?.removal?.settings?.seal?.openings !== undefined
+  const isForkedAgain = sealOf(tx, stack) !== undefined
+  if (!wasFork || isForkedAgain) return undefined
+  return `the fork ${stack} has expired or was removed, so this would start without its seal and its data. Fork it again. For an ordinary stack of that name, first remove the fork with --purge`
 }
 
 /** Docker's client creates a file's networks, secrets and configs first, and a later refusal would leave them behind. */

@@ -1,6 +1,6 @@
 /* A snapshot has its description in the store, and can be restored only on the nodes that keep its data. */
 import { conflict, StatusError, unavailable } from '#base/errors.js'
-import type { RestoreOrder } from '#model/backups/stack-restore.js'
+import type { RestoreOrder, StackRestore } from '#model/backups/stack-restore.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
 import { NodeState } from '#model/node.js'
 import { keepsItsFiles } from '../../data/rules/directory-homes.js'
@@ -43,4 +43,14 @@ export function checkSnapshotNodes(tx: ReadTx, { stack, original }: RestoreOrder
       throw conflict(`${place}, but ${name} has moved to ${home.nodeName} since. ${remedy}, and then roll back`)
     }
   }
+}
+
+/** A fork's data is copied before its restore has any parts. Clients get that work as the staging of one part. */
+export function withSnapshotProgress(tx: ReadTx, restore: StackRestore): StackRestore {
+  const snapshot = findSnapshotOf(tx, restore)
+  if (restore.phase !== 'planning' || snapshot?.state !== 'taking') return restore
+  const { id: snapshotId, error, copiedBytes, description } = snapshot
+  const amounts = { bytes: description.bytes, stagedBytes: Math.min(copiedBytes, description.bytes) }
+  const part = { snapshotId, nodeId: '', nodeName: '', names: [], users: [], lateUsers: [], ...amounts }
+  return { ...restore, phase: 'staging', error, parts: [{ ...part, state: 'planned' }] }
 }

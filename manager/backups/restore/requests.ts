@@ -19,6 +19,7 @@ import { membersOf } from '../../stacks/rules/members.js'
 import { checkManagersHave } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { cancelRestore, findRunningRestore, replaceRestore, restoreFeature } from '../rules/restores.js'
+import { withSnapshotProgress } from './from-snapshot.js'
 import { findHome, isPath } from './homes.js'
 import { checkMayRestore, checkRights, checkStandaloneUsers, choosePlace } from './obstacles.js'
 import { planRestore, type PlannedRestore } from './plan.js'
@@ -54,8 +55,8 @@ export function createRestoreControl(deps: Deps): RestoreControl {
 export function getRestore(tx: ReadTx, stack: string): StackRestore {
   const found = tx.get('stackRestore', stack)
   if (!found) throw notFound(`stack ${stack} has no recent restore`)
-  const { place: _, ...restore } = found
-  return restore
+  const { place: _, fork: _variables, ...restore } = found
+  return withSnapshotProgress(tx, restore)
 }
 
 function orderRestore(tx: WriteTx, { clock, ids }: Deps, { at, ...request }: RestoreRequest, actor: Actor): void {

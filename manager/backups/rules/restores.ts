@@ -73,9 +73,9 @@ export function cancelRestore(tx: WriteTx, stack: string, nowMs: number): boolea
   return true
 }
 
-/** The record of a restore that has ended. It no longer has the credentials of another swarm's repository. */
+/** The record of a restore that has ended. It no longer has the credentials of another swarm's repository, or a fork's variables. */
 export function withOutcome(restore: StackRestore, phase: RestoreOutcome, error: string, nowMs: number): StackRestore {
-  const { place: _, ...rest } = restore
+  const { place: _, fork: _variables, ...rest } = restore
   const nodeIds = [...new Set(restore.parts.map(({ nodeId }) => nodeId))]
   const leftovers = [...restore.leftovers, ...nodeIds.map((nodeId) => ({ nodeId, restoreId: restore.restoreId }))]
   return { ...rest, phase, error, changedAtMs: nowMs, leftovers }

@@ -84,6 +84,13 @@ describe('the fork of a stack', () => {
     assert.equal(sealOf(world.view, 'try') !== undefined, world.view.byName('service', 'try_db') !== undefined)
   })
 
+  it('does not turn into an unsealed stack after its lifetime', async () => {
+    await fork(world, { lifetime: { durationMs: 60_000, removesVolumes: true } })
+    await world.manager.pass(180_000, 30_000)
+    const { errors } = await applyChanges(world.deps, readShop('try'), undefined, admin)
+    assert.match(errors.join(), /the fork try has expired or was removed/)
+  })
+
   it('asks about a way out and an unguarded route, and names the variables without their values', async () => {
     const { concerns } = await plan({ egress: ['web'], env: ['SMTP_HOST=sink.test'], http: ['try.test=80'] })
     assert.match(
