@@ -5,7 +5,7 @@ import { stackBackupsSince } from '#model/backups/stack-backup.js'
 import { ask } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import type { ForkRequest } from '#model/stacks/stack-fork.js'
-import { isDrillCopyName, isRehearsalName, withoutRehearsal } from '#model/stacks/stack-seal.js'
+import { isDrillCopyName, isRehearsalName, isThrowawayName, withoutRehearsal } from '#model/stacks/stack-seal.js'
 import { checkStackName, shortName } from '#model/stacks/stack.js'
 import type { ChangeDeps } from '../../control/deps.js'
 import { listStackData } from '../../data/copies/stack-data.js'
@@ -47,8 +47,7 @@ export function checkForkable(tx: ReadTx, { stack, original }: ForkRequest, acto
 function checkOriginal(tx: ReadTx, original: string): void {
   if (membersOf(tx, original, 'service').length === 0)
     throw notFound(`stack ${original} not found: "skep stack ls" shows the stacks`)
-  if (isDrillCopyName(original) || isRehearsalName(original))
-    throw invalid(`${original} is about to be removed: fork its original`)
+  if (isThrowawayName(original)) throw invalid(`${original} is about to be removed: fork its original`)
   if (listAncestors(tx, original).length >= ancestorsMax)
     throw invalid(`${original} is the last of ${ancestorsMax} forks in a row: fork an earlier one`)
   if (hasMixedData(tx, original) || findRunningRestore(tx, original))

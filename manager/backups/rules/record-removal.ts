@@ -9,7 +9,7 @@ import { coversStack } from '#model/access/user.js'
 import { stackBackupsSince, type StackDescription } from '#model/backups/stack-backup.js'
 import type { StackRemoval, StackSnapshot } from '#model/backups/stack-snapshot.js'
 import { boundPathOfMount } from '#model/data/bound-paths.js'
-import { isDrillCopyName, isRehearsalName } from '#model/stacks/stack-seal.js'
+import { isThrowawayName } from '#model/stacks/stack-seal.js'
 import type { StackSource } from '#model/stacks/stack-source.js'
 import { isStackName } from '#model/stacks/stack.js'
 import { listSavedServices } from './policy.js'
@@ -53,7 +53,7 @@ export function dropRemovalDraft(tx: WriteTx, stack: string): void {
 }
 
 function mayKeep(tx: ReadTx, stack: string): boolean {
-  if (!isStackName(stack) || isDrillCopyName(stack) || isRehearsalName(stack)) return false
+  if (!isStackName(stack) || isThrowawayName(stack)) return false
   return managersBefore(tx, stackBackupsSince).length === 0 && listSavedServices(tx, stack).length > 0
 }
 

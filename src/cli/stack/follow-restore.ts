@@ -37,7 +37,7 @@ export async function followRestore(
   while (!hasRestoreEnded(present.Phase)) {
     const line = describeProgress(present)
     if (line !== shown && line !== '' && !quiet) context.stdout.write(escapeInLines(`${line}\n`))
-    shown = line
+    shown = line || shown
     await delay(context.clock, pollMs, context.signal)
     const signal = received.pop()
     if (signal && !(signal === 'SIGINT' && (await tryToCancel(context, stack))))

@@ -1,7 +1,7 @@
 import { invalid } from '#base/errors.js'
 import type { Meta } from '../object.js'
 import type { SignInOrigin } from './issuer.js'
-import { isDrillCopyName, isRehearsalName, withoutRehearsal } from '../stacks/stack-seal.js'
+import { isThrowawayName, withoutRehearsal } from '../stacks/stack-seal.js'
 
 /** The first release whose managers have the table `user`, and serve the API port. */
 export const usersSince = '0.3.0'
@@ -116,7 +116,7 @@ export function matchesStack(pattern: string, name: string): boolean {
   const last = middle.pop()
   if (last === undefined) return name === pattern
   // The copy in a rehearsal or in a test of a backup has the data of another stack, so no pattern gives rights to it.
-  if (!name.startsWith(first) || isDrillCopyName(name) || isRehearsalName(name)) return false
+  if (!name.startsWith(first) || isThrowawayName(name)) return false
   let from = first.length
   for (const part of middle) {
     const at = name.indexOf(part, from)

@@ -81,6 +81,8 @@ export interface StackRestoreJson {
   /** Set for a rollback and a fork. `BackupID` is then the id of their snapshot. */
   FromSnapshot?: boolean
   ConsumesSnapshot?: boolean
+  /** The moment of its data, once that is known. */
+  Time?: string
   Phase: RestorePhase
   Error: string
   /** Empty unless the restore was held up after it had replaced only a part of the data. */
@@ -117,6 +119,7 @@ export function encodeRestore(restore: StackRestore): StackRestoreJson {
     ID: restore.restoreId,
     BackupID: restore.backupId,
     ...(restore.fromSnapshot && { FromSnapshot: true, ConsumesSnapshot: restore.consumesSnapshot === true }),
+    ...(restore.backupTimeMs > 0 && { Time: new Date(restore.backupTimeMs).toISOString() }),
     Phase: restore.phase,
     Error: restore.error,
     Warning: describeHalfRestored(restore) ?? '',

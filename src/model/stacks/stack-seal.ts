@@ -70,3 +70,8 @@ export function withoutRehearsal(stack: string): string {
 export function isRehearsalName(stack: string): boolean {
   return withoutRehearsal(stack) !== stack
 }
+
+/** Whether the stack is a copy that skep has made for one test. Nothing of it is kept afterwards. */
+export function isThrowawayName(stack: string): boolean {
+  return isDrillCopyName(stack) || isRehearsalName(stack)
+}

@@ -26,6 +26,11 @@ services:
     x-http: shop.localhost=80 https=off
     depends_on: { migrate: { condition: service_completed_successfully } }
   migrate: { <<: *common, command: sh /migrate, restart: "no" }
+  cache:
+    build: { dockerfile_inline: "FROM busybox\\nVOLUME /cache" }
+    command: sh -c 'touch /cache/file; sleep 1d'
+    stop_signal: SIGKILL
+    deploy: { update_config: { monitor: 500ms } }
 volumes: { named: { name: fixed }, outer: { external: true } }
 networks: { default: { name: backend } }
 `
@@ -94,8 +99,7 @@ describe('forks and rehearsals', function () {
 
   it("tries a version on a fork's data, and leaves the original's data and image as they are", async () => {
     const image = await readImageId()
-    console.log(
-      await host.skep('stack', 'fork', 'shop', 'try', '--http', 'try.localhost=80 https=off', '-e', 'MAIL=nobody'),
+    await host.skep('stack', 'fork', 'shop', 'try', '--http', 'try.localhost=80 https=off', '-e', 'MAIL=nobody')
     await assertState('try', 'one', 'one,')
     writeVersion('two')
     const output = await deploy(0, ['try'])
@@ -137,7 +141,7 @@ describe('forks and rehearsals', function () {
     const { child, ended } = start(['--rehearse'])
     const volumes = join(host.dataRoot, 'volumes')
     const isMigrating = (name: string): boolean =>
-      name.startsWith('rehearsal-') && readFileSync(join(volumes, name, '_data/shop'), 'utf8').includes('slow')
+      /^rehearsal-.*_db$/.test(name) && readFileSync(join(volumes, name, '_data/shop'), 'utf8').includes('slow')
     await eventually('the migration runs', () => readdirSync(volumes).some(isMigrating), { timeoutMs: 120_000 })
     child.kill('SIGINT')
     const { code, output } = await ended

@@ -4,7 +4,7 @@ import { conflict, internal, messageOf } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import { removalKeptForMs } from '#model/backups/stack-snapshot.js'
 import { removedIdOf, type DataFate, type RemovedVolume } from '#model/data/removed-volume.js'
-import { isDrillCopyName, isRehearsalName } from '#model/stacks/stack-seal.js'
+import { isThrowawayName } from '#model/stacks/stack-seal.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { exists } from '../directory-swap.js'
 import { isNearlyFull } from '../room.js'
@@ -28,7 +28,7 @@ export class RemovedVolumes {
     const { kept, contents, recordOf, ids, clock } = this.deps
     const record = recordOf(name)
     const stack = record?.labels[stackLabel]
-    if (!record || !stack || isDrillCopyName(stack) || isRehearsalName(stack)) return 'deleted'
+    if (!record || !stack || isThrowawayName(stack)) return 'deleted'
     if (await contents.hasVanished(name)) return 'deleted'
     if (await isNearlyFull(kept.root)) return 'no-room'
     const [id, timeMs] = [removedIdOf(ids.hexId()), clock.nowMs()]

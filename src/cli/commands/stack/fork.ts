@@ -50,7 +50,8 @@ export const fork = verb({
       throw conflict(`The fork ${stack} does not run: ${reason}\nIt stays for now. See "skep status ${stack}".`)
     }
     const specs = (await listStackServices(api, stack)).flatMap(({ Spec: spec }) => spec ?? [])
-    stdout.write(`${await routeLines(api, specs, { detach: false })}Stack ${stack} runs as a fork of ${original}.\n`)
+    stdout.write(await routeLines(api, specs, { detach: false }))
+    stdout.write(`Stack ${stack} runs as a fork of ${original}, with its data of ${ended.Time}.\n`)
     return 0
   },
 })
