@@ -18,7 +18,7 @@ import { dropOldRevisions, removeStack } from './retention.js'
 import { endDefaultsIfRemoved } from './rules/defaults.js'
 import { sourceOf } from './rules/source.js'
 import { entriesOf } from './rules/stack-entries.js'
-import { gateOnSnapshot } from './snapshot-gate.js'
+import { dropUnawaitedSnapshot, gateOnSnapshot } from './snapshot-gate.js'
 import { steerStack } from './steering.js'
 import type { Origin } from '../specs/write-spec.js'
 import { finishSteps, type Steps } from '../store/steps.js'
@@ -99,6 +99,7 @@ export function* recordChanges(tx: WriteTx, origin: Origin, intent: Intent = {})
     endSealIfRemoved(tx, name)
     if (isRemoved(tx, name)) {
       if (tx.get('stack', name)) removeStack(tx, name)
+      dropUnawaitedSnapshot(tx, name)
       continue
     }
     const own = deployment?.stack === name ? deployment : undefined
@@ -106,7 +107,7 @@ export function* recordChanges(tx: WriteTx, origin: Origin, intent: Intent = {})
     // A failed rehearsal stays as it is, so that its client can read the logs.
     const undoesFailure = !isRollback && hasDefaults(tx, name) && !isRehearsalName(name)
     const revision = yield* recordStack(tx, name, touched, origin, own, undoesFailure)
-    if (hasDefaults(tx, name))
+    if (hasDefaults(tx, name) || hasDefaults(tx.base, name))
       gateOnSnapshot(tx, name, origin, { isRollback, skipsSnapshot: intent.skipsSnapshot === true })
     if (own) deployed = revision
   }

@@ -1,6 +1,7 @@
 import { conflict } from '#base/errors.js'
 import { mayStart, type Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
+import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
 import { membersOf } from './rules/members.js'
 import { objectsAt } from './rules/stack-entries.js'
 import { findNewestNumber, findRisk, listNewVersions, type Risk } from './snapshot-risks.js'
@@ -32,11 +33,20 @@ export function gateOnSnapshot(
 ): void {
   const risk = isRollback || skipsSnapshot ? undefined : findRisk(tx.base, tx, stack)
   if (risk?.data.included.length) beginSnapshot(tx, stack, risk, origin)
-  const taking = listSnapshots(tx, stack).find(({ cause, state }) => cause === 'deployment' && state === 'taking')
-  if (taking && !isRollback)
+  if (!isRollback && findTaking(tx, stack))
     for (const { old, next } of listNewVersions(tx.base, tx, stack)) holdForSnapshot(tx, old, next)
   else for (const old of membersOf(tx.base, stack, 'service').filter(awaitsSnapshot)) liftHold(tx, old, isRollback)
+  dropUnawaitedSnapshot(tx, stack)
+}
+
+/** Ends a copy whose revision was rolled back or removed before it could start. */
+export function dropUnawaitedSnapshot(tx: WriteTx, stack: string): void {
+  const taking = findTaking(tx, stack)
   if (taking && listWaiters(tx, stack).length === 0) dropSnapshot(tx, taking.id)
+}
+
+function findTaking(tx: ReadTx, stack: string): StackSnapshot | undefined {
+  return listSnapshots(tx, stack).find(({ cause, state }) => cause === 'deployment' && state === 'taking')
 }
 
 function beginSnapshot(tx: WriteTx, stack: string, { data }: Risk, { actor, nowMs }: Origin): void {

@@ -181,6 +181,7 @@ const layers: Record<string, readonly string[]> = {
     'manager/trust',
     'manager/history',
     'manager/data/restore',
+    'manager/backups/rules',
     'manager/backups/recovery',
   ],
   'manager/backups/recovery': [...onStore, 'manager/specs', 'manager/data', 'manager/data/restore'],

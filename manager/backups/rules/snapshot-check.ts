@@ -52,7 +52,7 @@ export async function checkSnapshot(
 }
 
 export function explainNodeError(nodeName: string, thrown: unknown): string {
-  return `on ${nodeName}, ${messageOf(thrown).slice(0, nodeErrorLengthMax).replace(/\.$/, '')}`
+  return `on ${nodeName}, ${messageOf(thrown).slice(0, nodeErrorLengthMax)}`
 }
 
 /** The reasons against a snapshot for which no node has to be asked. */

@@ -97,9 +97,8 @@ async function report(context: Context, found: StackJson, failed: FailedDeployme
     ...(failed.Rollback === 'failed' ? await explain('Its rollback failed too', undo) : []),
     describeDecision(stack, failed),
     ...listWhatRuns(failed),
-    failed.Rollback === 'failed' && failed.DataTarget === undefined
-      ? describeWayOut(stack)
-      : describeChoices(stack, failed),
+    failed.Rollback === 'failed' ? describeWayOut(stack) : '',
+    failed.Rollback !== 'failed' || failed.DataTarget !== undefined ? describeChoices(stack, failed) : '',
   ]
   return lines.filter(Boolean)
 }

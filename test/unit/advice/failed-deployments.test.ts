@@ -1,10 +1,12 @@
 import { strict as assert } from 'node:assert'
+import { conflict } from '#base/errors.js'
 import { turnOnDefaults } from '#manager/stacks/rules/defaults.js'
 import type { WritesVerdict } from '#model/data/task-writes.js'
 import { errorFields } from '#model/monitoring/failure-message.js'
 import { questions } from '#model/questions/questions.js'
 import { followAdvice } from '#test/support/advice.js'
 import { noAnswers } from '#test/support/cluster/asked-nodes.js'
+import { answerSnapshots } from '#test/support/data/snapshot-answers.js'
 import { AdvisedSwarm } from './advised-swarm.js'
 
 const shop = (web: string, worker: string, more: object = {}): object => ({
@@ -28,7 +30,7 @@ describe('the report on a failed deployment of a stack with the defaults', funct
     const answers = noAnswers()
       .set(questions.taskWrites, () => writes)
       .set(questions.lastOutput, () => '\x1b[31mNo module\x1b[0m named missing')
-    manager.askNode = (_node, kind, body) => answers.answer(kind, body)
+    manager.askNode = answerSnapshots(manager.clock, (_node, kind, body) => answers.answer(kind, body))
     writes = 'unchanged'
     await manager.store.update((tx) => turnOnDefaults(tx, 'shop'))
     await deploy(shop('web:1', 'worker:1'), 0)
@@ -55,12 +57,23 @@ describe('the report on a failed deployment of a stack with the defaults', funct
     for (const text of [report, problem]) {
       assert.match(text, /shop_web has data that has changed since the failed version started\./)
       assert.match(text, /shop_web is down, with the new version\.\s+shop_worker runs the new version\./)
-      assert.match(text, /"skep stack rollback --to 1 shop"/)
+      assert.match(text, /"skep stack rollback --to 1 shop".*"skep stack rollback shop --data --to 1"/)
     }
     assert.match(await swarm.skep('stack history shop 2'), /Not rolled back:\n {2}shop_web has data/)
     await followAdvice(swarm, report, 'failed-deployment.ts: stack rollback --to')
     await swarm.resolved('deployment-failed')
     assert.deepEqual(images(), ['web:1', 'worker:1'])
+  })
+
+  it('leads from a snapshot that has failed to a deployment that asks', async () => {
+    swarm.daemon.manager.askNode = () => Promise.reject(conflict('the disk is full'))
+    const report = await deploy(shop('web:2', 'worker:2'), 1)
+    assert.match(report, /No snapshot of the data could be taken: on n., the disk is full\. The data is untouched\./)
+    const path = swarm.write('compose.yml', JSON.stringify(shop('web:2', 'worker:2')))
+    assert.match(await swarm.skep(`deploy -f ${path} shop`, 1), /This deployment has no snapshot of the data/)
+    assert.deepEqual(images(), ['web:1', 'worker:1'])
+    await followAdvice(swarm, report, 'snapshot-waiters.ts: deploy', { add: ['--yes', '-f', path, 'shop'] })
+    assert.deepEqual(images(), ['web:2', 'worker:2'])
   })
 
   it('tells of a rollback that has failed too', async () => {

@@ -211,5 +211,5 @@ models:
   m: {name: n, model: m, context_size: 1, runtime_flags: [a]}
 jobs: {once: {image: tool, triggers: {manual: true}}}
 x-paths: {./data: volume}
-x-snapshot: on
+x-snapshot: off
 x-backup: {schedule: "@hourly"}

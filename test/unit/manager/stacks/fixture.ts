@@ -1,10 +1,14 @@
 import { strict as assert } from 'node:assert'
+import { invalid } from '#base/errors.js'
+import type { AskNode } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
 import type { ApplyResult, ChangeRequest } from '#model/stacks/change-plan.js'
 import type { ContainerSpec } from '#model/containers/container-spec.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
 import { TestManager } from '#test/support/cluster/manager-loops.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/cluster/objects.js'
+import { answerSnapshots } from '#test/support/data/snapshot-answers.js'
 import { controlFixture } from '../control/fixture.js'
 
 export const ofShop = { [stackLabel]: 'shop' }
@@ -47,7 +51,10 @@ export async function startShop() {
   const manager = await TestManager.lead(2)
   const { store, raft, clock, ids } = manager
   const images = { isComplete: true, holdersOf: (id: string) => manager.imageHolders.get(id) ?? [] }
-  const { control } = controlFixture({ store, cluster: raft, clock, ids }, { images })
+  manager.askNode = answerSnapshots(clock, manager.askNode)
+  const askNode: AskNode = (nodeId, kind, ...rest) =>
+    kind === questions.backupJob.kind ? manager.askNode(nodeId, kind, ...rest) : Promise.reject(invalid('no answer'))
+  const { control } = controlFixture({ store, cluster: raft, clock, ids }, { images, askNode })
   manager.agent.behave = ({ spec, jobIteration }) =>
     spec.container?.image === 'bad' ? 'fail' : jobIteration === undefined ? 'run' : 'complete'
   const settle = async (): Promise<void> => {

@@ -43,6 +43,7 @@ export async function startFollowing() {
     onPull: async (): Promise<unknown> => undefined,
   }
   const askNode: AskNode = async (nodeId, kind, body) => {
+    if (kind === 'backup-job') return manager.askNode(nodeId, kind, body)
     const { image, registryAuth = '', known } = JSON.parse(Buffer.from(body).toString()) as DigestComparison
     if (kind === 'tag-digest') {
       registry.asked.push(`${nodeId} ${image} ${registryAuth}`.trim())

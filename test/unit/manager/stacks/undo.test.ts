@@ -12,6 +12,7 @@ import { questions } from '#model/questions/questions.js'
 import type { FailureAction, ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { noAnswers } from '#test/support/cluster/asked-nodes.js'
+import { answerSnapshots } from '#test/support/data/snapshot-answers.js'
 import { specOf, volume } from '../specs/access/team.js'
 import { member, request, startShop } from './fixture.js'
 import { startFollowing } from './following-fixture.js'
@@ -35,7 +36,7 @@ async function startWithDefaults(services = [web('web:1'), worker('worker:1')]) 
     nodes.asked.push(writers)
     return nodes.search()
   })
-  manager.askNode = (_node, kind, body) => answers.answer(kind, body)
+  manager.askNode = answerSnapshots(manager.clock, (_node, kind, body) => answers.answer(kind, body))
   await shop.deploy({ services, defaults: true })
   return {
     ...shop,
@@ -98,7 +99,7 @@ describe('a failed deployment of a stack with the defaults', () => {
         ...node,
         ...(node.description && { description: { ...node.description, engineVersion: '0.4.0' } }),
       }))
-    await shop.deploy({ services: [web('bad'), worker('worker:2')] })
+    await shop.deploy({ services: [web('bad', { labels: { 'skep.snapshot': 'off' } }), worker('worker:2')] })
     assert.deepEqual([shop.outcomes(), shop.nodes.asked], [left, []])
   })
 
@@ -303,7 +304,7 @@ describe('a failed commit of a service with a volume', () => {
   it('goes back if its data is unchanged', async () => {
     await using shop = await startFollowing()
     const answers = noAnswers().set(questions.taskWrites, (): WritesVerdict => 'unchanged')
-    shop.manager.askNode = (_node, kind, body) => answers.answer(kind, body)
+    shop.manager.askNode = answerSnapshots(shop.manager.clock, (_node, kind, body) => answers.answer(kind, body))
     for (const image of ['web:1', 'bad']) {
       await shop.commit(image.replace(':', ''), [web(image)])
       await shop.pass(3)

@@ -5,6 +5,7 @@ import { encodeChangePlan } from '#model/stacks/change-plan.js'
 import { deferForApproval } from '#model/stacks/checkout.js'
 import { TaskState } from '#model/task-state.js'
 import { member, request } from '../../stacks/fixture.js'
+import { digest, startFollowing } from '../../stacks/following-fixture.js'
 import { risks, startWorld, withData } from './world.js'
 
 const noRoom = () => Promise.reject(conflict('the disk is full'))
@@ -168,6 +169,21 @@ describe('the snapshot before a revision', () => {
     const waiting = deferForApproval(plan, 'shop', { approved: [], buildsAll: false, isFirst: false })
     assert.match(waiting?.message ?? '', /shop_db gets another image, but no snapshot .* bytes are free/)
     assert.deepEqual([world.states(), world.running('db')], [[], ['db:2']])
+  })
+
+  it('holds up a followed image until it fits', async () => {
+    await using shop = await startFollowing()
+    const labels = { 'skep.follow': 'deploy @every 1m' }
+    await shop.deploy({ services: [withData('web', `web:latest@${digest('1')}`, { labels })], defaults: true })
+    const { askNode } = shop.manager
+    shop.manager.askNode = noRoom
+    await shop.push('2', 20)
+    assert.deepEqual(shop.outcomes(), ['1 deploy completed'])
+    assert.match(shop.faults(), /no snapshot of the data can be taken: on n., the disk is full/)
+    shop.manager.askNode = askNode
+    await shop.pass(60)
+    const { revision } = await shop.control.getRevision('shop', 2)
+    assert.deepEqual([shop.versions(), revision.snapshot?.state], ['2', 'kept'])
   })
 
   it('refuses a change without a plan if a node of 0.4.0 has the data', async () => {

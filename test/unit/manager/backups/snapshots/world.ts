@@ -8,8 +8,7 @@ import type { ServiceSpec } from '#model/service.js'
 import type { ChangeRequest } from '#model/stacks/change-plan.js'
 import { TaskState } from '#model/task-state.js'
 import { noAnswers } from '#test/support/cluster/asked-nodes.js'
-import { FakeKeptNode } from '#test/support/data/fake-kept-node.js'
-import { controlFixture } from '../../control/fixture.js'
+import { createKeepingNode } from '#test/support/data/snapshot-answers.js'
 import { specOf, volume } from '../../specs/access/team.js'
 import { member, request, startShop } from '../../stacks/fixture.js'
 
@@ -47,10 +46,8 @@ export const risks = {
 /** The stack `shop` runs with the defaults, on two nodes that keep snapshots. The migration of the image `slow` never ends. */
 export async function startWorld(services: ServiceSpec[]) {
   const shop = await startShop()
-  const { manager, store } = shop
-  const { clock, ids, raft } = manager
-  const disk = { read: () => '', write: () => undefined, isInUse: () => false, nowMs: () => clock.nowMs() }
-  const nodes = new Map(['n1', 'n2'].map((id) => [id, new FakeKeptNode(disk)]))
+  const { manager, store, control } = shop
+  const nodes = new Map(['n1', 'n2'].map((id) => [id, createKeepingNode(manager.clock)]))
   const asked: BackupJobKind[] = []
   /** A hook runs before a node answers the job. If it returns a report, that is the answer. */
   const hooks: Partial<Record<BackupJobKind, (nodeId: string) => Promise<object | undefined>>> = {}
@@ -63,8 +60,6 @@ export async function startWorld(services: ServiceSpec[]) {
       })
       .answer(question, body)
   manager.askNode = askNode
-  const images = { isComplete: true, holdersOf: () => [] }
-  const { control } = controlFixture({ store, cluster: raft, clock, ids }, { images, askNode })
   const [started, migrations] = [new Set<string>(), new Set<string>()]
   manager.agent.behave = ({ id, spec, status }) => {
     const { image = '', args = [] } = spec.container ?? {}
@@ -77,7 +72,6 @@ export async function startWorld(services: ServiceSpec[]) {
   const snapshots = () => listSnapshots(store.view(), 'shop')
   return {
     ...shop,
-    control,
     nodes,
     asked,
     hooks,

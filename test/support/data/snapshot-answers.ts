@@ -1,0 +1,20 @@
+import type { Clock } from '#base/clock.js'
+import { getOrCreate } from '#base/get-or-create.js'
+import type { AskNode } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
+import { nodesAnswering } from '../cluster/asked-nodes.js'
+import { FakeKeptNode } from './fake-kept-node.js'
+
+/** A node that keeps snapshots, for tests that do not look at the data. */
+export function createKeepingNode(clock: Clock): FakeKeptNode<string> {
+  return new FakeKeptNode({ read: () => '', write: () => undefined, isInUse: () => false, nowMs: () => clock.nowMs() })
+}
+
+/** Lets all nodes take snapshots, without which a risky revision never starts. `askOthers` gets all other questions. */
+export function answerSnapshots(clock: Clock, askOthers: AskNode): AskNode {
+  const nodes = new Map<string, FakeKeptNode<string>>()
+  const askForJob: AskNode = nodesAnswering(questions.backupJob, (nodeId, { kind, order }) => ({
+    result: getOrCreate(nodes, nodeId, () => createKeepingNode(clock)).answer(kind, order as never),
+  }))
+  return (nodeId, kind, ...rest) => (kind === questions.backupJob.kind ? askForJob : askOthers)(nodeId, kind, ...rest)
+}
