@@ -193,6 +193,8 @@ describe("a node's kept data", function () {
       await assert.rejects(host.stage('a'), /has no data of data/)
       await host.keep('b')
       await assert.rejects(host.stage('b', { owner: 'shop' }), /does not own volume data/)
+      shell('mount -t tmpfs none disk/host/volumes/data/_data')
+      await assert.rejects(host.stage('b'), /while a disk is mounted at/)
       await assert.rejects(drop('../data'), /cannot name kept data/)
       shell('rm -r disk/host/volumes/wal/_data')
       await assert.rejects(host.keep('c'), /wal has vanished/)

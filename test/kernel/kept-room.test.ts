@@ -1,6 +1,8 @@
 import { strict as assert } from 'node:assert'
 import { statfsSync } from 'node:fs'
+import { waitForFreedRoom } from '#engine/volume/kept/freed-room.js'
 import { checkRoom, countSpareAsFree, makeRoom } from '#engine/volume/room.js'
+import { systemClock } from '#sys/system-clock.js'
 import { ManualClock } from '../support/clocks/manual-clock.js'
 import { call, KeepingHost } from '../support/data/keeping-host.js'
 import { runShell } from '../support/data/tree-facts.js'
@@ -44,6 +46,18 @@ describe('the room of kept data', function () {
       assert.deepEqual(host.listHidden(), ['replaced', 'second'])
     })
 
+  it('does not count shared blocks as free, and deletes their snapshot before the disk is reported as filling', async () => {
+    host = new KeepingHost('xfs')
+    await keepThree(5 * mebibyte)
+    await host.volumes.kept.drop('replaced')
+    await waitForFreedRoom(host.folder, systemClock)
+    host.backups.kept.sweeper.start()
+    assert.equal((await countSpareAsFree(host.folder, { ...statfsSync(host.folder), bavail: 0 })).bavail, 0)
+    leaveFree(0.102)
+    await sweep()
+    assert.deepEqual(host.listIds(), ['second'])
+  })
+
   describe('with three sets', () => {
     let clock: ManualClock
     beforeEach(async () => {
@@ -73,6 +87,13 @@ describe('the room of kept data', function () {
       await host.keep('third', { expendableIds: ['replaced', 'second'] })
       await sweep()
       assert.deepEqual(host.listHidden(), ['first', 'replaced', 'third'])
+    })
+
+    it('deletes no set for the copy of a rollback, which can consume its snapshot instead', async () => {
+      leaveFree(0.16)
+      await assert.rejects(host.stage('second'), noRoom)
+      await host.rollBack('second', 'undone', true)
+      assert.deepEqual([host.read('data').slice(0, 6), host.listHidden()], ['second', ['first', 'replaced', 'undone']])
     })
 
     it('gives up a snapshot in the making before it deletes a set', async () => {

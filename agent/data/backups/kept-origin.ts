@@ -1,4 +1,4 @@
-import { mkdir, rename } from 'node:fs/promises'
+import { mkdir, realpath, rename } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { invalid } from '#base/errors.js'
 import { checkNoLinks } from '#engine/volume/capture/bound-source.js'
@@ -6,7 +6,7 @@ import type { CaptureDeps } from '#engine/volume/capture/capturer.js'
 import { LocalCopy } from '#engine/volume/capture/local-copy.js'
 import { canSnapshot } from '#engine/volume/capture/subvolumes.js'
 import { sizeOfSource, type KeptSource } from '#engine/volume/kept/kept-record.js'
-import { makeRoom } from '#engine/volume/room.js'
+import { findRoomToKeep, fitsInto, makeRoom, NoRoomError } from '#engine/volume/room.js'
 import { canClone, cloneTree } from '#engine/volume/tree-clone.js'
 import { runCp } from '#engine/volume/tree-links.js'
 import { sumSizes, type TreeSize } from '#engine/volume/tree-size.js'
@@ -39,7 +39,7 @@ export function openKeptSet(deps: KeptOriginDeps, order: OrderOf<'stageKept'>, n
       order.consumes && sources.some((one) => one.name === name && one.keptAt === undefined)
         ? volumes.kept.homeOf(id, name)
         : undefined,
-    fetch: (some, folder, call) => copySources(deps, id, some, folder, call),
+    fetch: (some, folder, call) => copySources(deps, order, some, folder, call),
   }
 }
 
@@ -64,7 +64,7 @@ function updateLabels(
 
 async function copySources(
   deps: KeptOriginDeps,
-  id: string,
+  { keptId: id, consumes }: OrderOf<'stageKept'>,
   names: readonly string[],
   folder: string,
   { signal, onProgress }: JobCall,
@@ -82,14 +82,18 @@ async function copySources(
     const isShared = await canClone(content, folder)
     if (!isShared || !canSnapshot(content, environment)) sizes.push(sizeOfCopy(sizeOfSource(source), isShared))
   }
-  await makeRoom(folder, sumSizes(sizes))
+  if (consumes) await makeRoom(folder, sumSizes(sizes))
+  // The restore can consume the set instead, so this copy is not worth other kept data.
+  else if (!fitsInto(sumSizes(sizes), await findRoomToKeep(folder)))
+    throw new NoRoomError('no room for a copy of the snapshot')
   const totalBytes = sources.reduce((sum, { bytes }) => sum + bytes, 0)
   let doneBytes = 0
   for (const source of sources) {
     onProgress?.({ phase: 'restoring', doneBytes, totalBytes })
     const [content, target] = [kept.contentOf(id, source), join(folder, source.name)]
     if (source.keptAt !== undefined) await copyExposed(deps, content, source.isFile === true, target, signal)
-    else if (source.path === undefined) await cloneTree(content, target, environment, signal)
+    // An admin may have linked a volume's directory to another disk.
+    else if (source.path === undefined) await cloneTree(await realpath(content), target, environment, signal)
     // A bound directory must not become a subvolume, because no rename leads out of one.
     else await runCp(['--reflink=auto', '--preserve=links', content, target], environment, signal)
     doneBytes += source.bytes

@@ -6,6 +6,7 @@ import { groupBy } from '#base/group.js'
 import type { IdSource } from '#base/id.js'
 import { isSubvolume } from '#engine/kernel/btrfs.js'
 import { syncFileSystem } from '#engine/kernel/files.js'
+import { mountsBelow } from '#engine/kernel/mount.js'
 import { makeDataFolder } from '#engine/volume/capture/subvolumes.js'
 import { explainFullDisk, makeRoom, watchRoom } from '#engine/volume/room.js'
 import { moveToDataFolder } from '#engine/volume/tree-clone.js'
@@ -119,7 +120,8 @@ export class Stager {
     const repository = 'repository' in order ? order.repository : ''
     const { volumes } = this.deps
     await mkdir(volumes.root, { recursive: true, mode: 0o755 })
-    const incoming = join(await realpath(volumes.root), incomingFolder, id)
+    const root = await realpath(volumes.root)
+    const incoming = join(root, incomingFolder, id)
     const context = { repository, paths: targets.flatMap(({ to }) => to.path ?? []) }
     const placed: Target[] = []
     for (const target of targets) {
@@ -132,6 +134,7 @@ export class Stager {
         checkOfStack({ volume: name, stack: owner }, [volumes.labelsOf(name)], 'Ask an admin to restore it')
       if (path === undefined) {
         checkPlain(volumes, name)
+        if ('keptId' in order) checkNoDiskIn(join(root, name), name)
         placed.push({ ...target, folder: incoming })
         continue
       }
@@ -183,6 +186,15 @@ export class Stager {
     const hasRival = !isMadeHere && asksForBackups(old)
     return { ...labels, [backupSeriesLabel]: hasRival ? nextSeries(series, ids.hexId().slice(0, 16)) : series }
   }
+}
+
+/** The mount would go along into the kept set, and after the next boot cover the restored data with the replaced one. */
+function checkNoDiskIn(folder: string, name: string): void {
+  const [mount] = mountsBelow(folder)
+  if (mount)
+    throw conflict(
+      `cannot replace volume ${name} while a disk is mounted at ${mount.target}: unmount it, and try again`,
+    )
 }
 
 /** The swap copies such targets while the stack is stopped, which is too late to learn that they do not fit. */

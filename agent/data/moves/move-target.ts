@@ -5,9 +5,8 @@ import { conflict, internal } from '#base/errors.js'
 import { receiveCopy } from '#engine/volume/capture/receive-copy.js'
 import { removeCopies } from '#engine/volume/capture/subvolumes.js'
 import { checkRoom, freeRoom, NoRoomError } from '#engine/volume/room.js'
-import { sumSizes } from '#engine/volume/tree-size.js'
 import { checkRsync } from '#engine/volume/rsync.js'
-import { isEmptyFolder } from '#engine/volume/tree-size.js'
+import { isEmptyFolder, sumSizes } from '#engine/volume/tree-size.js'
 import { incomingFolder } from '#engine/volume/volume-renames.js'
 import { asideName } from '#model/data/kept-volume.js'
 import {
@@ -39,9 +38,8 @@ export class MoveTarget {
     const { volumes, environment } = this.deps
     await checkRsync(environment)
     await mkdir(volumes.root, { recursive: true, mode: 0o755 })
-    const sum = (key: 'bytes' | 'inodes'): number => details.reduce((total, volume) => total + volume[key], 0)
     if (!existsSync(this.folderOf(moveId)))
-      await checkRoom(volumes.root, { bytes: takenBytes + sum('bytes'), inodes: sum('inodes') })
+      await checkRoom(volumes.root, sumSizes([...details, { bytes: takenBytes, inodes: 0 }]))
     for (const { name } of details) await this.checkNameFree(name, moveId)
   }
 

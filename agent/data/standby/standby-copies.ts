@@ -7,7 +7,7 @@ import { removeCopies, removeOtherCopies } from '#engine/volume/capture/subvolum
 import { hasRoom, makeRoom, NoRoomError, watchRoom } from '#engine/volume/room.js'
 import { checkRsync } from '#engine/volume/rsync.js'
 import { canClone } from '#engine/volume/tree-clone.js'
-import { isEmptyFolder, measureTree, type TreeSize } from '#engine/volume/tree-size.js'
+import { isEmptyFolder, measureTree, sumSizes, type TreeSize } from '#engine/volume/tree-size.js'
 import { asksForBackups } from '#model/data/backup-labels.js'
 import { nextSeries } from '#model/data/backup-lineage.js'
 import { asideName, keptAsideLabel } from '#model/data/kept-volume.js'
@@ -195,7 +195,7 @@ export class StandbyCopies {
     const missing = good.volumes.filter(
       ({ name }) => this.has(good, name) && !existsSync(this.pathOf(this.spare, name)),
     )
-    if (!canShare) await makeRoom(this.pathOf(), sumOf(missing))
+    if (!canShare) await makeRoom(this.pathOf(), sumSizes(missing))
     for (const { name, version } of good.volumes.filter((volume) => this.has(good, volume.name))) {
       const [from, to] = [this.pathOf(good.name, name, '_data'), this.pathOf(this.spare, name, '_data')]
       await this.spareOf(name).catchUp(from, to, version, signal)
@@ -211,7 +211,7 @@ export class StandbyCopies {
     const { spare } = this
     const names = details.map(({ name }) => name)
     for (const folder of [spare, receivedFolder]) await removeOtherCopies(this.pathOf(folder), names, environment)
-    const [wanted, present] = [sumOf(details), await this.measureSpare(names, signal)]
+    const [wanted, present] = [sumSizes(details), await this.measureSpare(names, signal)]
     // A first copy is of little use if no second one fits beside it.
     const count = canShare || this.record.good ? 1 : 2
     await makeRoom(this.pathOf(), {
@@ -245,7 +245,7 @@ export class StandbyCopies {
       if (size.inodes !== good?.inodes) this.spareOf(name).distrust()
       sizes.push(size)
     }
-    return sumOf(sizes)
+    return sumSizes(sizes)
   }
 
   private spareOf(name: string): SpareVolume {
@@ -308,9 +308,4 @@ function withOwnSeries(labels: Record<string, string>, moveId: string): Record<s
 
 function hasStamps(volumes: readonly CopyDetails[]): boolean {
   return volumes.some(({ stamp }) => stamp !== undefined)
-}
-
-function sumOf(sizes: readonly TreeSize[]): TreeSize {
-  const sum = (key: keyof TreeSize): number => sizes.reduce((total, size) => total + size[key], 0)
-  return { bytes: sum('bytes'), inodes: sum('inodes') }
 }
