@@ -6,11 +6,11 @@ import { createLatch } from '#base/latch.js'
 import { isSubvolume } from '#engine/kernel/btrfs.js'
 import { syncFileSystem } from '#engine/kernel/files.js'
 import { takeSnapshot } from '#engine/volume/capture/subvolumes.js'
-import type { KeptRecord } from '#engine/volume/kept/kept-record.js'
+import { sumBytes, type KeptRecord } from '#engine/volume/kept/kept-record.js'
 import type { KeptRoom } from '#engine/volume/kept/kept-room.js'
 import { explainFullDisk } from '#engine/volume/room.js'
 import type { CaptureBarrier, Moment, VolumeMoments } from '#engine/volume/volume-moments.js'
-import type { OrderOf } from '#model/backups/backup-jobs.js'
+import type { JobCall, OrderOf } from '#model/backups/backup-jobs.js'
 import { ensureRoomToKeep, planKeep, type KeepPlan, type KeepPlanDeps } from './keep-plan.js'
 
 export interface KeepAttemptDeps extends KeepPlanDeps {
@@ -42,6 +42,7 @@ export class KeepAttempt {
     private readonly deps: KeepAttemptDeps,
     private readonly room: KeptRoom,
     private readonly order: OrderOf<'prepareKeep'>,
+    private readonly onProgress: JobCall['onProgress'],
   ) {
     this.ended = this.run()
       .catch((thrown: unknown) => Promise.reject(explainFullDisk(thrown, 'the snapshot')))
@@ -98,9 +99,10 @@ export class KeepAttempt {
     })
   }
 
-  private async capture({ names, bound, sources }: KeepPlan): Promise<Moment> {
+  private async capture(plan: KeepPlan): Promise<Moment> {
+    const { names, bound, sources } = plan
     const firstPass = new AbortController()
-    const written = sources.every(({ isShared }) => isShared) ? undefined : this.writeBack(firstPass.signal)
+    const written = sources.every(({ isShared }) => isShared) ? undefined : this.followCopy(plan, firstPass.signal)
     const barrier: CaptureBarrier = {
       beforeFreeze: () => {
         firstPass.abort()
@@ -120,13 +122,20 @@ export class KeepAttempt {
     }
   }
 
-  /** Has the disk write the copy while it is being made, so that little is left for the sync that makes it count. */
-  private async writeBack(signal: AbortSignal): Promise<void> {
+  /**
+   * Has the disk write the copy while it is being made, so that little is left for the sync that makes it count. The
+   * progress is an estimate, from the room that the disk has lost.
+   */
+  private async followCopy({ sources, needed }: KeepPlan, signal: AbortSignal): Promise<void> {
     const { clock, volumes } = this.deps
     try {
-      for (;;) {
+      const [totalBytes, before] = [sumBytes(sources), await statfs(volumes.root)]
+      for (let share = 0; ; ) {
+        this.onProgress?.({ phase: 'capturing', doneBytes: Math.round(share * totalBytes), totalBytes })
         await delay(clock, writeBackEveryMs, signal)
         await syncFileSystem(volumes.root)
+        const usedBytes = (before.bavail - (await statfs(volumes.root)).bavail) * before.bsize
+        share = Math.min(1, Math.max(share, usedBytes / Math.max(1, needed.bytes)))
       }
     } catch (thrown) {
       // The kernel reports a failed write only once, so the last sync would not repeat it.

@@ -1,7 +1,7 @@
 import { onAbort } from '#base/abort.js'
 import type { Logger } from '#base/log.js'
 import { waitForFreedRoom } from '#engine/volume/kept/freed-room.js'
-import { describeKept, type KeptSource } from '#engine/volume/kept/kept-record.js'
+import { describeKept, sumBytes, type KeptSource } from '#engine/volume/kept/kept-record.js'
 import { KeptRoom } from '#engine/volume/kept/kept-room.js'
 import { KeptSweeper } from '#engine/volume/kept/kept-sweeper.js'
 import { NoRoomError } from '#engine/volume/room.js'
@@ -39,7 +39,7 @@ export class KeepJobs implements AsyncDisposable {
   async prepare(order: OrderOf<'prepareKeep'>, call: JobCall): Promise<ResultOf<'prepareKeep'>> {
     const { keptId } = order
     if (!this.deps.volumes.kept.find(keptId) && !this.attempts.has(keptId) && !this.failures.has(keptId)) {
-      const attempt = new KeepAttempt(this.deps, this.room, order)
+      const attempt = new KeepAttempt(this.deps, this.room, order, call.onProgress)
       this.attempts.set(keptId, attempt)
       void attempt.ended
         .catch((thrown: unknown) => this.noteFailure(keptId, thrown))
@@ -106,5 +106,4 @@ export class KeepJobs implements AsyncDisposable {
   }
 }
 
-const sumBytes = (sources: readonly KeptSource[]): number => sources.reduce((sum, { bytes }) => sum + bytes, 0)
 const sumCopiedBytes = (sources: readonly KeptSource[]): number => sumBytes(sources.filter(({ isShared }) => !isShared))

@@ -5,7 +5,7 @@ import { checkNoLinks } from '#engine/volume/capture/bound-source.js'
 import type { CaptureDeps } from '#engine/volume/capture/capturer.js'
 import { LocalCopy } from '#engine/volume/capture/local-copy.js'
 import { canSnapshot } from '#engine/volume/capture/subvolumes.js'
-import { sizeOfSource, type KeptSource } from '#engine/volume/kept/kept-record.js'
+import { sizeOfSource, sumBytes, type KeptSource } from '#engine/volume/kept/kept-record.js'
 import { findRoomToKeep, fitsInto, makeRoom, NoRoomError } from '#engine/volume/room.js'
 import { canClone, cloneTree } from '#engine/volume/tree-clone.js'
 import { runCp } from '#engine/volume/tree-links.js'
@@ -86,7 +86,7 @@ async function copySources(
   // The restore can consume the set instead, so this copy is not worth other kept data.
   else if (!fitsInto(sumSizes(sizes), await findRoomToKeep(folder)))
     throw new NoRoomError('no room for a copy of the snapshot')
-  const totalBytes = sources.reduce((sum, { bytes }) => sum + bytes, 0)
+  const totalBytes = sumBytes(sources)
   let doneBytes = 0
   for (const source of sources) {
     onProgress?.({ phase: 'restoring', doneBytes, totalBytes })

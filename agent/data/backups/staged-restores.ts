@@ -224,7 +224,7 @@ export class StagedRestores implements Disposable {
     ]
     if (orders.length > 0 && paths.every(exists)) return
     await this.forget(restoreId)
-    throw new StatusError('notFound', 'this node no longer has the data that it has downloaded: restore again', {
+    throw new StatusError('notFound', 'this node no longer has the data that it has prepared: try again', {
       errorCode: 'not-staged',
     })
   }

@@ -59,7 +59,6 @@ const refusals: Record<Refusal, string> = {
   remote: 'it is on a network share or in memory',
   'not-permitted': 'a symbolic link leads it out of a directory that a container writes',
 }
-const copyRemedy = 'restore the stack under another name with --as'
 
 /** Brings the data of a restore to where no container can change it, and if possible a rename can put it in place. */
 export class Stager {
@@ -117,6 +116,8 @@ export class Stager {
 
   private async placeTargets(order: StageOrder, id: string): Promise<Target[]> {
     const { targets, owner } = order
+    const remedy =
+      'keptId' in order ? 'roll back only the code, without --data' : 'restore the stack under another name with --as'
     const repository = 'repository' in order ? order.repository : ''
     const { volumes } = this.deps
     await mkdir(volumes.root, { recursive: true, mode: 0o755 })
@@ -138,7 +139,7 @@ export class Stager {
         placed.push({ ...target, folder: incoming })
         continue
       }
-      const place = await this.examine(path, context)
+      const place = await this.examine(path, context, remedy)
       const top = await findTopOfDisk(place.realPath)
       // A deployer could start a container with one of the stack's paths during the download.
       const mayBeBound = owner !== undefined && [place.realPath, ...context.paths].includes(top)
@@ -155,13 +156,11 @@ export class Stager {
     return (await new BoundPaths(this.deps).findBinds(folder)).some(({ isWritable }) => isWritable)
   }
 
-  private async examine(path: string, context: PathContext): Promise<BoundPlace> {
+  private async examine(path: string, context: PathContext, remedy: string): Promise<BoundPlace> {
     const place = await new BoundPaths(this.deps).examine(path, context)
-    if (typeof place === 'string') throw invalid(`cannot restore ${path}, because ${refusals[place]}: ${copyRemedy}`)
+    if (typeof place === 'string') throw invalid(`cannot restore ${path}, because ${refusals[place]}: ${remedy}`)
     if (place.disks.length > 0)
-      throw conflict(
-        `cannot replace ${path} while a disk is mounted at ${place.disks[0]}: unmount it, or ${copyRemedy}`,
-      )
+      throw conflict(`cannot replace ${path} while a disk is mounted at ${place.disks[0]}: unmount it, or ${remedy}`)
     if (place.kind === 'missing' && exists(place.realPath))
       throw conflict(`${path} is a symbolic link to nothing: create the directory that it names, or remove the link`)
     return place
@@ -222,7 +221,7 @@ async function prepareDirectory(
   if (saved) {
     const path = join(folder, '.snapshot', saved.name, saved.isFile ? singleFileName : '')
     if (saved.isFile && !(await lstat(path).catch(() => undefined))?.isFile())
-      throw internal(`the backup lacks the file ${place.realPath}: restore an earlier one with --at`)
+      throw internal(`the backup or snapshot lacks the file ${place.realPath}: choose an earlier one`)
     return path
   }
   const path = join(folder, to.name)

@@ -8,7 +8,7 @@ import type { IdSource } from '#base/id.js'
 import { TimeSlice } from '#base/time-slice.js'
 import type { WrittenFiles } from '../snapshot/file-records.js'
 import { DiskReserve, withinReserve } from '../snapshot/disk-reserve.js'
-import { freeRoom } from '../volume/room.js'
+import { freeSpare } from '../snapshot/spare-room.js'
 import { hexOf, isDigest, type Digest } from './descriptor.js'
 
 /** The size of writes, for fewer uses of the thread pool. */
@@ -81,9 +81,9 @@ export class ContentStore {
     return size
   }
 
-  /** Has kept data give way to blobs of this size. */
+  /** Has kept data give way to layers of this size, which are on the disk twice once they are unpacked. */
   freeRoomFor(bytes: number): Promise<void> {
-    return freeRoom(this.incoming, { bytes, inodes: 0 })
+    return freeSpare(this.incoming, ({ bavail, bsize }) => bavail * bsize >= 2 * bytes)
   }
 
   /** The free space on the store's disk. */

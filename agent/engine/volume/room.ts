@@ -3,7 +3,8 @@ import { statfs } from 'node:fs/promises'
 import { humanSize } from '#base/byte-size.js'
 import type { Clock, Timer } from '#base/clock.js'
 import { errnoOf, kindOf, StatusError } from '#base/errors.js'
-import { sumSizes, type TreeSize } from './tree-size.js'
+import { addSpare, freeSpare } from '../snapshot/spare-room.js'
+import type { TreeSize } from './tree-size.js'
 
 const checkEveryMs = 50
 
@@ -29,30 +30,6 @@ export class NoRoomError extends StatusError {
 export function explainFullDisk(thrown: unknown, work: string): unknown {
   const isFull = kindOf(thrown) === 'exhausted' || ['ENOSPC', 'EDQUOT'].includes(errnoOf(thrown) ?? '')
   return isFull ? new NoRoomError(`the disk became full during ${work}`, thrown) : thrown
-}
-
-/** Data that is only kept while nothing else needs its room. */
-export interface SpareRoom {
-  /** Says how much it could free on the file system of `folder`. Shared blocks make the two bounds differ. */
-  measure(folder: string): Promise<{ atLeast: TreeSize; atMost: TreeSize }>
-  /** Deletes data on that file system until `isEnough` says so, or none is left. */
-  free(folder: string, isEnough: () => Promise<boolean>): Promise<void>
-}
-
-/** All parts of the daemon write to the same disks, so the offers are known to the whole process. */
-const offers = new Set<SpareRoom>()
-
-/** Lets the functions of this file count and use the room until the result is disposed of. */
-export function offerRoom(spare: SpareRoom): Disposable {
-  offers.add(spare)
-  return { [Symbol.dispose]: () => void offers.delete(spare) }
-}
-
-async function addSpare<T extends StatsFs>(folder: string, stats: T, bound: 'atLeast' | 'atMost'): Promise<T> {
-  const { bytes, inodes } = sumSizes(
-    await Promise.all([...offers].map(async (one) => (await one.measure(folder))[bound])),
-  )
-  return { ...stats, bavail: stats.bavail + Math.floor(bytes / stats.bsize), ffree: stats.ffree + inodes }
 }
 
 /** Corrects the figures of a disk that would be reported as filling, so that kept data raises no problem. */
@@ -92,10 +69,8 @@ export async function hasRoom(folder: string, size: TreeSize): Promise<boolean> 
 }
 
 /** Deletes kept data until a tree of this size fits. Deletes nothing if all of it would not be enough. */
-export async function freeRoom(folder: string, size: TreeSize): Promise<void> {
-  const fits = (): Promise<boolean> => hasRoom(folder, size)
-  if ((await fits()) || !fitsInto(size, roomOf(await addSpare(folder, await statfs(folder), 'atMost')))) return
-  for (const offer of offers) await offer.free(folder, fits)
+export function freeRoom(folder: string, size: TreeSize): Promise<void> {
+  return freeSpare(folder, (stats) => fitsInto(size, roomOf(stats)))
 }
 
 /** Use it in place of `checkRoom` when the copy follows at once, which may be faster than a deletion. */

@@ -7,7 +7,7 @@ import { resolveBelow } from '../../snapshot/held-folder.js'
 import { textOf } from '../../snapshot/paths.js'
 import { volumeFilesHere, type VolumeFiles } from '../../volume/volume-files.js'
 import { parseCdiSpec, type CdiSpec } from '../cdi/spec-file.js'
-import { findDiskOfDirectory, isDirectoryOnOwnDisk, readSpaceOf, type Disk, type Space } from './own-disk.js'
+import { findDiskOfDirectory, isDirectoryOnOwnDisk, readSpaceOf, type Disk, type Space } from '../../kernel/own-disk.js'
 import { readInRoot } from './rootfs-path.js'
 import { readTree, statPath, writeTree, type TreePlan, type UnpackOptions } from './tree-files.js'
 

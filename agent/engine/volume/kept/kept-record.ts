@@ -26,6 +26,7 @@ export interface KeptRecord extends Omit<KeptSet, 'sources'> {
   taken?: { pauseMs: number; skipped: SkippedSource[]; freeShare: number }
 }
 
+export const sumBytes = (sources: readonly KeptSource[]): number => sources.reduce((sum, { bytes }) => sum + bytes, 0)
 export const sizeOfSource = ({ size, bytes }: KeptSource): TreeSize => size ?? { bytes, inodes: 1 }
 
 export function describeKept({ id, stack, kind, timeMs, expiresAtMs, sources }: KeptRecord): KeptSet {

@@ -10,7 +10,7 @@ import {
 } from 'node:fs'
 import { basename } from 'node:path'
 import { errnoOf } from '#base/errors.js'
-import { listMounts, type MountInfo } from '../../kernel/mount.js'
+import { listMounts, type MountInfo } from './mount.js'
 
 /**
  * The file systems that keep their files on a disk of one host, by their numbers in statfs(2) and linux/magic.h. Shares,
