@@ -41,10 +41,13 @@ function warnOfMajorVersion(old: Service, service: Service): string[] {
   ]
 }
 
-/** Another image on a new volume is the usual way to upgrade, so only the same image points to a slip. */
+/** A new volume is the usual way to the next major version, so only one for the same version points to a slip. */
 function warnOfLeftDatabase(old: Service, service: Service): string[] {
-  const [from, to] = [splitImageOf(old.spec), splitImageOf(service.spec)]
-  if (from.name !== to.name || from.tag !== to.tag) return []
+  const nameVersion = ({ spec }: Service): string => {
+    const { name, tag } = splitImageOf(spec)
+    return `${name}:${readMajorVersion(spec) ?? tag}`
+  }
+  if (nameVersion(old) !== nameVersion(service)) return []
   const isKept = (data: TaskData): boolean =>
     listDatabases(service).some((next) => isSameData(data, next) && data.target === next.target)
   return listDatabases(old)

@@ -139,7 +139,7 @@ export interface PlannedChange {
   startsEmpty?: boolean
   /** Set if the service may go on without some of its data, or with a second writer on it. For a removal: if it has data. */
   risksData?: boolean
-  /** Set if a database with the defaults keeps its image, but gets an empty volume in place of its data. */
+  /** Set if a database with the defaults keeps its major version, but gets an empty volume in place of its data. */
   emptiesDatabase?: boolean
   /** The defaults of `skep deploy` that a service has, if it is new, gets new tasks, or they change. */
   defaults?: string

@@ -144,7 +144,7 @@ describe('the defaults for databases', () => {
   ] as const)
     it(`take --if-plan but not --yes for a database that starts empty after ${what}`, async () => {
       await skepDeploy('', { db })
-      const services = { [name]: { ...db, volumes } }
+      const services = { [name]: { image: 'postgres:17.2', volumes } }
       assert.match(
         await skepDeploy('--yes', services),
         /mount the volume shop_data at \S+data\n[^]*--yes does not agree/,

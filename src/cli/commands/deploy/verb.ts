@@ -28,7 +28,7 @@ const deployFlags = {
   quiet: flag.bool('Print only questions, warnings, failures and the addresses', { short: 'q' }),
   rehearse: flag.bool('Deploy to a sealed fork of the stack first, and go on only if that works'),
   ...waitFlags,
-  yes: flag.bool('Answer each question with yes, unless a database would start empty on its present image', {
+  yes: flag.bool('Answer each question with yes, unless a database would start empty without a major upgrade', {
     short: 'y',
   }),
 } as const
