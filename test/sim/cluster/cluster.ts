@@ -61,6 +61,8 @@ export class SimCluster {
   readonly log: EventLog
   readonly containers: RunningContainers
   readonly state: CommittedState
+  /** The release that daemons report. Without one, managers ask them no question that a later release has added. */
+  release = ''
   private readonly violations: string[] = []
   private readonly world: HostWorld
 
@@ -143,6 +145,7 @@ export class SimCluster {
       log,
       note,
       violation,
+      release: () => this.release,
       idleMsOf: (taskId) => this.sleep.idleMsOf(taskId),
       write: (name) => {
         for (const { host, container } of this.containers.all) if (host === name) writes.write(host, container)

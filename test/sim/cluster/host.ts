@@ -19,6 +19,7 @@ import type { Manager } from '#manager/manager.js'
 import type { ManagerStart } from '#manager/membership/open-raft.js'
 import { newestContainerField } from '#model/containers/container-spec.js'
 import type { NodeDescription, NodeRole } from '#model/node.js'
+import { backupJobShapes } from '#model/questions/backup-job-shapes.js'
 import { questions } from '#model/questions/questions.js'
 import type { HostPort } from '#model/hosts/unreachable-host.js'
 import { TaskState } from '#model/task-state.js'
@@ -26,6 +27,7 @@ import type { ManagerDisk } from '#node/manager-disk.js'
 import { ManagerRole } from '#node/manager-role.js'
 import { noAnswers } from '#test/support/cluster/asked-nodes.js'
 import { fakeHttpSigner } from '#test/support/http/fake-http-signer.js'
+import { FakeKeptNode } from '#test/support/data/fake-kept-node.js'
 import { FakeMoveNode } from '#test/support/data/fake-move-node.js'
 import { FakeStandbyNode } from '#test/support/data/fake-standby-node.js'
 import type { TaskStatusUpdate, WeightedPeer } from '#wire/services/dispatcher-service.js'
@@ -34,8 +36,9 @@ import { daemonLog } from './daemon-log.js'
 import { SimEngine, type ContainerWatcher } from './engine.js'
 import { HostTables } from './host-tables.js'
 import { volumesOf } from './one-writer.js'
-import { processClock, type Process } from './process.js'
+import { epochMs, processClock, type Process } from './process.js'
 import { SimRecords } from './records.js'
+import type { Row } from './stack-rows.js'
 import { ReceivedFiles, SimTaskFiles } from './task-files.js'
 import type { SimWire } from './wire.js'
 import { alwaysConnected } from '../../support/cluster/session-connections.js'
@@ -65,6 +68,8 @@ export interface HostWorld {
   readonly authority: SimAuthority
   readonly alertSender: AlertSender
   readonly hosts: readonly SimHost[]
+  /** The release that daemons report. */
+  release(): string
   log(line: string): void
   note(line: string): void
   violation(what: string): void
@@ -83,8 +88,15 @@ export class SimHost {
   readonly files = new SimTaskFiles()
   readonly volumes: FakeMoveNode = new FakeMoveNode({
     peer: (name) => this.findPeer(name)?.volumes,
-    isInUse: (volume) =>
-      [...this.engine.containers.values()].some((one) => one.state.Running && volumesOf(one).includes(volume)),
+    isInUse: (volume) => this.isInUse(volume),
+  })
+  /** The contents of the volumes that snapshots keep, by their names. */
+  readonly rows = new Map<string, Row[]>()
+  readonly kept = new FakeKeptNode<Row[]>({
+    read: (volume) => this.rows.get(volume),
+    write: (volume, rows) => void this.rows.set(volume, rows),
+    isInUse: (volume) => this.isInUse(volume),
+    nowMs: () => epochMs + this.world.clock.nowMs() + this.skewMs,
   })
   readonly standby: FakeStandbyNode = new FakeStandbyNode({
     disk: this.volumes,
@@ -203,7 +215,7 @@ export class SimHost {
       hostname: this.name,
       platform: { architecture: 'x86_64', os: 'linux' },
       resources: hostResources,
-      engineVersion: '',
+      engineVersion: this.world.release(),
       engineLabels: {},
       plugins: [],
       containerFieldMax: newestContainerField,
@@ -256,6 +268,7 @@ export class SimHost {
         drain: (taskId, signal) => drainTask({ managers: drainManagers, ...deps }, taskId, signal),
         files: this.files.viewOf(process),
         fileSource: dependencies,
+        owners: { volumeLabels: () => undefined, isLocalImage: () => false, checkMayPull: () => Promise.resolve() },
         limit: new Semaphore(16),
         node: () => ({ id: this.name, hostname: this.name, platform: description.platform }),
       },
@@ -305,14 +318,22 @@ export class SimHost {
     )
   }
 
-  /** Only probes and the steps of moves and standby copies are simulated. Steps last long enough for troubles to hit them. */
+  private isInUse(volume: string): boolean {
+    return [...this.engine.containers.values()].some((one) => one.state.Running && volumesOf(one).includes(volume))
+  }
+
+  /** Only probes and the steps of moves, standby copies and snapshots are simulated. Steps last long enough for troubles to hit them. */
   private answer(process: Process, kind: string, body: Uint8Array): Promise<Uint8Array> {
     const clock = processClock(this.world.clock, process, () => this.skewMs)
     const takeTime = async (timeMaxMs: number): Promise<void> => {
       await this.wait(1 + this.world.rng.below(timeMaxMs))
       if (process.dead) await new Promise(() => undefined)
     }
-    return noAnswers()
+    const answers = noAnswers()
+    // The other volumes of the simulation are not in `rows`, and must not pass for missing.
+    if (this.rows.size > 0)
+      answers.set(questions.volumeKinds, (names) => names.map((name) => (this.rows.has(name) ? 'local' : 'missing')))
+    return answers
       .set(questions.probeHost, (asked) => answerProbeHost(asked, (ports) => this.probeHost(process, ports), clock))
       .set(questions.taskIdle, ({ taskId }) => this.world.idleMsOf(taskId))
       .set(questions.moveImage, () => undefined)
@@ -325,6 +346,12 @@ export class SimHost {
         await takeTime(200)
         this.world.write(this.name)
         return this.standby.answer(step)
+      })
+      .set(questions.backupJob, async (job) => {
+        await takeTime(300)
+        const result = this.kept.answer(job.kind, backupJobShapes[job.kind].order(job.order, 'order'))
+        await takeTime(100)
+        return { result }
       })
       .answer(kind, body)
   }
@@ -438,6 +465,7 @@ export class SimHost {
     this.records.crash()
     this.volumes.restart()
     this.standby.restart()
+    this.kept.attempts.clear()
   }
 
   /** The daemon restarts in an orderly way. Containers run on. */

@@ -35,6 +35,7 @@ export class FakeKeptNode<Data> {
   readonly attempts = new Map<string, Attempt>()
   readonly restores = new Map<string, Staged<Data>>()
   hasRoomForCopies = true
+  answerCount = 0
 
   private readonly handlers: Handlers = {
     checkUnused: () => ({}),
@@ -71,6 +72,7 @@ export class FakeKeptNode<Data> {
 
   /** Undefined for the jobs that need a repository. */
   answer<Kind extends BackupJobKind>(kind: Kind, order: OrderOf<Kind>): ResultOf<Kind> | undefined {
+    this.answerCount++
     return this.handlers[kind]?.(order)
   }
 
