@@ -3,9 +3,10 @@
  * task runs during the swap, so that snapshot has every acknowledged write.
  */
 import type { KeptSet } from '#model/backups/kept-set.js'
-import type { SavedGroup } from '#model/backups/stack-backup.js'
+import type { SavedGroup, StackDescription } from '#model/backups/stack-backup.js'
 import { isSwitching, type RestoreOrder, type StackRestore } from '#model/backups/stack-restore.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
+import { isWithin, partWithin } from '#model/data/directory-move.js'
 import type { ChangeDeps } from '../../control/deps.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { hasMixedData } from '../rules/restore-gates.js'
@@ -16,23 +17,26 @@ import { overlap } from './homes.js'
 const listNames = ({ sources }: SavedGroup): string[] => sources.map(({ name, path }) => path ?? name)
 
 /**
- * Describes the data that the `restored` groups replace, with the tasks that used it before the transaction. The snapshot
+ * Describes the data that the `restored` snapshot replaces, with the tasks that used it before the transaction. The snapshot
  * gets the id of its restore. A mere plan has none yet.
  */
 export function startReplacedSnapshot(
   tx: WriteTx,
   { ids, clock }: ChangeDeps,
   { stack, actor, restoreId: id = ids.objectId() }: RestoreOrder & { restoreId?: string },
-  restored: readonly SavedGroup[],
+  restored: StackDescription,
   beforeRevision: number,
 ): void {
   const present = describeForSnapshot(tx.base, stack).description
-  const data = restored.map(({ role: _, ...group }): SavedGroup => {
+  const data = restored.data.map(({ role: _, ...group }): SavedGroup => {
     const same = present.data.filter((one) => one.nodeId === group.nodeId && overlap(listNames(one), listNames(group)))
     const role = same.find((one) => one.role)?.role
     return { ...group, timeMs: 0, users: same.flatMap(({ users }) => users), ...(role && { role }) }
   })
-  const leftOut = present.leftOut.filter(({ source }) => !data.flatMap(listNames).includes(source))
+  const names = data.flatMap(listNames)
+  // The swap leaves the parts of directories in place that the restored snapshot lacks.
+  const cutOut = restored.leftOut.filter(({ source }) => names.some((name) => partWithin(name, source)))
+  const leftOut = [...present.leftOut.filter(({ source }) => !names.some((name) => isWithin(name, source))), ...cutOut]
   const failures = hasMixedData(tx, stack) && {
     failures: ['its data may be of different moments, because an earlier restore had broken off'],
   }

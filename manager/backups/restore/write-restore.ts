@@ -78,7 +78,7 @@ export function* writeRestore(
   updateStackRow(tx, stack, { hold, isProtected })
   if (rollbackTo !== undefined) {
     markAsRollback(tx, stack, rollbackTo)
-    startReplacedSnapshot(tx, deps, order, description.data, result.revision)
+    startReplacedSnapshot(tx, deps, order, description, result.revision)
   }
   const ofMigrations = isRollback(order) ? skipMigrations(tx, stack, unfinished) : []
   const target =

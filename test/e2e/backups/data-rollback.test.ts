@@ -36,7 +36,8 @@ describe('skep stack rollback --data', function () {
       },
     }
     const file = join(lab.folder, 'shop', 'compose.yml')
-    writeFileSync(file, JSON.stringify({ services, volumes: { data: {} } }))
+    const paths = { [join(lab.folder, 'files', 'logs')]: 'off' }
+    writeFileSync(file, JSON.stringify({ 'x-snapshot': { paths }, services, volumes: { data: {} } }))
     await host.skep('deploy', '--yes', '-f', file, 'shop')
     await runInBoth(`echo ${day} >> /data/days`)
   }
@@ -44,7 +45,7 @@ describe('skep stack rollback --data', function () {
   before(async () => {
     lab = await startSwarm({ hosts: 2, managers: 1 })
     host = lab.host(1)
-    for (const name of ['shop', 'files']) mkdirSync(join(lab.folder, name))
+    for (const name of ['shop', 'files', 'files/logs']) mkdirSync(join(lab.folder, name))
     await lab.host(2).skep('volume', 'create', '--label', 'com.docker.stack.namespace=shop', 'shop_data')
     await deploy(1, 'monday')
     await deploy(2, 'tuesday')
@@ -61,12 +62,19 @@ describe('skep stack rollback --data', function () {
   })
 
   it('brings back the code and the data on both nodes, and runs no migration', async () => {
+    await runIn('files', 'echo before >> /data/logs/log')
     output = await host.skep('stack', 'rollback', 'shop', '--data', '--yes')
     assert.deepEqual(await read(), ['1 migration1 monday', '1 monday'])
+    await runIn('files', 'echo after >> /data/logs/log')
   })
 
   it('is undone by the command that it prints', async () => {
-    await followAdvice(host, output, 'rollback-data.ts: stack rollback --data --to', { add: ['--yes'] })
+    output += await followAdvice(host, output, 'rollback-data.ts: stack rollback --data --to', { add: ['--yes'] })
     assert.deepEqual(await read(), ['2 migration1 monday migration2 tuesday', '2 monday tuesday'])
+  })
+
+  it('has left alone the path that opts out, and has said so each time', async () => {
+    assert.equal(output.match(/files\/logs stays as it is, because its snapshots are turned off/g)?.length, 2)
+    assert.equal(await runIn('files', 'cat /data/logs/log'), 'before\nafter')
   })
 })
