@@ -19,6 +19,7 @@ import type { Manager } from '#manager/manager.js'
 import type { ManagerStart } from '#manager/membership/open-raft.js'
 import { newestContainerField } from '#model/containers/container-spec.js'
 import type { NodeDescription, NodeRole } from '#model/node.js'
+import type { BackupJobKind } from '#model/backups/backup-jobs.js'
 import { backupJobShapes } from '#model/questions/backup-job-shapes.js'
 import { questions } from '#model/questions/questions.js'
 import type { HostPort } from '#model/hosts/unreachable-host.js'
@@ -349,7 +350,8 @@ export class SimHost {
       })
       .set(questions.backupJob, async (job) => {
         await takeTime(300)
-        const result = this.kept.answer(job.kind, backupJobShapes[job.kind].order(job.order, 'order'))
+        const jobKind = job.kind as BackupJobKind
+        const result = this.kept.answer(jobKind, backupJobShapes[jobKind].order(job.order, 'order'))
         await takeTime(100)
         return { result }
       })
