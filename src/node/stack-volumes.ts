@@ -80,6 +80,11 @@ export async function removeStackVolume(
   const isOwn = (owner: string): boolean => stacks.some((pattern) => matchesStack(pattern, owner))
   const results = stack !== undefined && isOwn(stack) ? await removeStackVolumes(deps, stack, signal, name) : []
   if (!purge || results.some(({ error }) => error !== '')) return results
-  const wasKept = await deps.volumes.removed.purgeVolume(name, isOwn)
+  const { unanswered, protection } = await deps.listNeeds([name])
+  if (unanswered) throw unavailable('no manager has answered which stacks are protected: try again')
+  const wasKept = await deps.volumes.removed.purgeVolume(
+    name,
+    (owner) => isOwn(owner) && !protection?.stacks.includes(owner),
+  )
   return wasKept || results.length > 0 ? [{ name, error: '', fate: 'deleted' }] : []
 }

@@ -275,6 +275,15 @@ describe('a removed stack', () => {
     }
   })
 
+  it("outlives a jump of the leader's clock", async () => {
+    await world.deploy([web])
+    await remove()
+    world.manager.clock.setWall(2 * removalKeptForMs)
+    await world.elect()
+    await pass()
+    await bringBack()
+  })
+
   it('is not kept if it is too large', async () => {
     await world.deploy([web], { secrets: ['a', 'b', 'c'].map((name) => secretOf(`shop_${name}`, 'x'.repeat(400_000))) })
     await remove()

@@ -117,11 +117,14 @@ describe('the removed volumes of a host', () => {
     assert.deepEqual(listKept(), ['later'])
   })
 
-  it("can be purged only by their own stack's deployers", async () => {
+  it("can be purged only by their own stack's deployers, unless it is protected", async () => {
     await writeAndRemove('shop_eu_db', 'monday', 'shop_eu')
-    const node = { ...deps, volumes: host.volumes, listNeeds: () => assert.fail('no volume is left to ask about') }
+    const protection = { stacks: ['shop_eu'], mounted: {} }
+    const node = { ...deps, volumes: host.volumes, listNeeds: async () => ({ volumes: [], images: [], protection }) }
     const purge = (stack: string) =>
       removeStackVolume(node, { name: 'shop_eu_db', stacks: [stack], purge: true }, new AbortController().signal)
+    assert.deepEqual(await purge('shop_eu'), [])
+    protection.stacks = []
     assert.deepEqual([(await purge('shop')).length, listKept().length], [0, 1])
     assert.deepEqual([(await purge('shop_eu')).length, listKept().length], [1, 0])
   })

@@ -101,7 +101,10 @@ function describeWithAllData(tx: ReadTx, stack: string): StackDescription {
   // A revision that still waits for its snapshot has never run, and must not come back without one.
   const awaited = listSnapshots(tx, stack).find(({ cause, state }) => cause === 'deployment' && state === 'taking')
   const { objects, images } = awaited?.description ?? description
-  return { ...description, objects, images }
+  // External secrets stay in the swarm, and one that a user removes must not live on here.
+  const isOwn = ({ name }: { name: string }): boolean => !objects.external.includes(name)
+  const files = { secrets: objects.secrets.filter(isOwn), configs: objects.configs.filter(isOwn) }
+  return { ...description, objects: { ...objects, ...files }, images }
 }
 
 function listRows(tx: ReadTx, stack: string): Pick<StackRemoval, 'record' | 'settings' | 'source'> {

@@ -5,7 +5,7 @@ import { confirmSnapshot } from '../rules/snapshot-losses.js'
 import { isUsedByRestore } from '../rules/snapshot-retention.js'
 import { dropSnapshot, isDropped, listSnapshotNodes } from '../rules/snapshots.js'
 
-const askAgainMs = 3_600_000
+export const askAgainMs = 3_600_000
 
 /** Whether nodes may still have parts of a snapshot that nobody can restore. */
 export function hasLeftovers({ state, keptId }: StackSnapshot): boolean {

@@ -1,8 +1,9 @@
+import { ExpiryClock } from '#base/clock-watch.js'
 import { kindOf, messageOf } from '#base/errors.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
 import { NodeState } from '#model/node.js'
 import { SnapshotAttempt, type SnapshotDeps } from './attempt.js'
-import { deleteLeftovers, expireSnapshot, hasLeftovers } from './cleanup.js'
+import { askAgainMs, deleteLeftovers, expireSnapshot, hasLeftovers } from './cleanup.js'
 import { findDelay } from './places.js'
 import type { Jobs } from '../../store/loop-jobs.js'
 import type { Loop } from '../../store/loop-scope.js'
@@ -24,6 +25,7 @@ class SnapshotKeeper implements LoopHandler {
   readonly name = 'stack snapshots'
   private readonly attempts: Jobs<StackSnapshot>
   private readonly cleanups: Jobs<StackSnapshot>
+  private readonly expiries: ExpiryClock
   private isDue = false
   /** Set while a snapshot waits for something that any change may end. */
   private isDelayed = false
@@ -33,6 +35,7 @@ class SnapshotKeeper implements LoopHandler {
     private readonly deps: SnapshotDeps,
     private readonly loop: Loop,
   ) {
+    this.expiries = new ExpiryClock(deps.clock)
     this.attempts = loop.jobs<StackSnapshot>({
       run: (snapshot, signal) => new SnapshotAttempt(deps, snapshot, signal).run(),
       onFailure: (snapshot, thrown) => this.recordFailure(snapshot, thrown),
@@ -98,6 +101,9 @@ class SnapshotKeeper implements LoopHandler {
   private async tidy(snapshot: StackSnapshot): Promise<void> {
     const { store, clock } = this.deps
     const leftMs = snapshot.expiresAtMs - clock.nowMs()
+    // No node can tell that a removed stack has only expired in a jump of the leader's clock.
+    if (snapshot.cause === 'removal' && !this.expiries.hasPassed(snapshot.expiresAtMs) && leftMs <= 0)
+      return this.loop.wakeWithin('expiry', askAgainMs, this.markDue)
     if (hasLeftovers(snapshot) || leftMs <= 0) return this.cleanups.start(snapshot.id, snapshot)
     this.loop.wakeWithin('expiry', leftMs, this.markDue)
     const removed = listSnapshotNodes(snapshot).find(({ nodeId }) => !store.view().get('node', nodeId))

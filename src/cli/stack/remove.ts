@@ -72,9 +72,7 @@ export async function removeWholeStack(
   else printRemovalNotes(context, await describeWayBack(api, stack, removed))
   if (errors.length > 0) throw conflict(errors.join('\n'))
   if (purge)
-    stderr.write(
-      `Deleted all that was kept of stack ${stack}.${volumes ? '' : ' Volumes that were not removed stay.'}\n`,
-    )
+    stderr.write(`Nothing is kept of stack ${stack}.${volumes ? '' : ' Volumes that were not removed stay.'}\n`)
 }
 
 async function describeWayBack(

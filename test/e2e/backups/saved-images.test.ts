@@ -70,7 +70,7 @@ describe("the backup of a deployer's stack", function () {
   it('runs on a worker again after all nodes have lost its build and its shipped file', async () => {
     const { Images } = await lab.host(1).getJson<{ Images: { ID: string }[] }>('/skep/v1/stacks/shop/backup/contents')
     assert.equal(Images.length, 2)
-    await asDeployer('stack', 'rm', '--detach=false', 'shop')
+    await asDeployer('stack', 'rm', '--detach=false', '--purge', 'shop')
     for (const host of lab.hosts)
       for (const { ID } of Images)
         await eventually(

@@ -148,9 +148,12 @@ describe('the paths that a project ships', function () {
     assert.match(stderr, /only their own stack may mount/)
   })
 
-  it('leaves the nodes after the removal of the stack', async () => {
+  it('comes back with a removed stack, and leaves the nodes after its purge', async () => {
     const ids = await listShippedIds()
     await host.skep('stack', 'rm', '--detach=false', 'shop')
+    for (const one of lab.hosts) await one.skep('image', 'prune', '-af')
+    await host.skep('stack', 'rollback', '--detach=false', 'shop')
+    await host.skep('stack', 'rm', '--detach=false', '--purge', 'shop')
     // The manager keeps what it has received for an hour, because a deployment may be about to use it.
     for (const id of ids)
       await eventually('the files are gone', async () => !(await hasImage(lab.host(2), id)), { timeoutMs: 30_000 })

@@ -71,7 +71,8 @@ describe('the declared access', () => {
     const ofAdmins =
       /plugins|prune|\/swarm\/|\/users|issuers|audit|commit|containers\/create|images\/(load|create)|^(?!GET).*(?<!stacks\/:name)\/(nodes|volumes(?!\/:name\/(backup|restore|restore-as)$)|grants)/
     const open = routesOf('viewer', 'deployer').filter((name) => ofAdmins.test(name))
-    assert.deepEqual(open, ['DELETE /volumes/:name'])
+    // Deployers remove their stacks' volumes, and bring them back.
+    assert.deepEqual(open, ['DELETE /volumes/:name', 'POST /skep/v1/volumes/:name/restore-copy'])
   })
 
   it('refuses a route without a row to all but admins, and takes its shortcut away', async () => {
