@@ -112,6 +112,14 @@ describe('a removed stack', () => {
     assert.equal(world.view.count('stackSnapshot'), 0)
   })
 
+  it('does not repeat a job that had not completed, and says so', async () => {
+    const mode = { kind: 'replicatedJob', maxConcurrent: 1, totalCompletions: 1 } as const
+    await world.deploy([web, specOf('shop_import', 'endless', [], { mode })])
+    await remove()
+    assert.match(await bringBack(), /shop_import had not completed at that moment, and does not run again/)
+    assert.deepEqual(world.listStarts(), ['shop_web web'])
+  })
+
   it('lacks a service that was removed before a pause or a deployment', async () => {
     for (const goOn of [() => pass(2 * removalPauseMaxMs), () => world.deploy([web])]) {
       await world.deploy([web, specOf('shop_old', 'old')])

@@ -22,6 +22,7 @@ import { findRemovedStack } from '../../rules/removed-stacks.js'
 import { listMissingImages } from '../missing-images.js'
 import { hasTasks } from '../transitions.js'
 import { toChangeRequest } from '../write-restore.js'
+import { listUnfinishedRuns } from '../write-rollback.js'
 import { findData } from './find-data.js'
 import { checkMayReturn, writeReturn, type StackReturn } from './write-return.js'
 
@@ -54,7 +55,9 @@ async function prepareReturn(deps: ChangeDeps, snapshot: StackSnapshot, actor: A
   if (isExpiring(deps, stack) && hasTasks(deps.store.view(), stack))
     throw conflict(`stack ${stack} has expired, and is still being removed: try again in a moment`)
   const found = await findData(deps, snapshot)
-  const deployment = prepareRestore(toChangeRequest(deps.store.view(), stack, description.objects, found.parts), stack)
+  const completed = [...description.objects.completed, ...listUnfinishedRuns(description.objects)]
+  const objects = { ...description.objects, completed }
+  const deployment = prepareRestore(toChangeRequest(deps.store.view(), stack, objects, found.parts), stack)
   const services = description.objects.services.map((spec) => ({ id: '' as ServiceId, spec }))
   const notes = [...found.notes, ...[...(await findOutsideWriters(deps, services)).values()].flat()]
   const remedy = `stack ${stack} stays removed, because it would start without that data. Bring the data back, or restore the stack's backup. To do without a volume or directory that is gone, create an empty one in its place`

@@ -15,6 +15,7 @@ import { findRemovedStack, wasDeployerOf } from '../../rules/removed-stacks.js'
 import { findRunningRestore } from '../../rules/restores.js'
 import { dropSnapshot } from '../../rules/snapshots.js'
 import { recordDirectories } from '../locations.js'
+import { listUnfinishedRuns, skipMigrations } from '../write-rollback.js'
 import type { FoundData } from './find-data.js'
 
 export interface StackReturn extends FoundData {
@@ -52,10 +53,12 @@ export function* writeReturn(tx: WriteTx, deps: ChangeDeps, planned: StackReturn
   const outcome = yield* writeChanges(tx, deployment, deps, origin)
   if (outcome.errors.length > 0) return outcome
   recordDirectories(tx, stack, parts)
+  const ofMigrations = skipMigrations(tx, stack, listUnfinishedRuns(description.objects))
   dropSnapshot(tx, snapshot.id)
   const notes = [
     `stack ${stack} comes back as it was removed at ${new Date(description.timeMs).toISOString()}`,
     ...planned.notes,
+    ...ofMigrations,
     ...(removal ? restoreRows(tx, stack, removal) : []),
     ...(outcome.notes ?? []),
   ]
