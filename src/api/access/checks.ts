@@ -79,9 +79,9 @@ export const checks = {
   },
 
   removedVolume(request) {
+    checkVolumePrefix(request)
     if (!isRemovedId(request.exchange.query.text('id') ?? ''))
       throw request.scope.refusal('restore an old copy or an unused volume: ask an admin')
-    checkVolumePrefix(request)
   },
 
   volumeRemoval(request) {

@@ -290,12 +290,14 @@ describe('the roles of users', function () {
             (check === 'image' && name !== 'deployer') ||
             /\/source|\/restore$|v1\/backups$|\/backup[/-]/.test(route)
           const isPlainRead = /^(GET|HEAD)/.test(route) && !/distribution|attach/.test(route)
-          if (isPlainRead && check === 'stackVolume') {
+          if (isPlainRead && (check === 'stackVolume' || check === 'volumeCopies')) {
             const told = await expect({ volumes: own['backedUp'] ?? '' }, /200/)
             if (!/"ID":"[0-9a-f]{64}"/.test(told)) wrong.push(`${host.name} ${route} has no backup: ${told}`)
           } else if (isPlainRead) await expect(own, isMissing ? /404/ : /200/)
           // It has no body, and the stack has no hold.
           else if (route === 'DELETE /skep/v1/stacks/:name/hold') await expect(own, /204/)
+          // The stack still has services.
+          else if (route === 'DELETE /skep/v1/stacks/:name/removal') await expect(own, /409/)
           // The volume exists on one host, and nothing overwrites it there.
           else if (route === 'PUT /skep/v1/stacks/:name/volumes/:volume') await expect(own, /400|409/)
           else await expect(check === 'push' || check === 'stack' ? own : {}, /400|404/)
