@@ -36,7 +36,6 @@ export function withSnapshotLabels<File extends ComposeFile>(file: File): File {
     isOff(volume?.['x-snapshot'], `volumes.${name}.x-snapshot`) ? name : [],
   )
   return withServiceLabels(file, (service) => {
-    if (isAllOff) return { [backupSettings.snapshot.label]: scheduleOff }
     const targets = [
       ...paths.flatMap((path) => findBoundTargets(file, service, path)),
       ...listMounts(file, service).flatMap(({ type, source = '', target = '' }) =>
@@ -44,7 +43,10 @@ export function withSnapshotLabels<File extends ComposeFile>(file: File): File {
       ),
     ]
     const text = JSON.stringify(Object.fromEntries(targets.map((target) => [target, scheduleOff])))
-    return targets.length > 0 ? { [backupSettings.snapshotPaths.label]: text } : {}
+    return {
+      ...(isAllOff && { [backupSettings.snapshot.label]: scheduleOff }),
+      ...(targets.length > 0 && { [backupSettings.snapshotPaths.label]: text }),
+    }
   })
 }
 

@@ -119,16 +119,14 @@ export class SnapshotAttempt {
     const all = [...this.progress.set(nodeId, progress).values()]
     const copiedBytes = all.reduce((sum, { doneBytes = 0 }) => sum + doneBytes, 0)
     const bytes = all.reduce((sum, { totalBytes = 0 }) => sum + totalBytes, 0)
-    const waitsFor = all.find((one) => one.waitsFor)?.waitsFor
-    const error = waitsFor ? `it waits for ${waitsFor.slice(0, 100)}` : ''
     // Steps of 5% bound the writes to the store, however long the copy takes.
     const percent = Math.min(100, Math.floor((20 * copiedBytes) / bytes) * 5)
-    const text = error || (bytes > 0 ? `${percent}% of ${humanSize(bytes, 3)}` : '')
+    const text = `${percent}% of ${humanSize(bytes, 3)}`
     const atMs = this.deps.clock.monotonicMs()
-    if (text === this.reported.text || atMs - this.reported.atMs < progressPeriodMs) return
+    if (bytes === 0 || text === this.reported.text || atMs - this.reported.atMs < progressPeriodMs) return
     this.reported = { atMs, text }
     this.update((tx, present) => {
-      tx.update('stackSnapshot', { ...present, error, copiedBytes, description: { ...present.description, bytes } })
+      tx.update('stackSnapshot', { ...present, copiedBytes, description: { ...present.description, bytes } })
       showProgress(tx, present, text)
     }).catch((err: unknown) => this.deps.log.debug('cannot record the progress of a snapshot', { err }))
   }

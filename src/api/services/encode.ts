@@ -82,6 +82,7 @@ function encodeExtensions(service: Service): ServiceExtensions {
     ...(stopWait && {
       StopWait: { Message: stopWait.message, Members: stopWait.members, Since: rfc3339(stopWait.sinceMs) },
     }),
+    ...(service.startOrder?.awaitsSnapshot && !failure && { SnapshotWait: service.startOrder.waitsFor }),
     ...(rollouts && { Rollouts: rollouts.recent.map(encodeRollout) }),
     ...(decisions && {
       Decisions: decisions.recent.map((decision) => ({

@@ -31,6 +31,7 @@ export class ServiceProgress {
   private convergedAtMs: number | undefined
   private taskIds = new Set<string | undefined>()
   private wasRollingBack = false
+  private hasAwaitedSnapshot = false
   /** The message of a rollback that had ended before its tasks were seen running. */
   private atEnd: string | undefined
 
@@ -69,7 +70,11 @@ export class ServiceProgress {
     if (seconds > 0 && !isJob(service))
       details.show({ id: 'verify', text: `Waiting ${seconds} seconds to verify that tasks are stable...` })
     const step = isConverged ? (isJob(service) ? '' : 'verifying that they are stable') : waitOf(tasks)
-    this.showSummary(service, awaited.length > 0 ? `waits for ${listSome(awaited)}` : step)
+    // A migration whose last run has ended has no task that could show this wait.
+    const ofSnapshot = service.Skep?.SnapshotWait
+    if (ofSnapshot || this.hasAwaitedSnapshot) details.show({ id: 'snapshot', text: ofSnapshot ?? 'ended' })
+    this.hasAwaitedSnapshot = Boolean(ofSnapshot)
+    this.showSummary(service, ofSnapshot ?? (awaited.length > 0 ? `waits for ${listSome(awaited)}` : step))
     return stableForMs
   }
 

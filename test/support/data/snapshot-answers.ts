@@ -1,5 +1,6 @@
 import type { Clock } from '#base/clock.js'
 import { getOrCreate } from '#base/get-or-create.js'
+import type { BackupJobKind } from '#model/backups/backup-jobs.js'
 import type { AskNode } from '#model/questions/question.js'
 import { questions } from '#model/questions/questions.js'
 import { nodesAnswering } from '../cluster/asked-nodes.js'
@@ -14,7 +15,7 @@ export function createKeepingNode(clock: Clock): FakeKeptNode<string> {
 export function answerSnapshots(clock: Clock, askOthers: AskNode): AskNode {
   const nodes = new Map<string, FakeKeptNode<string>>()
   const askForJob: AskNode = nodesAnswering(questions.backupJob, (nodeId, { kind, order }) => ({
-    result: getOrCreate(nodes, nodeId, () => createKeepingNode(clock)).answer(kind, order as never),
+    result: getOrCreate(nodes, nodeId, () => createKeepingNode(clock)).answer(kind as BackupJobKind, order as never),
   }))
   return (nodeId, kind, ...rest) => (kind === questions.backupJob.kind ? askForJob : askOthers)(nodeId, kind, ...rest)
 }

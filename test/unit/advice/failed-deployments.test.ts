@@ -65,6 +65,15 @@ describe('the report on a failed deployment of a stack with the defaults', funct
     assert.deepEqual(images(), ['web:1', 'worker:1'])
   })
 
+  it('is not due while a snapshot is taken, which even a service without tasks shows', async () => {
+    swarm.daemon.manager.leaveOut('stack snapshots')
+    const job = { image: 'job:1', 'x-schedule': '@yearly', deploy: { mode: 'replicated-job' } }
+    const path = swarm.write('compose.yml', JSON.stringify(shop('web:2', 'worker:1', { job })))
+    await swarm.skep(`stack deploy --detach --resolve-image never -c ${path} shop`)
+    const wait = await swarm.skep('service inspect --format {{.Skep.SnapshotWait}} shop_job')
+    assert.equal(wait, 'waits for the snapshot of the data\n')
+  })
+
   it('leads from a snapshot that has failed to a deployment that asks', async () => {
     swarm.daemon.manager.askNode = () => Promise.reject(conflict('the disk is full'))
     const report = await deploy(shop('web:2', 'worker:2'), 1)

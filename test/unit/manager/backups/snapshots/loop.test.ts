@@ -66,6 +66,22 @@ describe("the leader's loop for snapshots", () => {
     assert.deepEqual([world.states(), world.nodes.get(nodeId)?.sets.size, world.countOnNodes()], [['2 kept'], 1, 1])
   })
 
+  it('keeps all members of a cluster before the first is updated', async () => {
+    const members = (image: string) =>
+      ['a', 'b', 'c'].map((name) => withData(name, image, { labels: { 'skep.cluster': 'name=db' } }))
+    await using world = await startWorld(members('db:1'))
+    const resume = world.stall('finishKeep')
+    await world.deploy({ services: members('db:2') })
+    assert.equal(world.started.has('db:2'), false)
+    await resume()
+    await world.manager.pass(120_000, 2_000)
+    assert.deepEqual(
+      world.snapshots()[0]?.description.data.map(({ role }) => role),
+      ['member', 'member', 'member'],
+    )
+    assert.deepEqual(['a', 'b', 'c'].flatMap(world.running), ['db:2', 'db:2', 'db:2'])
+  })
+
   it('shows how far the copy is', async () => {
     await using world = await startSpread()
     world.hooks.prepareKeep = async () => ({ progress: { phase: 'capturing', doneBytes: 42e7, totalBytes: 1e9 } })

@@ -53,7 +53,8 @@ export async function startWorld(services: ServiceSpec[]) {
   const hooks: Partial<Record<BackupJobKind, (nodeId: string) => Promise<object | undefined>>> = {}
   const askNode: AskNode = (nodeId, question, body, signal) =>
     noAnswers()
-      .set(questions.backupJob, async ({ kind, order }) => {
+      .set(questions.backupJob, async ({ kind: name, order }) => {
+        const kind = name as BackupJobKind
         asked.push(kind)
         const report = await unlessAborted(Promise.resolve(hooks[kind]?.(nodeId)), signal)
         return report ?? { result: nodes.get(nodeId)?.answer(kind, order as never) }
