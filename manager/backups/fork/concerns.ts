@@ -10,12 +10,12 @@ import { listOutsideVariables, namesOutsideHost } from '../../stacks/rules/seal/
 import type { PlannedRestore } from '../restore/plan.js'
 
 /** A new task of the original would not find any data in these either. */
-const harmlessReasons: readonly LeftOutReason[] = ['system', 'unnamed', 'cache', 'unused', 'scaled-away', 'unpinned']
+const harmlessReasons = new Set<LeftOutReason>(['system', 'unnamed', 'cache', 'unused', 'scaled-away', 'unpinned'])
 
 /** A test on an empty volume says nothing about the real data. */
 export function describeMissingData(leftOut: readonly LeftOut[]): string[] {
   const sentences = leftOut
-    .filter(({ reason }) => !harmlessReasons.includes(reason))
+    .filter(({ reason }) => !harmlessReasons.has(reason))
     .map(({ source, target, reason }) => {
       const why = reason === 'opted-out' ? 'its snapshots are turned off' : leftOutReasons[reason]
       return `The fork lacks the data of ${source || target}, because ${why}.`
