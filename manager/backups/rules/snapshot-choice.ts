@@ -57,7 +57,7 @@ export function chooseSnapshot(tx: ReadTx, stack: string, revision: number): Sta
 export function describeUnusable({ stack, beforeRevision, state, error }: StackSnapshot): string {
   const subject = `the snapshot of stack ${stack}${beforeRevision > 0 ? ` from before revision ${beforeRevision}` : ''}`
   if (state === 'taking') return `${subject} is still being taken`
-  return `${subject} ${state === 'failed' ? 'has failed' : 'is gone'}: ${error.replace(/\.$/, '')}`
+  return `${subject} ${state === 'failed' ? 'has failed' : 'is gone'}: ${error}`
 }
 
 /** Tells how to reach the stack's other snapshots, or else what remains without one. */
