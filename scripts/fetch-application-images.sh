@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# Unpacks from Debian 13 the files of the lab's images of Python with Django, WordPress and MariaDB, into
-# DIRECTORY/python, DIRECTORY/wordpress and DIRECTORY/mariadb. Each has only what its programs need, because every lab
+# Unpacks from Debian 13 the files of the lab's images of Python with Django, WordPress, MariaDB and a newer
+# PostgreSQL, into DIRECTORY/{python,wordpress,mariadb,postgres}. Each has only what its programs need, because every lab
 # loads it. test/support/images/application-images.ts adds the entrypoints. A second run does nothing.
 #
 #   scripts/fetch-application-images.sh DIRECTORY
 set -euo pipefail
 stamp=$(sha256sum <"$0")
 [ "$(cat "$1/stamp" 2>/dev/null)" != "$stamp" ] || exit 0
-echo "==> unpacking Django, WordPress and MariaDB of Debian 13 into $1"
+echo "==> unpacking Django, WordPress, MariaDB and PostgreSQL of Debian 13 into $1"
 umask 022
 draft=$(realpath -m "$1.partial")
 root=$draft/root
@@ -15,7 +15,7 @@ rm -rf "$draft"
 bash "$(dirname "$0")/unpack-debian.sh" trixie "$root" busybox media-types tzdata \
   python3.13-minimal python3-{pip,django,asgiref,sqlparse,gunicorn,packaging,psycopg2,redis} gunicorn \
   apache2-bin libapache2-mod-php8.4 php8.4-{common,mysql,opcache} php-getid3 wordpress wordpress-theme-twentytwentyfive \
-  mariadb-server-core mariadb-client-core
+  mariadb-server-core mariadb-client-core postgresql-17 postgresql-client-17
 
 libraries=$(dirname "$root"/usr/lib/*/libc.so.6)
 linker=$(echo "$libraries"/ld-linux*.so.*)
@@ -63,6 +63,9 @@ copy_image wordpress usr/sbin/apache2 usr/lib/apache2/modules/{libphp8.4,mod_{mp
   usr/lib/php/*/{ctype,fileinfo,mysqli,mysqlnd,opcache}.so usr/share/wordpress usr/share/zoneinfo/UTC etc/mime.types
 
 copy_image mariadb usr/sbin/mariadbd usr/bin/{mariadb-install-db,my_print_defaults} usr/share/mariadb/{english,*.sql}
+
+copy_image postgres usr/lib/postgresql/17/lib/{plpgsql,dict_snowball}.so usr/share/postgresql/17/{*.*,extension/plpgsql*,timezonesets,tsearch_data} \
+  usr/lib/postgresql/17/bin/{postgres,initdb,psql,vacuumdb,pg_{upgrade,ctl,controldata,resetwal,dump,dumpall,restore}}
 
 cd /
 rm -r "$root"

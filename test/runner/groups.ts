@@ -15,6 +15,7 @@ const everydaySuites = ['unit', 'sim', 'conformance']
 export const longFiles = [
   'conformance/docker-client',
   'conformance/wrong-bodies',
+  'sim/cluster/interrupted-snapshots',
   'sim/cluster/lives',
   'sim/key-renewal',
   'sim/planted/planted',

@@ -6,8 +6,10 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { rootCertificates } from 'node:tls'
 import { repositoryRoot } from '../../lab/lab-paths.js'
+import { filesWithLibraries } from '../engine/host-files.js'
 import { skipWithout } from '../skip.js'
 import type { ImageRecipe } from './busybox-image.js'
+import { postgresPrograms } from './postgres-image.js'
 import { publicRedis } from './public-images.js'
 import { publicPostgres } from './public-postgres.js'
 
@@ -64,6 +66,28 @@ function redis(): ImageRecipe {
   const entrypoint = script(`[ "$1" = redis-server ] || exec "$@"\n${dropRights('redis', '/data')}\nexec "$@"`)
   const files = { ...recipe.files, ...withUser('redis'), '/entrypoint.sh': entrypoint }
   return { ...recipe, entrypoint: ['/entrypoint.sh'], exposedPorts: ['6379/tcp'], files }
+}
+
+export const upgradingPostgresName = 'postgres:18-upgrading'
+
+/** Debian 13's PostgreSQL. At its first start it converts the data of this machine's version, which cannot read it afterwards. */
+export function upgradingPostgres(): ImageRecipe {
+  const recipe = publicPostgres(upgradingPostgresName)
+  const oldPrograms = ['pg_ctl', 'pg_controldata', 'pg_resetwal'].map((name) => `${postgresPrograms()}/${name}`)
+  const entrypoint = script(`${dropRights('postgres', '"$PGDATA" /var/run/postgresql')}
+PATH=/usr/lib/postgresql/17/bin:$PATH
+cd /tmp
+if [ ! -e "$PGDATA/upgraded" ]; then
+  initdb -U "$POSTGRES_USER" -A trust -E UTF8 --locale=C --no-sync new
+  pg_upgrade -U "$POSTGRES_USER" --no-sync -b ${postgresPrograms()} -d "$PGDATA" -D new
+  cp "$PGDATA"/*.conf new
+  touch new/upgraded
+  rm -r "$PGDATA"/*
+  mv new/* "$PGDATA"
+fi
+exec "$@"`)
+  const files = { ...recipe.files, ...filesWithLibraries(oldPrograms), ...readUnpacked('postgres') }
+  return { ...recipe, files: { ...files, '/entrypoint.sh': entrypoint } }
 }
 
 const mariadbEntrypoint = `case $1 in -*) set -- mariadbd "$@" ;; mariadbd) ;; *) exec "$@" ;; esac

@@ -10,7 +10,9 @@ export interface Version {
   number: number
   /** How many schema changes it needs. */
   schema: number
-  flaw?: 'crashes' | 'migration fails'
+  flaw?: 'crashes' | 'migration fails' | 'migration drops a column and fails'
+  /** The image of the shop's database, if it is not the example's. */
+  databaseImage?: string
   /** The shop migrates with `pre_start`, instead of a service that the others await. */
   usesPreStart?: boolean
   /** The shop has one more service with its image. */
@@ -112,9 +114,9 @@ export abstract class Application {
     return this.serving === this.newest
   }
 
-  /** Deploys the files as they are. No deployment of this life puts data at stake, so none gets `--yes`. */
-  deploy(signal?: AbortSignal): Promise<Outcome> {
-    return this.servers.laptop.run(['deploy'], { directory: this.directory, ...(signal && { signal }) })
+  /** Deploys the files as they are. */
+  deploy(args: readonly string[] = [], signal?: AbortSignal): Promise<Outcome> {
+    return this.servers.laptop.run(['deploy', ...args], { directory: this.directory, ...(signal && { signal }) })
   }
 
   /** Writes a file of the project. `edit` gets the example's text. */

@@ -30,7 +30,7 @@ export async function checkVersions(application: Application): Promise<void> {
 }
 
 export async function checkRows(application: Application, traffic: Traffic): Promise<void> {
-  const acknowledged = [...traffic.rows]
+  const acknowledged = traffic.rows
   const present = new Set(await application.listRows())
   const lost = acknowledged.filter((row) => !present.has(row))
   assert.deepEqual(lost, [], `${application.name} has lost the rows ${lost.join()}`)
@@ -38,7 +38,7 @@ export async function checkRows(application: Application, traffic: Traffic): Pro
 
 export async function checkUploads(application: Application, traffic: Traffic): Promise<void> {
   const lost: string[] = []
-  for (const { path, content } of traffic.uploads.slice())
+  for (const { path, content } of traffic.uploads)
     if ((await application.browser.send(path)).body !== content) lost.push(path)
   assert.deepEqual(lost, [], `${application.name} has lost the uploads ${lost.join()}`)
 }

@@ -9,6 +9,7 @@ import {
   applicationImages,
   shopImages,
   skipWithoutApplicationImages,
+  upgradingPostgres,
 } from '../../../support/images/application-images.js'
 import { skipWithoutGitea } from '../../../support/sources/lab-gitea.js'
 import { ageSteps } from './age-steps.js'
@@ -63,7 +64,8 @@ export function defineRow(
     if (canBeLost) backupToolOrSkip(this, 'rclone')
     servers = await Servers.create(network, { canAge, canBeLost })
     life = new Life(servers, isShort)
-    await servers.start(isShort ? shopImages : applicationImages)
+    const images = isShort ? shopImages : applicationImages
+    await servers.start(chosen.includes('undo-major-version') ? [...images, upgradingPostgres] : images)
   })
   afterEach(async function () {
     if (this.currentTest?.state !== 'failed') return

@@ -75,7 +75,7 @@ async function killCommand({ servers, shop, shops, ways }: Life): Promise<void> 
   const deployAndKill = async (): Promise<Outcome> => {
     const { Number: before } = await readNewest()
     const killer = new AbortController()
-    const command = shop.deploy(killer.signal)
+    const command = shop.deploy([], killer.signal)
     const isAccepted = async (): Promise<boolean> => (await readNewest()).Number > before
     await eventually('the managers have the deployment', isAccepted, { timeoutMs: 120_000, everyMs: 200 }).finally(() =>
       killer.abort(),

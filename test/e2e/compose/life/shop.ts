@@ -16,13 +16,20 @@ interface Orders {
 const columnsOf = ({ schema }: Version): string[] => Array.from({ length: schema }, (_, at) => `note_${at + 1}`)
 const columnType = 'models.TextField(null=True)'
 
-const migration = (after: string, operation: string): string => `from django.db import migrations, models
+const migration = (after: string, ...operations: string[]): string => `from django.db import migrations, models
 
 
 class Migration(migrations.Migration):
     dependencies = [("shop", "${after}")]
-    operations = [migrations.${operation}]
+    atomic = False
+    operations = [${operations.map((operation) => `migrations.${operation}`).join(', ')}]
 `
+
+const failing = 'RunSQL("ALTER TABLE missing_table ADD note text")'
+const flawedOperations = {
+  'migration fails': [failing],
+  'migration drops a column and fails': ['RunSQL("ALTER TABLE shop_order DROP coupon")', failing],
+}
 
 /** It takes the place of Django's command, and notes each run in the database. */
 const countingMigrate = `from django.core.management.commands import migrate
@@ -42,7 +49,7 @@ export class Shop extends Application {
   readonly volumes = ['pgdata', 'uploads']
   readonly databases = ['db', 'redis']
 
-  constructor(servers: Servers, name: 'shop' | 'pushed') {
+  constructor(servers: Servers, name: 'shop' | 'pushed' | 'trial') {
     super(servers, name, 'shop')
   }
 
@@ -60,14 +67,16 @@ export class Shop extends Application {
       writeFileSync(migrationPath(name), migration(last, `AddField("order", "${name}", ${columnType})`))
       last = name
     }
-    if (flaw === 'migration fails')
-      writeFileSync(migrationPath('flawed'), migration(last, 'RunSQL("ALTER TABLE missing_table ADD note text")'))
+    if (flaw && flaw !== 'crashes') writeFileSync(migrationPath('flawed'), migration(last, ...flawedOperations[flaw]))
     else rmSync(migrationPath('flawed'), { force: true })
   }
 
   async countMigrationRuns(): Promise<number> {
-    const psql = ['psql', '-U', 'shop', '-Atc', 'SELECT count(*) FROM runs']
-    return Number(await this.servers.first.skep('service', 'exec', `${this.name}_db`, ...psql))
+    return Number(await this.query('SELECT count(*) FROM runs'))
+  }
+
+  query(sql: string): Promise<string> {
+    return this.servers.first.skep('service', 'exec', `${this.name}_db`, 'psql', '-U', 'shop', '-Atc', sql)
   }
 
   /** The keys of the services that keep running the shop's image. */
@@ -118,10 +127,11 @@ export class Shop extends Application {
     return { web: this.serving.number, worker: this.serving.number, columns: columnsOf(this.serving) }
   }
 
-  private editComposeFile(original: string, { usesPreStart, hasReports }: Version): string {
+  private editComposeFile(original: string, { usesPreStart, hasReports, databaseImage }: Version): string {
     const file = parseDocument(original)
     const set = (path: string, value: unknown): void => file.setIn(['services', ...path.split('.')], value)
     set('db.ports', ['127.0.0.1:5432:5432'])
+    if (databaseImage) set('db.image', databaseImage)
     if (this.batchSize > 0) set('worker.environment', { BATCH_SIZE: this.batchSize })
     if (hasReports) set('reports', { image: 'shop-app', command: 'sleep 1d', stop_signal: 'KILL' })
     if (usesPreStart) {

@@ -15,6 +15,7 @@ import { networkSteps } from './network-steps.js'
 import { assertEffects, catchUp, shopSteps } from './shop-steps.js'
 import { loseEverything } from './total-loss.js'
 import type { FailedRequest } from './traffic.js'
+import { undoSteps } from './undo-steps.js'
 
 /** Each step works after any other, checks its own exit codes, and leaves all sites serving. */
 export const applicationSteps = {
@@ -29,7 +30,7 @@ export const applicationSteps = {
   'power-cut': cutPower,
 } satisfies Record<string, (life: Life) => Promise<void>>
 
-export const steps = { ...applicationSteps, ...networkSteps, ...ageSteps, 'total-loss': loseEverything }
+export const steps = { ...applicationSteps, ...networkSteps, ...ageSteps, ...undoSteps, 'total-loss': loseEverything }
 
 export type StepName = keyof typeof steps
 

@@ -19,12 +19,18 @@ export interface FailedRequest {
   message: string
 }
 
+/** An acknowledged row or upload. It was stored at some point between the two times of the hosts' clock. */
+export interface Write {
+  name: string
+  beganMs: number
+  endedMs: number
+}
+
 /** A visitor and a writer of one site. They remember what the site has acknowledged, and which requests failed. */
 export class Traffic {
-  readonly rows: string[] = []
-  readonly uploads: Upload[] = []
+  private acknowledged: (Write & { upload?: Upload })[] = []
   private readonly failures: FailedRequest[] = []
-  private writes = 0
+  private attempts = 0
   /** When each began its last request that succeeded. */
   private readonly succeededAtMs = { visitor: 0, writer: 0 }
   private isStopped = false
@@ -41,6 +47,23 @@ export class Traffic {
     ]
   }
 
+  get writes(): Write[] {
+    return [...this.acknowledged]
+  }
+
+  get rows(): string[] {
+    return this.acknowledged.flatMap(({ name, upload }) => (upload ? [] : name))
+  }
+
+  get uploads(): Upload[] {
+    return this.acknowledged.flatMap(({ upload }) => upload ?? [])
+  }
+
+  /** No later check expects these writes. */
+  forget(dropped: readonly Write[]): void {
+    this.acknowledged = this.acknowledged.filter((write) => !dropped.includes(write))
+  }
+
   /** Waits until both are served, and returns the requests that have failed since the last call. */
   async takeFailures(): Promise<FailedRequest[]> {
     const sinceMs = performance.now()
@@ -54,11 +77,8 @@ export class Traffic {
 
   /** Call it before a backup begins. The result forgets all later writes, which a restore may lose. */
   markBackup(): () => void {
-    const [rows, uploads] = [this.rows.length, this.uploads.length]
-    return () => {
-      this.rows.length = rows
-      this.uploads.length = uploads
-    }
+    const { length } = this.acknowledged
+    return () => this.forget(this.acknowledged.slice(length))
   }
 
   async stop(): Promise<void> {
@@ -68,13 +88,13 @@ export class Traffic {
   }
 
   private async write(): Promise<void> {
-    const name = `write${++this.writes}`
-    if (this.writes % 3 === 1) {
-      this.uploads.push(await this.application.addUpload(`${name}.txt`, randomBytes(4_000).toString('hex')))
-    } else {
-      await this.application.addRow(name)
-      this.rows.push(name)
-    }
+    const { application, clock } = this
+    const isUpload = ++this.attempts % 3 === 1
+    const name = `write${this.attempts}${isUpload ? '.txt' : ''}`
+    const beganMs = clock.nowMs()
+    const upload = isUpload && (await application.addUpload(name, randomBytes(4_000).toString('hex')))
+    if (!isUpload) await application.addRow(name)
+    this.acknowledged.push({ name, beganMs, endedMs: clock.nowMs(), ...(upload && { upload }) })
   }
 
   private async repeat(who: FailedRequest['who'], everyMs: number, request: () => Promise<void>): Promise<void> {
