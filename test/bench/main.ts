@@ -36,6 +36,7 @@ import { besideEarlier, measureRelease } from './earlier-figures.js'
 import { benchEncrypted } from './encrypted.js'
 import { mountExecRoot } from './exec-root.js'
 import { benchFailover } from './failover.js'
+import { benchFork } from './fork.js'
 import { benchHosts } from './hosts.js'
 import { benchHttpChanges } from './http-changes.js'
 import { benchHttpCpu } from './http-cpu.js'
@@ -132,6 +133,7 @@ const otherBenches: Readonly<Record<string, Bench>> = {
   backup: (context) => benchBackup(context, resolve(values.daemon)),
   'stack-backup': (context) => benchStackBackup(context, resolve(values.daemon)),
   'backup-memory': (context) => benchBackupMemory(context, resolve(values.daemon)),
+  fork: (context) => benchFork(context, resolve(values.daemon), without),
   standby: (context) => benchStandby(context, resolve(values.daemon), isEarlierRelease(peer) ? peer : undefined),
   rollout: (context) => benchRollout(context, { daemon: resolve(values.daemon), peer: peer === 'docker' }),
   stack: (context) => benchStack(context, { daemon: resolve(values.daemon), peer: peer === 'docker' }),
