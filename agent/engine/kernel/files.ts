@@ -70,17 +70,24 @@ export function findDataStart(fd: number, offsetBytes: number): Promise<number> 
   return lseekInPool(fd, offsetBytes, seekData).catch(() => findData(fd, offsetBytes)?.start ?? Infinity)
 }
 
-const ioctlInPool = asyncSyscall<[number, number, number]>('int ioctl(int fd, unsigned long request, long argument)')
+const ioctlPrototype = 'int ioctl(int fd, unsigned long request, long argument)'
+const ioctl = syscall<[number, number, number]>(ioctlPrototype)
+const ioctlInPool = asyncSyscall<[number, number, number]>(ioctlPrototype)
 
 /** FICLONE of linux/fs.h. */
 const cloneRequest = 0x4004_9409
 
-/** Lets a file share all blocks of another: a reflink (ioctl_ficlone(2)). False if that fails. */
-export function cloneContent(sourceFd: number, targetFd: number): Promise<boolean> {
-  return ioctlInPool(targetFd, cloneRequest, sourceFd).then(
-    () => true,
-    () => false,
-  )
+/**
+ * Lets a file share all blocks of another: a reflink (ioctl_ficlone(2)). False if that fails. `isQuick` saves the way
+ * through the thread pool, for a small file without dirty pages.
+ */
+export async function cloneContent(sourceFd: number, targetFd: number, { isQuick = false } = {}): Promise<boolean> {
+  try {
+    await (isQuick ? ioctl : ioctlInPool)(targetFd, cloneRequest, sourceFd)
+    return true
+  } catch {
+    return false
+  }
 }
 
 const sendfile = 'ssize_t sendfile(int target, int source, void *offset, size_t count)'

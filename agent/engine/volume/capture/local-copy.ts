@@ -156,13 +156,16 @@ export class LocalCopy implements Capturer {
     isExact: boolean,
     signal: AbortSignal,
   ): AsyncGenerator<BlockChange> {
+    if (entry.size === 0) return
     // The exact pass will read a busy file anyway. It should only not have much to write.
     if (!isExact && !entry.isSettled && old && entry.size <= old.size * 1.1) return
     using file = copy.open(path, constants.O_RDWR)
     // Only a series has to know which blocks were written.
     if (this.method === 'reflink') {
       const isSlowToCompare = isExact && entry.size > chunkBytes
-      if ((!old || (this.once && isSlowToCompare)) && (await cloneContent(fd, file.fd))) return
+      // The first pass has synced the settled files.
+      const isQuick = !isExact && entry.isSettled && entry.size <= chunkBytes
+      if ((!old || (this.once && isSlowToCompare)) && (await cloneContent(fd, file.fd, { isQuick }))) return
       if (!this.once && isSlowToCompare && (await this.stageFile(path, fd, entry))) return
     }
     if (this.once && !old && (await copyWholeFile(fd, file.fd, entry.size, signal))) return
