@@ -1,12 +1,14 @@
 /* Nobody can read a stored variable back, so a stack keeps them when it stops following, until it follows again or is removed. */
-import { hasDefaults } from '../stacks/rules/defaults.js'
+import { defaultsSince } from '#model/stacks/stack-defaults.js'
+import { managersBefore, useRelease } from '../store/releases.js'
 import type { WriteTx } from '../store/store.js'
 
-/** Only the defaults rule out older managers, which would lose the variables. */
+/** Keeps nothing for a stack that was never deployed, or while an older manager would lose the variables. */
 export function keepVariables(tx: WriteTx, name: string, variables: Record<string, string>): void {
   const stack = tx.get('stack', name)
-  if (stack && hasDefaults(tx, name) && Object.keys(variables).length > 0)
-    tx.update('stack', { ...stack, unfollowed: { variables } })
+  if (!stack || Object.keys(variables).length === 0 || managersBefore(tx, defaultsSince).length > 0) return
+  useRelease(tx, defaultsSince, 'the kept variables of a stack')
+  tx.update('stack', { ...stack, unfollowed: { variables } })
 }
 
 /** Returns the kept variables, and deletes them from the stack's record. */

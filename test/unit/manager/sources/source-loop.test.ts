@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import { updateStackRow } from '#manager/stacks/rules/stack-row.js'
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -191,6 +192,8 @@ describe('the loop that follows git repositories', () => {
   it('keeps the variables of a stack that stops following, until it follows again', async () => {
     await using shop = await startFollowing()
     await shop.follow({ variables: { KEY: 'only-copy', TAG: '1' } })
+    // A stack that has followed since 0.4.0 lacks the defaults.
+    await shop.store.update((tx) => updateStackRow(tx, 'shop', { hasDefaults: undefined }))
     await shop.control.removeSource('shop', admin)
     await shop.deploy({ services: [member('web', 'web:2')] })
     assert.doesNotMatch(JSON.stringify(await shop.control.getStack('shop')), /only-copy/)
