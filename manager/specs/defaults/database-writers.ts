@@ -1,6 +1,6 @@
 /* A lock file with a process id does not keep servers in two containers apart, so the defaults refuse to start the second. */
 import { invalid } from '#base/errors.js'
-import { listDatabases, splitImageOf } from '#model/data/databases.js'
+import { listDatabases, runsDatabaseServer, splitImageOf } from '#model/data/databases.js'
 import { slotCountOf } from '#model/data/local-volumes.js'
 import { describeData, type TaskData } from '#model/data/task-data.js'
 import { UpdateOrder, type ServiceSpec } from '#model/service.js'
@@ -49,11 +49,10 @@ function findSecondWriter(
   return twin && { writers: `${twin.name} and ${name}`, remedy: 'Give each a volume of its own' }
 }
 
-/** A command of the file's own that opens no port may be a tool, such as one for backups. */
 function startsServer(spec: ServiceSpec, { tx }: Context): boolean {
-  const image = spec.defaults?.image ?? tx.byName('service', spec.name)?.spec.defaults?.image
-  const { command = [], args = [] } = spec.task.container ?? {}
-  return writesAlone(spec) && countReplicas(spec) > 0 && (image?.listens === true || command.length + args.length === 0)
+  const { image, role } = { ...tx.byName('service', spec.name)?.spec.defaults, ...spec.defaults }
+  // A one-shot that upgrades the files has ended before the server starts.
+  return role !== 'job' && writesAlone(spec) && countReplicas(spec) > 0 && runsDatabaseServer(spec, image)
 }
 
 const countReplicas = (spec: ServiceSpec): number => slotCountOf(atLargestScale(spec)) ?? 1

@@ -27,9 +27,12 @@ export async function confirmEmptyDatabase(
   { yes }: { yes: boolean },
   statement: string,
 ): Promise<boolean> {
-  if (yes || !(context.stdout.isTTY && context.stdin.isTTY))
-    throw invalid(
-      `${statement}\nA database would start empty, and --yes does not agree to that. If you mean it, run the command with --plan, and then with the --if-plan that it prints. ${nothingChanged}`,
-    )
+  if (yes || !(context.stdout.isTTY && context.stdin.isTTY)) throw refuseEmptyDatabase(statement)
   return confirm(context, { yes }, statement, 'Deploy this?')
+}
+
+export function refuseEmptyDatabase(statement: string): Error {
+  return invalid(
+    `${statement}\nA database would start empty, and --yes does not agree to that. If you mean it, run the command with --plan, and then with the --if-plan that it prints. ${nothingChanged}`,
+  )
 }

@@ -1,6 +1,7 @@
 import { conflict, invalid, kindOf } from '#base/errors.js'
 import type { Changes } from '#client/plans.js'
 import { hasPinnedImage } from '#client/service-images.js'
+import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import type { AppliedChangesJson, ChangePlanJson } from '#model/stacks/change-plan.js'
 import type { StackOriginJson } from '#model/stacks/stack-origin.js'
 import { checkServiceCount } from '#model/stacks/stack.js'
@@ -122,7 +123,11 @@ async function deployWith(
   }
   const review = () => reviewChanges(context, planned, withProject(options, prepared), scopedName(stack, ''), amend)
   const isReviewed =
-    showsPlan(context, options) || (needsApproval && builds.awaitApproval) || takeover || paths.needsPlan
+    showsPlan(context, options) ||
+    (needsApproval && builds.awaitApproval) ||
+    takeover ||
+    paths.needsPlan ||
+    (options.hasDefaults && mayLeaveData(prepared))
   const shown = isReviewed ? await review() : undefined
   const rehearse = () => options.rehearse?.({ changes, isTakeover: takeover !== undefined })
   if (options.plan && made?.Changes.length && made.Errors.length === 0) {
@@ -164,6 +169,16 @@ async function deployWith(
   const plan = shown ?? (await review())
   if (typeof plan === 'number') return plan
   return { stack, specs, rollouts: await deployOneByOne(context, prepared, options.prune, plan) }
+}
+
+/** Only the plan tells whether a database would start empty. A script that keeps all mounts is spared that request. */
+function mayLeaveData({ targets, leftOut }: PreparedStack): boolean {
+  const listMounts = (spec: ServiceSpec | undefined): string[] =>
+    (spec?.TaskTemplate?.ContainerSpec?.Mounts ?? []).map(({ Source, Target }) => `${Source}:${Target}`)
+  return (
+    leftOut.length > 0 ||
+    targets.some(({ spec, present }) => listMounts(present?.Spec).some((mount) => !listMounts(spec).includes(mount)))
+  )
 }
 
 /** A fork may expire during a long build. A new stack of its name would have the original's settings, and no seal. */

@@ -5,7 +5,7 @@ import { needsConsent, planLines, planText } from '#model/stacks/plan-text.js'
 import type { Context, OutputStream } from '../context.js'
 import { askYesNo } from '../prune.js'
 import { escapeInLines } from '../terminal-text.js'
-import { confirm, confirmEmptyDatabase } from './consent.js'
+import { confirm, confirmEmptyDatabase, refuseEmptyDatabase } from './consent.js'
 import type { ReplacedProject } from './takeover/project.js'
 
 /** Sentences about a plan. The user has to agree to the concerns. */
@@ -71,6 +71,9 @@ export async function reviewChanges(
   if (ifPlan !== undefined && ifPlan !== plan.Id) throw outdatedPlan(ifPlan, plan.Id)
   if (options.decide) return options.decide(plan) ? plan : 1
   if (options.brief) return (await reviewBriefly(context, plan, prefix, options.brief, options)) ? plan : 1
+  const emptied = ifPlan === undefined ? plan.Changes.filter(({ EmptiesDatabase }) => EmptiesDatabase) : []
+  if (emptied.length > 0 && !showsPlan(context, options))
+    throw refuseEmptyDatabase(emptied.flatMap(({ Warnings }) => Warnings).join('\n'))
   if (!showsPlan(context, options) || plan.Changes.length === 0) return plan
   stdout.write(planText(plan, prefix))
   const question = plan.RollbackTo === undefined ? 'Deploy this?' : 'Roll back?'

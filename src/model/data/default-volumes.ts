@@ -3,10 +3,10 @@
  * `skep deploy` give it a name where its data is clearly meant to last.
  */
 import { mountSpec, type MountSpec } from '../containers/container-spec.js'
-import type { ServiceSpec } from '../service.js'
+import { UpdateOrder, type ServiceSpec } from '../service.js'
 import { atLargestScale } from '../services/autoscale.js'
 import { stackLabel } from '../stacks/stack.js'
-import { isDatabaseRoot } from './databases.js'
+import { isDatabaseRoot, runsDatabaseServer } from './databases.js'
 import { isLocalVolumeMount, slotCountOf } from './local-volumes.js'
 import { cleanPath, findUncoveredPaths, keepsData } from './task-data.js'
 
@@ -21,11 +21,11 @@ export function withDefaultVolumes(spec: ServiceSpec, present: ServiceSpec | und
   // Replicas would share the volume.
   if (!container || !image || !keepsData(spec) || (slotCountOf(atLargestScale(spec)) ?? Infinity) > 1) return spec
 
+  const isServer = runsDatabaseServer(spec, image)
   const needsName = (path: string): boolean => {
     const old = mountsOf(present).find(({ target }) => cleanPath(target) === path)
     if (old?.source === nameVolume(spec, path)) return true
-    // A database's image also serves as its client, which opens no port.
-    const isDatabase = image.listens && isDatabaseRoot(path) && !storesElsewhere(spec, path)
+    const isDatabase = isServer && isDatabaseRoot(spec, path) && !storesElsewhere(spec, path) && !isCache(spec, path)
     // A new mount would restart the task, and hide the files that it has at this path.
     if (present && !old) return isDatabase && present.defaults?.image?.volumes.map(cleanPath).includes(path) === false
     return isDatabase || isBelowVolume(spec, path)
@@ -39,6 +39,14 @@ export function withDefaultVolumes(spec: ServiceSpec, present: ServiceSpec | und
       mountSpec.fromJson({ Type: 'volume', Source: nameVolume(spec, Target), Target, VolumeOptions }, ''),
     )
   return { ...spec, task: { ...spec.task, container: { ...container, mounts: [...container.mounts, ...added] } } }
+}
+
+/** A named volume would tie Redis to its node in vain if it saves nothing, or starts beside its predecessor. */
+function isCache({ task, update, rollback }: ServiceSpec, path: string): boolean {
+  if (path !== '/data') return false
+  const line = (task.container?.args ?? []).map((word) => word || '""').join(' ')
+  const savesNothing = /--save (""|'')/.test(line) && !/--appendonly yes/.test(line)
+  return savesNothing || [update?.order, rollback?.order].includes(UpdateOrder.startFirst)
 }
 
 function isBelowVolume(spec: ServiceSpec, path: string): boolean {

@@ -31,6 +31,7 @@ describe('the defaults for databases', () => {
       'postgres:17': path,
       'postgres:17.2': path,
       'postgres:18': '/var/lib/postgresql',
+      'redis:7': '/data',
       'app:1': '/app/data',
     }
     for (const [name, volume] of Object.entries(volumes)) {
@@ -75,11 +76,13 @@ describe('the defaults for databases', () => {
       bare: { image: db.image },
       parent: { ...db, volumes: ['data:/var/lib/postgresql'] },
       app: { image: 'app:1', volumes: ['other:/app'] },
+      queue: { image: 'redis:7', command: `sh -c 'redis-server --save "" --appendonly yes'` },
     }
     const expected = [
       ['shop_bare-var-lib-postgresql-data'],
       ['shop_data', 'shop_parent-var-lib-postgresql-data'],
       ['shop_other', 'shop_app-app-data'],
+      ['shop_queue-data'],
     ]
     const output = await skepDeploy('', services)
     assert.doesNotMatch(output, /no mount of/)
@@ -92,7 +95,9 @@ describe('the defaults for databases', () => {
   it('name no volume for a client, a cache, replicas, or files that are elsewhere', async () => {
     await turnOn()
     const services = {
-      client: { image: db.image, command: 'psql' },
+      client: { image: db.image, command: 'psql -p 5432 -U postgres' },
+      unsaved: { image: 'redis:7', command: ['redis-server', '--save', ''] },
+      overlapping: { image: 'redis:7', deploy: { update_config: startFirst } },
       cache: { image: 'app:1' },
       many: { image: db.image, deploy: { replicas: 2 } },
       moved: { image: db.image, environment: { PGDATA: '/srv' } },
@@ -134,6 +139,30 @@ describe('the defaults for databases', () => {
       meant: { ...db, deploy: { update_config: startFirst, labels: { 'skep.shares-volumes': 'true' } } },
     })
     assert.match((await run('service scale -d shop_db=2')).output, /the replicas of shop_db would open the database/)
+  })
+
+  for (const [what, services] of Object.entries({
+    'a backup sidecar that names the port': { db, dump: { ...db, command: 'pg_dump -h db -p 5432 -U postgres' } },
+    "replicas that mount the database's socket": { db, web: { ...db, image: 'app:1', deploy: { replicas: 2 } } },
+    'a one-shot that the server waits for': {
+      upgrade: { ...db, restart: 'no' },
+      db: { ...db, depends_on: { upgrade: { condition: 'service_completed_successfully' } } },
+    },
+  }))
+    it(`allow ${what}`, async () => {
+      assert.match(await skepDeploy('--plan', services), /--if-plan/)
+    })
+
+  it('keep a script\'s "stack deploy" from emptying a database, which only warns without them', async () => {
+    await deploy({ db: { ...db, volumes: [`each:${path}`] } })
+    await deploy({ db })
+    await turnOn()
+    const renamed = { db: { ...db, volumes: [`other:${path}`] } }
+    assert.match((await run(stackDeploy, renamed)).output, /mount the volume shop_data[^]*--yes does not agree/)
+    assert.deepEqual(listVolumes('db'), ['shop_data'])
+    const { output } = await run(`${stackDeploy} --plan`, renamed)
+    await run(`${stackDeploy} ${/--if-plan \w+/.exec(output)?.[0]}`, renamed)
+    assert.deepEqual(listVolumes('db'), ['shop_other'])
   })
 
   for (const [what, name, volumes] of [

@@ -289,7 +289,8 @@ secrets: {key: {environment: KEY}}\nconfigs: {site: {content: text}}`
     const variables = { COMPOSE_PROFILES: 'tools', KEY: 'secret' }
     await deploy(`${web}, ${debug}, ${db}, worker: {image: app}`, objects, variables)
     daemon.manager.agent.container.imageVolume = '/data'
-    await deploy(`${web}, ${debug}, ${db}, worker: {image: app}, cache: {image: redis}`, objects, variables)
+    const cache = 'cache: {image: redis, command: [--save, ""]}'
+    await deploy(`${web}, ${debug}, ${db}, worker: {image: app}, ${cache}`, objects, variables)
     const planned = await plan(`${web}, ${debug}`)
     assert.match(planned, /^note: the volume shop_data stays with its data/m)
     assert.match(planned, /^note: the secret shop_key stays/m)
