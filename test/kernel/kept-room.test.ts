@@ -52,7 +52,7 @@ describe('the room of kept data', function () {
     await host.volumes.kept.drop('replaced')
     await waitForFreedRoom(host.folder, systemClock)
     host.backups.kept.sweeper.start()
-    assert.equal((await countSpareAsFree(host.folder, { ...statfsSync(host.folder), bavail: 0 })).bavail, 0)
+    assert.equal((await countSpareAsFree(host.folder, Object.assign(statfsSync(host.folder), { bavail: 0 }))).bavail, 0)
     leaveFree(0.102)
     await sweep()
     assert.deepEqual(host.listIds(), ['second'])

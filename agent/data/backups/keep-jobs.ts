@@ -82,7 +82,8 @@ export class KeepJobs implements AsyncDisposable {
   private async advance(id: string, call: JobCall, step: (attempt: KeepAttempt) => Promise<void>): Promise<void> {
     const attempt = this.attempts.get(id)
     if (!attempt && this.deps.volumes.kept.find(id)) return
-    if (!attempt) throw this.failures.get(id) ?? voidAttempt('the node has restarted, or has deleted it')
+    if (!attempt)
+      throw this.failures.has(id) ? this.failures.get(id) : voidAttempt('the node has restarted, or has deleted it')
     call.onProgress?.({ phase: 'capturing' })
     using _abandoned = onAbort(call.signal, () => void attempt.abort(voidAttempt('the leader no longer asks for it')))
     await step(attempt)

@@ -22,7 +22,7 @@ export function offerRoom(spare: SpareRoom): Disposable {
 
 /** Returns the figures that the file system of `folder` would have without its spare data. */
 export async function addSpare<T extends StatsFs>(folder: string, stats: T, bound: Bound): Promise<T> {
-  const sum = { ...stats }
+  const sum = structuredClone(stats)
   for (const offer of offers) {
     const { bytes, inodes } = (await offer.measure(folder))[bound]
     sum.bavail += Math.floor(bytes / stats.bsize)

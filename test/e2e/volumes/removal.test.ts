@@ -54,6 +54,8 @@ describe('a removal that is taken back', function () {
   it('brings back a stack with its secret and its volume', async () => {
     const { stderr } = await manager.trySkep('stack', 'rm', '--volumes', 'shop')
     assert.equal(await worker.docker('volume', 'ls', '-q'), '')
+    assert.match(await worker.skep('system', 'df'), /^Kept Data +1 +0 /m)
+    assert.match(await worker.skep('system', 'df', '-v'), /^shop +removed .* shop_data$/m)
     await followAdvice(manager, stderr, 'stack/remove.ts: stack rollback')
     assert.equal(await read(), 'hush monday')
   })
