@@ -71,7 +71,8 @@ export class LocalData {
 }
 
 /** A node does not know how many replicas a service has, so it takes each one for the only one. */
-export function mayHaveOnlyCopy({ slot, jobIteration, serviceAnnotations }: Task): boolean {
+export function mayHaveOnlyCopy({ slot, jobIteration, serviceAnnotations, confinement }: Task): boolean {
+  if (confinement?.isSealed) return false
   return slot > 0 && jobIteration === undefined && volumePolicyOf(serviceAnnotations) !== 'fresh'
 }
 

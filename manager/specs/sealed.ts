@@ -94,7 +94,7 @@ export function confineIfSealed(
   const seal = sealOf(tx, stack)
   if (!seal || stack === undefined) return usual
   const exemptImages = usual?.exemptImages ?? imagesOf(spec).filter((image) => mayRun(tx, seal.original, image))
-  return { stack, exemptVolumes: [], exemptImages }
+  return { stack, exemptVolumes: [], exemptImages, isSealed: true }
 }
 
 /** A deployer must not get to run an image in a copy that nodes refuse to the original. */

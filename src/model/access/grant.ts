@@ -132,6 +132,8 @@ export interface Confinement {
   exemptImages: string[]
   /** Set once a deployer has asked for backups. Nodes then check the owners of their volumes, unless those are granted. */
   checksBackups?: boolean
+  /** Set in a sealed copy. Nodes do not keep the anonymous volumes of its ended tasks, which would outlast the copy. */
+  isSealed?: boolean
 }
 
 /** The value of `--port` for ports whose number the swarm chooses. */

@@ -2904,6 +2904,9 @@ export namespace skep {
             /** Confinement checksBackups. */
             checksBackups?: (boolean|null);
 
+            /** Confinement isSealed. */
+            isSealed?: (boolean|null);
+
             /**
              * Creates a new Confinement instance using the specified properties.
              * @param [properties] Properties to set
@@ -2947,6 +2950,9 @@ export namespace skep {
 
                 /** Confinement checksBackups */
                 checksBackups?: (boolean|null);
+
+                /** Confinement isSealed */
+                isSealed?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -4420,12 +4420,19 @@ export const skep = $root.skep = (() => {
             Confinement.prototype.exemptVolumes = $util.emptyArray;
             Confinement.prototype.exemptImages = $util.emptyArray;
             Confinement.prototype.checksBackups = null;
+            Confinement.prototype.isSealed = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Confinement.prototype, "_checksBackups", {
                 get: $util.oneOfGetter($oneOfFields = ["checksBackups"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Confinement.prototype, "_isSealed", {
+                get: $util.oneOfGetter($oneOfFields = ["isSealed"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -4450,6 +4457,8 @@ export const skep = $root.skep = (() => {
                         writer.uint32(26).string(message.exemptImages[i]);
                 if (message.checksBackups != null)
                     writer.uint32(32).bool(message.checksBackups);
+                if (message.isSealed != null)
+                    writer.uint32(40).bool(message.isSealed);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -4513,6 +4522,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.checksBackups = reader.bool();
                             message._checksBackups = "checksBackups";
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            message.isSealed = reader.bool();
+                            message._isSealed = "isSealed";
                             continue;
                         }
                     }

@@ -204,8 +204,9 @@ const jobRuns = record<JobRuns>({
 })
 
 const confinement = record<Confinement>(
-  { stack: text, exemptVolumes: list(text), exemptImages: list(text), checksBackups: flag },
+  { stack: text, exemptVolumes: list(text), exemptImages: list(text), checksBackups: flag, isSealed: flag },
   'checksBackups',
+  'isSealed',
 )
 
 export const anyService = record<Service>(
