@@ -40,7 +40,7 @@ export function volumeRoutes(deps: Pick<ApiDeps, 'volumes' | 'standbys' | 'clock
     { method: 'PUT', path: '/volumes/:name', handle: handlers.update },
     { method: 'DELETE', path: '/volumes/:name', handle: remove },
     { method: 'POST', path: '/skep/v1/volumes/:name/confirm', handle: handlers.confirm },
-    ...volumeMoveRoutes({ swarm }),
+    ...volumeMoveRoutes({ swarm, standbys }),
     ...volumeCopyRoutes(deps),
     volumeStatusRoute({ backups, standbys }),
   ]

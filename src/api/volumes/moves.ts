@@ -23,7 +23,7 @@ import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
 
 /** Not in Docker's API: moves of local volumes between nodes. */
-export function volumeMoveRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
+export function volumeMoveRoutes({ swarm, standbys }: Pick<ApiDeps, 'swarm' | 'standbys'>): Route[] {
   const start: Handler = async (exchange) => {
     const [target, source] = [exchange.query.text('node'), exchange.query.text('from')]
     if (target === undefined) throw invalid('name the node that is to get the volume in the query parameter "node"')
@@ -41,9 +41,16 @@ export function volumeMoveRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
   const promote: Handler = async (exchange) => {
     const source = exchange.query.text('from')
     const request = { volume: exchange.param('name'), ...(source !== undefined && { source }) }
-    if (exchange.query.flag('dryRun'))
-      exchange.json(200, encodePromotionPlan(await swarm.control().planPromotion(request)))
-    else exchange.json(201, encodeVolumeMove(await swarm.control().promoteVolume(request)))
+    if (exchange.query.flag('dryRun')) {
+      const planned = await swarm.control().planPromotion(request)
+      const standby = standbys
+        .list()
+        .find(({ primary, volumes }) => primary.id === planned.sourceId && volumes.includes(request.volume))
+      exchange.json(200, {
+        ...encodePromotionPlan(planned),
+        ...(standby?.isBeforeRestore && { IsBeforeRestore: true }),
+      })
+    } else exchange.json(201, encodeVolumeMove(await swarm.control().promoteVolume(request)))
   }
 
   const list: Handler = async (exchange) => {

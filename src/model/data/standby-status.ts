@@ -23,6 +23,8 @@ export interface VolumeStandbyStatus {
   volumes: string[]
   primary: { id: string; name: string; isDown: boolean }
   isOverdue: boolean
+  /** Set if the last good copy has the data that a restore or a rollback has replaced. */
+  isBeforeRestore?: boolean
   notice: string
   status: StandbyStatus
 }
@@ -45,7 +47,8 @@ export function standbyStatusOf(record: VolumeStandby, isPrimaryDown: boolean, n
     ...(freeze && { LastFreezeSeconds: freeze.pauseMs / 1000 }),
     ...(error !== '' && { Error: error }),
   }
-  return { volumes, primary: { id: primaryId, name: primaryName, isDown: isPrimaryDown }, isOverdue, notice, status }
+  const primary = { id: primaryId, name: primaryName, isDown: isPrimaryDown }
+  return { volumes, primary, isOverdue, notice, status, ...(copy?.isBeforeRestore && { isBeforeRestore: true }) }
 }
 
 /** A sentence about a copy that has failed or is overdue. Undefined if all is well. */

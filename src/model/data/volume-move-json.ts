@@ -53,6 +53,8 @@ export interface PromotionPlanJson
   HasVanished?: boolean
   /** Set if the source is not down, but its disk refuses writes. */
   HasFailedDisk?: boolean
+  /** Set if the copy has the data that a restore or a rollback has replaced. */
+  IsBeforeRestore?: boolean
 }
 
 /** The answer about one move. */

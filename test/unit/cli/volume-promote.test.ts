@@ -32,9 +32,9 @@ const statement = `h2 is down. The standby copy of pgdata on h3 is as of ${asOf}
 Up to 95 s of writes will be lost (41 s if h2 has been off since it was found down).
 `
 
-async function run(line: string, stdin = '') {
+async function run(line: string, stdin = '', changes: object = {}) {
   await using daemon = await FakeDaemon.start({
-    'POST /skep/v1/volumes/pgdata/promote': { ...plan, ...move },
+    'POST /skep/v1/volumes/pgdata/promote': { ...plan, ...move, ...changes },
     'GET /skep/v1/volume-moves': [move],
     'GET /skep/v1/volume-moves/m1': move,
   })
@@ -49,6 +49,11 @@ describe('volume promote', () => {
     assert.ok(stdout.startsWith(`${statement}Fail over to the copy on h3? [y/N] `))
     assert.ok(stdout.includes(`Promoted pgdata on h3, as of ${asOf}, with up to 98 s of writes lost.\nWhen h2 returns`))
     assert.deepEqual([code, promotions], [0, [{ from: 'n2' }]])
+  })
+
+  it('warns of a copy from before a rollback', async () => {
+    const { stdout } = await run('volume promote --plan pgdata', '', { IsBeforeRestore: true })
+    assert.match(stdout, /It has the data that a restore or rollback has replaced/)
   })
 
   it('takes neither another answer nor the end of the input for a yes', async () => {

@@ -63,10 +63,13 @@ function describePlan(plan: PromotionPlanJson): string {
   const more = plan.HasFailedDisk ? ', and whatever its tasks write until they have stopped' : ''
   const state = plan.HasFailedDisk ? 'has a failed disk' : plan.HasVanished ? 'has lost the volume' : 'is down'
   const move = `If the disk can still be read, "skep volume move ${plan.Volumes[0]} ${plan.TargetName}" loses none.`
+  const ofRestore =
+    "It has the data that a restore or rollback has replaced, which may not fit the stack's code and other volumes."
   return [
     `${source} ${state}. The standby copy of ${plan.Volumes.join(', ')} on ${plan.TargetName} is as of ${plan.AsOf}.`,
     `Up to ${durationAtMost(lost)} of writes will be lost${less}${more}.`,
     ...(plan.HasFailedDisk ? [move] : []),
+    ...(plan.IsBeforeRestore ? [ofRestore] : []),
     '',
   ].join('\n')
 }
