@@ -187,9 +187,9 @@ describe("a node's kept data", function () {
       await host.volumes.ensure({ name: 'share', options, labels: { [stackLabel]: 'shop' } })
       const { sources, skipped } = await host.keep('a', {
         owner: 'shop',
-        sources: [{ name: 'share' }, { name: 'data' }],
+        sources: [{ name: 'share' }, { name: 'data' }, { name: 'never-made' }],
       })
-      assert.deepEqual([sources, skipped.map(({ reason }) => reason)], [[], ['remote', 'not-permitted']])
+      assert.deepEqual([sources, skipped.map(({ reason }) => reason)], [[], ['remote', 'not-permitted', 'unused']])
       await assert.rejects(host.stage('a'), /has no data of data/)
       await host.keep('b')
       await assert.rejects(host.stage('b', { owner: 'shop' }), /does not own volume data/)

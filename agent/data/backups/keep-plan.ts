@@ -32,11 +32,17 @@ export interface KeepPlan extends SortedSources {
   needed: TreeSize
 }
 
-/** Measures each source once. Throws if one has vanished, or is being moved or restored. */
+/** Measures each source once. Throws if one has lost its directory, or is being moved or restored. */
 export async function planKeep(deps: KeepPlanDeps, selection: KeepSelection, signal: AbortSignal): Promise<KeepPlan> {
   const { volumes } = deps
   await mkdir(volumes.root, { recursive: true, mode: 0o755 })
-  const sorted = await sortSources(deps, selection)
+  // The leader also names volumes that a user has just removed, and those of tasks that have failed before their start.
+  const absent = selection.sources.filter(({ name, path }) => path === undefined && !volumes.has(name))
+  const sorted = await sortSources(deps, {
+    ...selection,
+    sources: selection.sources.filter((one) => !absent.includes(one)),
+  })
+  for (const { name } of absent) sorted.skipped.push({ name, reason: 'unused' })
   const sources: KeptSource[] = []
   for (const name of [...sorted.names, ...sorted.bound.keys()]) {
     const bound = sorted.bound.get(name)

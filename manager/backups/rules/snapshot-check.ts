@@ -1,5 +1,5 @@
 import { TimeLimit } from '#base/clock.js'
-import { messageOf, unavailable } from '#base/errors.js'
+import { kindOf, messageOf, unavailable } from '#base/errors.js'
 import type { KeepSelection } from '#model/backups/backup-jobs.js'
 import { stackBackupsSince, type LeftOut } from '#model/backups/stack-backup.js'
 import { NodeState } from '#model/node.js'
@@ -23,6 +23,8 @@ export interface SnapshotCheck {
   obstacles: string[]
   leftOut: LeftOut[]
   bytes: number
+  /** False if the nodes have none of the volumes. */
+  hasData: boolean
 }
 
 /** Asks the nodes whether a snapshot of the stack fits, and changes nothing. */
@@ -34,22 +36,28 @@ export async function checkSnapshot(
   const view = deps.store.view()
   const contents = describeForSnapshot(view, stack, data)
   const check = { obstacles: listKnownObstacles(view, contents, data.included), leftOut: [...data.leftOut], bytes: 0 }
-  if (check.obstacles.length > 0) return check
+  if (check.obstacles.length > 0) return { ...check, hasData: true }
+  let sourceCount = contents.description.data.flatMap(({ sources }) => sources).length
   using limit = new TimeLimit(deps.clock, checkTimeoutMs, () => unavailable('the node is still measuring'))
   const { signal } = limit
   await Promise.all(
     listSnapshotNodes(contents).map(async ({ nodeId, nodeName }) => {
       try {
         const result = await runBackupJob(deps, nodeId, 'checkKeep', selectSources(view, contents, nodeId), { signal })
+        sourceCount -= result.skipped.filter(({ reason }) => reason === 'unused').length
         check.bytes += result.bytes
         check.leftOut.push(...listSkippedMounts(contents.description, nodeId, result.skipped))
       } catch (thrown) {
-        if (!signal.aborted) check.obstacles.push(explainNodeError(nodeName, thrown))
+        // With --yes, a node that is away for a moment would otherwise cost the deployment its snapshot.
+        if (!signal.aborted && !isPassing(thrown)) check.obstacles.push(explainNodeError(nodeName, thrown))
       }
     }),
   )
-  return check
+  return { ...check, hasData: sourceCount > 0 }
 }
+
+/** Whether a node may well succeed if it is asked again. */
+export const isPassing = (thrown: unknown): boolean => ['unavailable', 'deadline'].includes(kindOf(thrown))
 
 export function explainNodeError(nodeName: string, thrown: unknown): string {
   return `on ${nodeName}, ${messageOf(thrown).slice(0, nodeErrorLengthMax)}`

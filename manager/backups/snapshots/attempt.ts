@@ -12,7 +12,7 @@ import type { WriteTx } from '../../store/store.js'
 import { runBackupJob } from '../rules/node-jobs.js'
 import { explainNodeError, listKnownObstacles, selectSources } from '../rules/snapshot-check.js'
 import { releaseWaiters, showProgress } from '../rules/snapshot-waiters.js'
-import { listSnapshotNodes } from '../rules/snapshots.js'
+import { dropSnapshot, listSnapshotNodes } from '../rules/snapshots.js'
 import { changeBytesMax } from '../../stacks/record.js'
 
 export type SnapshotDeps = LoopDeps & AskDeps
@@ -79,8 +79,11 @@ export class SnapshotAttempt {
     const later = tx.get('stack', stack)?.revisions.find((one) => one.number > description.revision && !one.isScaling)
     if (cause === 'fork' && later)
       throw conflict(`stack ${stack} has got revision ${later.number} meanwhile. Try again`)
-    tx.update('stackSnapshot', withResults(placed, results, timeMs))
+    const kept = withResults(placed, results, timeMs)
+    tx.update('stackSnapshot', kept)
     releaseWaiters(tx, present)
+    // The history must not offer a way back that has no data.
+    if (cause === 'deployment' && kept.description.data.length === 0) dropSnapshot(tx, kept.id)
   }
 
   /** Thaws the containers and frees the room at once. A node that misses this does both by itself later. */

@@ -9,13 +9,14 @@ import type { Jobs } from '../../store/loop-jobs.js'
 import type { Loop } from '../../store/loop-scope.js'
 import { StoreLoop, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import type { WriteTx } from '../../store/store.js'
+import { isPassing } from '../rules/snapshot-check.js'
 import { isUsedByRestore, listSurplus } from '../rules/snapshot-retention.js'
 import { failWaiters, showProgress } from '../rules/snapshot-waiters.js'
 import { dropSnapshot, listSnapshotNodes, withLoss } from '../rules/snapshots.js'
 import { changeBytesMax } from '../../stacks/record.js'
 
-/** Each attempt may freeze the stack's containers, so there are few. */
-const attemptsMax = 3
+/** Each attempt may freeze the stack's containers, so there are few. Their pauses add up to 20 s. */
+const attemptsMax = 5
 
 /** The snapshot of a rollback is made by its restore. */
 const isToTake = ({ state, cause }: StackSnapshot): boolean => state === 'taking' && cause !== 'rollback'
@@ -39,7 +40,7 @@ class SnapshotKeeper implements LoopHandler {
     this.attempts = loop.jobs<StackSnapshot>({
       run: (snapshot, signal) => new SnapshotAttempt(deps, snapshot, signal).run(),
       onFailure: (snapshot, thrown) => this.recordFailure(snapshot, thrown),
-      pauseMs: (failures) => 500 * failures,
+      pauseMs: (failures) => 500 * 3 ** (failures - 1),
       onEnd: this.markDue,
     })
     this.cleanups = loop.jobs<StackSnapshot>({
@@ -115,7 +116,9 @@ class SnapshotKeeper implements LoopHandler {
 
   private async recordFailure(snapshot: StackSnapshot, thrown: unknown): Promise<void> {
     this.deps.log.warn('cannot take a snapshot', { stack: snapshot.stack, err: thrown })
-    const mayPass = ['unavailable', 'deadline'].includes(kindOf(thrown))
+    // A move that has begun meanwhile breaks off the copy, and a container that is just ending can fail the freeze.
+    const mayPass =
+      isPassing(thrown) || kindOf(thrown) === 'internal' || findDelay(this.deps.store.view(), snapshot) !== undefined
     if (mayPass && this.attempts.failuresOf(snapshot.id) < attemptsMax) return
     await this.updateInSameState(snapshot, (tx, present) => {
       tx.update('stackSnapshot', withLoss(present, 'failed', messageOf(thrown)))

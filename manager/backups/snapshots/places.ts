@@ -14,7 +14,10 @@ export function findDelay(tx: ReadTx, { stack, description: { data } }: StackSna
   if (migration) return `the migration ${migration.spec.name} has to end first. ${waitForMigration(migration).remedy}`
   const moving = data.flatMap(({ sources }) => sources).find(({ name }) => !tx.movesOfVolume(name).every(hasEnded))
   if (moving) return `the move of ${moving.name} has to end first`
-  const silent = data.find(({ nodeId }) => tx.get('node', nodeId)?.status.state === NodeState.unknown)
+  const silent = data.find(({ nodeId }) => {
+    const state = tx.get('node', nodeId)?.status.state
+    return state === NodeState.unknown || state === NodeState.disconnected
+  })
   return silent && `${silent.nodeName} has yet to report`
 }
 

@@ -31,7 +31,10 @@ const savedSources = listOf(
   complete<SavedSource>({ ...sourceFields, series: text, bytes: fraction, isFile: maybe(flag) }),
 )
 const skipped = listOf(
-  complete<SkippedSource>({ name: text, reason: oneOf('opted-out', 'system', 'remote', 'too-large', 'not-permitted') }),
+  complete<SkippedSource>({
+    name: text,
+    reason: oneOf('opted-out', 'system', 'remote', 'too-large', 'not-permitted', 'unused'),
+  }),
 )
 const targets = listOf(complete<RestoreTarget>({ from: maybe(text), to: source, labels: maybe(mapOf(text)) }))
 const keepSelection = { ...selection, expendableIds: maybe(listOf(text)) }

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { conflict } from '#base/errors.js'
+import { conflict, unavailable } from '#base/errors.js'
 import { dropSnapshot } from '#manager/backups/rules/snapshots.js'
 import { encodeChangePlan } from '#model/stacks/change-plan.js'
 import { deferForApproval } from '#model/stacks/checkout.js'
@@ -169,6 +169,13 @@ describe('the snapshot before a revision', () => {
     const waiting = deferForApproval(plan, 'shop', { approved: [], buildsAll: false, isFirst: false })
     assert.match(waiting?.message ?? '', /shop_db gets another image, but no snapshot .* bytes are free/)
     assert.deepEqual([world.states(), world.running('db')], [[], ['db:2']])
+  })
+
+  it('is taken although a node was out of reach during the plan', async () => {
+    await using world = await startWorld(first)
+    world.hooks.checkKeep = () => Promise.reject(unavailable('cut off'))
+    await world.deployPlan(upgrade)
+    assert.deepEqual(world.states(), ['2 kept'])
   })
 
   it('holds up a followed image until it fits', async () => {

@@ -37,13 +37,25 @@ describe("the leader's loop for snapshots", () => {
     assert.deepEqual([world.countOnNodes(), world.running('db')], [2, ['db:2']])
   })
 
-  it('gives up after three attempts, and leaves no node frozen', async () => {
+  it('gives up after five attempts, and leaves no node frozen', async () => {
     await using world = await startSpread()
     world.hooks.freezeKeep = async (nodeId) => (nodeId === 'n2' ? Promise.reject(unavailable('cut off')) : undefined)
     await world.deploy(upgrade)
-    assert.equal(world.asked.filter((kind) => kind === 'prepareKeep').length, 6)
+    await world.manager.pass(30_000, 5_000)
+    assert.equal(world.asked.filter((kind) => kind === 'prepareKeep').length, 10)
     assert.deepEqual([world.states(), world.countOnNodes(), world.running('db')], [['2 failed'], 0, ['db:1']])
   })
+
+  for (const error of [unavailable('cut off'), new Error('cannot freeze')])
+    it(`outlasts ten seconds of "${error.message}"`, async () => {
+      await using world = await startSpread()
+      const { clock } = world.manager
+      const untilMs = clock.nowMs() + 10_000
+      world.hooks.freezeKeep = async () => (clock.nowMs() < untilMs ? Promise.reject(error) : undefined)
+      await world.deploy(upgrade)
+      await world.manager.pass(30_000, 5_000)
+      assert.deepEqual([world.states(), world.running('db')], [['2 kept'], ['db:2']])
+    })
 
   it('fails if a node leaves data out without a reason', async () => {
     await using world = await startSpread()
@@ -51,6 +63,7 @@ describe("the leader's loop for snapshots", () => {
       result: { timeMs: 0, sources: [], skipped: [], pauseMs: 0, copiedBytes: 0 },
     })
     await world.deploy(upgrade)
+    await world.manager.pass(30_000, 5_000)
     assert.deepEqual([world.states(), world.countOnNodes()], [['2 failed'], 0])
   })
 
