@@ -80,7 +80,8 @@ export async function planDeployment(
   const isPruned = ({ action }: PlannedChange): boolean => action === 'remove'
   const changes = [...others.filter((change) => !isPruned(change)), ...services, ...others.filter(isPruned)]
   const volumeNodes = chooseVolumeNodes(future.homes, deployment.request)
-  const snapshot = errors.length > 0 ? undefined : await forecastSnapshot(deps, before, copy.view(), deployment.request)
+  const snapshot =
+    errors.length > 0 ? undefined : await forecastSnapshot(deps, before, copy.view(), deployment.request, actor)
   const id = planIdOf(before, deployment.request, changes, snapshot ? [snapshot.extent] : errors)
   return {
     plan: {

@@ -19,6 +19,7 @@ import { endDefaultsIfRemoved } from './rules/defaults.js'
 import { sourceOf } from './rules/source.js'
 import { entriesOf } from './rules/stack-entries.js'
 import { dropUnawaitedSnapshot, gateOnSnapshot } from './snapshot-gate.js'
+import { findContinuedRevision } from './snapshot-risks.js'
 import { steerStack } from './steering.js'
 import type { Origin } from '../specs/write-spec.js'
 import { finishSteps, type Steps } from '../store/steps.js'
@@ -93,7 +94,10 @@ export function* recordChanges(tx: WriteTx, origin: Origin, intent: Intent = {})
   for (const [name, touched] of findTouched(tx, deployment?.stack)) {
     steerStack(tx, name, touched, origin, intent)
     keepIfRemoved(tx, name, touched, origin)
-    dropFormerSnapshots(tx, name, touched, origin)
+    const removedRevision =
+      origin.removedRevision ?? (origin.isRestore ? undefined : findContinuedRevision(tx.base, tx, name, origin.actor))
+    const continued = removedRevision === undefined ? origin : { ...origin, removedRevision }
+    dropFormerSnapshots(tx, name, touched, continued)
     unfollowIfRemoved(tx, name, origin.actor)
     endDefaultsIfRemoved(tx, name)
     endSealIfRemoved(tx, name)
@@ -106,7 +110,7 @@ export function* recordChanges(tx: WriteTx, origin: Origin, intent: Intent = {})
     const isRollback = origin.isRestore || own?.rollbackTo !== undefined || Boolean(intent.rolledBackServices?.length)
     // A failed rehearsal stays as it is, so that its client can read the logs.
     const undoesFailure = !isRollback && hasDefaults(tx, name) && !isRehearsalName(name)
-    const revision = yield* recordStack(tx, name, touched, origin, own, undoesFailure)
+    const revision = yield* recordStack(tx, name, touched, continued, own, undoesFailure)
     if (hasDefaults(tx, name) || hasDefaults(tx.base, name))
       gateOnSnapshot(tx, name, origin, { isRollback, skipsSnapshot: intent.skipsSnapshot === true })
     if (own) deployed = revision

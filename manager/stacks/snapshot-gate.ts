@@ -31,8 +31,8 @@ export function gateOnSnapshot(
   origin: Origin,
   { isRollback, skipsSnapshot }: { isRollback: boolean; skipsSnapshot: boolean },
 ): void {
-  const risk = isRollback || skipsSnapshot ? undefined : findRisk(tx.base, tx, stack)
-  if (risk?.data.included.length) beginSnapshot(tx, stack, risk, origin)
+  const risk = isRollback || skipsSnapshot ? undefined : findRisk(tx.base, tx, stack, origin.actor)
+  if (risk) beginSnapshot(tx, stack, risk, origin)
   if (!isRollback && findTaking(tx, stack))
     for (const { old, next } of listNewVersions(tx.base, tx, stack)) holdForSnapshot(tx, old, next)
   else for (const old of membersOf(tx.base, stack, 'service').filter(awaitsSnapshot)) liftHold(tx, old, isRollback)
@@ -49,13 +49,15 @@ function findTaking(tx: ReadTx, stack: string): StackSnapshot | undefined {
   return listSnapshots(tx, stack).find(({ cause, state }) => cause === 'deployment' && state === 'taking')
 }
 
-function beginSnapshot(tx: WriteTx, stack: string, { data }: Risk, { actor, nowMs }: Origin): void {
+function beginSnapshot(tx: WriteTx, stack: string, { data, former }: Risk, { actor, nowMs }: Origin): void {
+  if (data.included.length === 0 || former === 'forgotten') return
   const beforeRevision = findNewestNumber(tx, stack)
   const contents = describeForSnapshot(tx.base, stack, data, listServicesBefore(tx.base, stack, beforeRevision))
   const [obstacle] = listKnownObstacles(tx, contents, data.included)
   if (obstacle !== undefined)
     throw conflict(`this change of stack ${stack} needs a snapshot of its data, but ${obstacle}. ${noSnapshotRemedy}`)
-  const description = { ...contents.description, revision: Math.max(0, beforeRevision - 1) }
+  const { objects, images } = former ?? contents.description
+  const description = { ...contents.description, objects, images, revision: Math.max(0, beforeRevision - 1) }
   const id = `${stack}-${beforeRevision}-${tx.index}`
   startSnapshot(tx, { ...contents, description, id, stack, cause: 'deployment', actor, beforeRevision }, nowMs)
 }

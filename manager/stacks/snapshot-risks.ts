@@ -1,13 +1,15 @@
 /* Finds the revisions that have to begin with a snapshot. */
-import type { LeftOut } from '#model/backups/stack-backup.js'
+import type { Actor } from '#model/access/actor.js'
+import type { LeftOut, StackDescription } from '#model/backups/stack-backup.js'
 import { cleanPath } from '#model/data/task-data.js'
 import { findImageChange } from '#model/images/image-change.js'
-import type { Service } from '#model/service.js'
+import type { Service, ServiceSpec } from '#model/service.js'
 import { hasActivity } from '#model/services/activity.js'
 import { isRehearsalName } from '#model/stacks/stack-seal.js'
 import { hasDefaults } from './rules/defaults.js'
 import { isSameRevision, membersOf } from './rules/members.js'
-import { listSnapshotData } from '../backups/rules/snapshot-contents.js'
+import { findFormerStack, listFormerData } from '../backups/rules/former-data.js'
+import { listSnapshotData, listStartedServices } from '../backups/rules/snapshot-contents.js'
 import { awaitsSnapshot } from '../backups/rules/snapshot-waiters.js'
 import { listSnapshots } from '../backups/rules/snapshots.js'
 import type { StackData } from '../backups/rules/stack-data.js'
@@ -24,6 +26,8 @@ export interface Risk {
   /** Continues "because". */
   reason: string
   data: StackData
+  /** Set if a removed stack has left the data. One that is `forgotten` has no code to go back to, and so no snapshot. */
+  former?: StackDescription | 'forgotten'
 }
 
 export const findNewestNumber = (tx: ReadTx, stack: string): number =>
@@ -43,7 +47,7 @@ export function listNewVersions(before: ReadTx, after: ReadTx, stack: string): N
 }
 
 /** Undefined if the change from `before` to `after` needs no snapshot, or shares one that has begun already. */
-export function findRisk(before: ReadTx, after: ReadTx, stack: string): Risk | undefined {
+export function findRisk(before: ReadTx, after: ReadTx, stack: string, actor: Actor): Risk | undefined {
   if (!hasDefaults(after, stack) || isRehearsalName(stack)) return undefined
   const number = findNewestNumber(after, stack)
   const isCovered = listSnapshots(before, stack).some(
@@ -55,23 +59,46 @@ export function findRisk(before: ReadTx, after: ReadTx, stack: string): Risk | u
     ({ old, next }) => isNewRevision || awaitsSnapshot(old) || !isSameRevision(old?.spec, next.spec),
   )
   if (isCovered || versions.length === 0) return undefined
-  const data = listSnapshotData(before, stack, after)
+  const isFirst = listStartedServices(before, stack).length === 0
+  const former = isFirst ? findFormerStack(before, stack, actor) : undefined
+  const data = isFirst ? listFormerData(before, after, stack, former) : listSnapshotData(before, stack, after)
   const sources = new Set([
     ...data.included.map(({ mount }) => mount.source),
     ...listGaps(before, data.leftOut).map(({ source }) => source),
   ])
-  const reason = sources.size > 0 && versions.map((one) => explainRisk(after, one, sources)).find(Boolean)
-  return reason ? { reason, data } : undefined
+  if (sources.size === 0 || (isFirst && !versions.some(({ next }) => writesAny(next, sources)))) return undefined
+  const findLastSpec = ({ old, next }: NewVersion): ServiceSpec | undefined => {
+    if (isFirst) return former ? former.objects.services.find(({ name }) => name === next.spec.name) : next.spec
+    // The version of a deployment whose snapshot has failed has never run.
+    return awaitsSnapshot(old) ? old?.previousSpec : old?.spec
+  }
+  const reason = versions.map((one) => explainRisk(after, findLastSpec(one), one.next, sources)).find(Boolean)
+  if (reason === undefined) return undefined
+  return isFirst ? { reason, data, former: former ?? 'forgotten' } : { reason, data }
 }
 
-function explainRisk(tx: ReadTx, { old, next }: NewVersion, sources: ReadonlySet<string>): string | undefined {
-  const { name, before, task } = next.spec
+/** A risky deployment onto the data of a removed stack goes on from that stack's last revision, which this returns. */
+export function findContinuedRevision(before: ReadTx, after: ReadTx, stack: string, actor: Actor): number | undefined {
+  const former = findFormerStack(before, stack, actor)
+  if (!former || membersOf(before, stack, 'service').length > 0) return undefined
+  return findRisk(before, after, stack, actor) ? Math.max(1, former.revision) : undefined
+}
+
+function writesAny({ spec }: Service, sources: ReadonlySet<string>): boolean {
+  return spec.task.container?.mounts.some(({ source, readOnly }) => !readOnly && sources.has(source)) === true
+}
+
+function explainRisk(
+  tx: ReadTx,
+  last: ServiceSpec | undefined,
+  next: Service,
+  sources: ReadonlySet<string>,
+): string | undefined {
+  const { name, before } = next.spec
   if (isMigration(tx, next) || before?.preStart.length) return `${name} runs a migration`
-  if (!task.container?.mounts.some(({ source, readOnly }) => !readOnly && sources.has(source))) return undefined
-  if (!old) return `the new service ${name} writes existing data`
-  // The version of a deployment whose snapshot has failed has never run.
-  const running = awaitsSnapshot(old) ? old.previousSpec : old.spec
-  return !running || findImageChange(running, next.spec, true) ? `${name} gets another image` : undefined
+  if (!writesAny(next, sources)) return undefined
+  if (!last) return `the new service ${name} writes existing data`
+  return findImageChange(last, next.spec, true) ? `${name} gets another image` : undefined
 }
 
 /** The written data that a snapshot lacks although nobody has opted out, such as a network share. */

@@ -12,7 +12,7 @@ import { partWithin } from '#model/data/directory-move.js'
 import { findOwnerToCheck, findRole, groupData, listOptedOut, listUsers } from './groups.js'
 import { listOptedOutParts, listSavedServices } from './policy.js'
 import { awaitsSnapshot } from './snapshot-waiters.js'
-import { listChosenData, type StackData } from './stack-data.js'
+import { listChosenData, type DataChoice, type StackData } from './stack-data.js'
 import { describeStackObjects, listSavedImages } from './stack-objects.js'
 import type { ReadTx } from '../../store/store.js'
 
@@ -35,17 +35,24 @@ export function listStartedServices(tx: ReadTx, stack: string): Service[] {
  * Sorts the mounts of a stack for a snapshot. `after` is the store with the deployment that needs the snapshot. Its
  * opt-outs count, so that a user who has no room for a volume can opt out and deploy in one step.
  */
-export function listSnapshotData(tx: ReadTx, stack: string, after = tx): StackData {
+export function listSnapshotData(
+  tx: ReadTx,
+  stack: string,
+  after = tx,
+  services = listStartedServices(tx, stack),
+  earlier?: readonly SavedGroup[],
+): StackData {
   const withNewLabels = (spec: ServiceSpec, target: string): ServiceSpec => {
     const next = after.byName('service', spec.name)?.spec
     const findSource = ({ task }: ServiceSpec) => task.container?.mounts.find((one) => one.target === target)?.source
     return next && findSource(next) === findSource(spec) ? { ...spec, labels: next.labels } : spec
   }
-  return listChosenData(tx, stack, listStartedServices(tx, stack), {
+  const choice: DataChoice = {
     findSchedule: (spec, { target }) => (isOptedOut(withNewLabels(spec, target), target) ? scheduleOff : ''),
     listOptedOutParts: (spec, mount) =>
       listOptedOutParts(withNewLabels(spec, mount.target), mount, backupSettings.snapshotPaths),
-  })
+  }
+  return listChosenData(tx, stack, services, choice, earlier)
 }
 
 function isOptedOut({ labels }: ServiceSpec, target: string): boolean {

@@ -53,8 +53,14 @@ export function listStackData(tx: ReadTx, stack: string, services = listSavedSer
   })
 }
 
-export function listChosenData(tx: ReadTx, stack: string, services: readonly Service[], choice: DataChoice): StackData {
-  const earlier = tx.get('stackBackup', stack)?.last?.data ?? []
+/** `earlier` says where the data of services without tasks was last seen. */
+export function listChosenData(
+  tx: ReadTx,
+  stack: string,
+  services: readonly Service[],
+  choice: DataChoice,
+  earlier: readonly SavedGroup[] = tx.get('stackBackup', stack)?.last?.data ?? [],
+): StackData {
   const [included, leftOut]: [IncludedData[], LeftOut[]] = [[], []]
   for (const service of services) {
     const { spec } = service
