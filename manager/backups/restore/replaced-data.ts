@@ -1,5 +1,5 @@
 /*
- * The data that a rollback replaces becomes the snapshot of the rollback's own revision, so the next rollback undoes it. No
+ * The data that a rollback replaces becomes the snapshot of the rollback's own revision, so another rollback can undo it. No
  * task runs during the swap, so that snapshot has every acknowledged write.
  */
 import type { KeptSet } from '#model/backups/kept-set.js'

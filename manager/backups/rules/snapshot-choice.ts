@@ -47,6 +47,11 @@ export function findDefaultSnapshot(tx: ReadTx, stack: string): StackSnapshot | 
 /** Returns the snapshot from when the stack left the revision, where 0 is the default. Throws unless it is kept. */
 export function chooseSnapshot(tx: ReadTx, stack: string, revision: number): StackSnapshot {
   const snapshot = revision > 0 ? findSnapshotBefore(tx, stack, revision + 1) : findDefaultSnapshot(tx, stack)
+  // A command that is typed twice, or that a script repeats, must not bring back the data that it has just replaced.
+  if (revision === 0 && snapshot?.cause === 'rollback' && snapshot.state === 'kept')
+    throw conflict(
+      `revision ${snapshot.beforeRevision} of stack ${stack} is a rollback with data already. To undo it, add --to ${revisionOfSnapshot(snapshot)}`,
+    )
   if (snapshot?.state === 'kept') return snapshot
   if (snapshot) throw conflict(`${describeUnusable(snapshot)}. ${describeOtherWays(tx, stack)}`)
   const [undone = 1] = listUndoneRevisions(tx, stack)

@@ -36,6 +36,11 @@ function findSnapshotBeforeFailures(tx: ReadTx, stack: string): StackSnapshot | 
 const isKeptForDeployment = ({ cause, state }: StackSnapshot): boolean => cause === 'deployment' && state === 'kept'
 
 function mayGo(tx: ReadTx, snapshot: StackSnapshot): boolean {
+  // The first rollback has the only copy of the writes that it has dropped, which its repetitions must not push out.
+  const firstRollback = listSnapshots(tx, snapshot.stack).find(
+    (one) => one.cause === 'rollback' && one.state === 'kept',
+  )
+  if (snapshot.id === firstRollback?.id) return false
   return !isUsedByRestore(tx, snapshot) && findSnapshotBeforeFailures(tx, snapshot.stack)?.id !== snapshot.id
 }
 

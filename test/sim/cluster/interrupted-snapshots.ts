@@ -67,6 +67,7 @@ class Shop {
   private readonly rows: StackRows
   /** The rows that the last rollback has replaced, by their volumes. */
   private readonly replaced = new Map<string, Row[]>()
+  private replacedRevision = 0
   private versionCount = 0
   /** The image that runs, and the one that a rollback has to bring back. */
   private images = { present: '', former: '' }
@@ -98,12 +99,13 @@ class Shop {
       stack: 'shop',
       original: 'shop',
       at: '',
-      rollback: { revision: 0, planId },
+      rollback: { revision: isUndo ? this.replacedRevision : 0, planId },
     })
     const plan = await this.call('the plan', (control) => control.planRestore(requestOf('')))
     if (new Set(plan.parts.map(({ nodeId }) => nodeId)).size < 2) this.cluster.violate('the data is on one host')
     await this.call('the rollback', (control) => control.restoreStack(requestOf(plan.id ?? '')))
     const view = await this.finishRestore('shop', killAtStep)
+    this.replacedRevision = (view.get('stackRestore', 'shop')?.revision ?? 1) - 1
     this.images = { present: this.images.former, former: this.images.present }
     for (const volume of names.map((name) => `shop_${name}`)) {
       const serviceId = view.byName('service', volume)?.id

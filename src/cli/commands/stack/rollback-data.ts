@@ -1,9 +1,8 @@
 import { anySignal } from '#base/abort.js'
 import { withTimeout } from '#base/clock.js'
 import { conflict } from '#base/errors.js'
-import { humanDuration } from '#base/human-duration.js'
+import { goDuration, humanDuration } from '#base/human-duration.js'
 import { asSentence } from '#base/sentence.js'
-import { goDuration } from '#base/human-duration.js'
 import type { DataRollbackPlanJson, StackRestoreJson } from '#model/backups/restore-requests.js'
 import { snapshotKeptForMs } from '#model/backups/stack-snapshot.js'
 import { nothingChanged, outdatedPlan } from '#model/stacks/change-plan.js'
@@ -42,7 +41,6 @@ export async function rollBackData(
   const started = plan.IsRunning
     ? await api.restores.inspect(stack)
     : await api.restores.startRollback(stack, { RollbackTo: plan.Revision, PlanID: plan.ID })
-  // The advice is not to repeat the command, because that would undo a rollback that has ended meanwhile.
   const goesOn = `The rollback goes on. See "skep stack history ${stack}".`
   if (options.detach) {
     stdout.write(`${goesOn}\n`)

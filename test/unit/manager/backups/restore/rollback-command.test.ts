@@ -30,7 +30,8 @@ describe('skep stack rollback --data', () => {
     assert.deepEqual([code, readDisks()], [0, 'monday'])
     assert.match(stdout, /runs as revision 3.\nTo undo this, run "skep stack rollback shop --data --to 2"/)
     assert.doesNotMatch(stdout, /backup/)
-    assert.match((await run(flags)).stderr, /no longer plan/)
+    assert.match((await run(flags)).stderr, /a rollback with data already/)
+    assert.match((await run(`${flags} --to 1`)).stderr, /no longer plan/)
   })
 
   it('leaves the rollback running with --detach and after --timeout, and follows it again without asking', async () => {
@@ -51,6 +52,6 @@ describe('skep stack rollback --data', () => {
     const { code, stdout, stderr } = await run('--yes')
     assert.match(stdout + stderr, /--data --to 3".*does not run after its rollback: db: /s)
     assert.equal(code, 1)
-    assert.deepEqual([(await run('--yes')).code, readDisks()], [0, 'wednesday'])
+    assert.deepEqual([(await run('--yes --to 3')).code, readDisks()], [0, 'wednesday'])
   })
 })

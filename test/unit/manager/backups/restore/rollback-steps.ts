@@ -39,6 +39,9 @@ export async function rollBack(world: World, revision = 0, actor = admin): Promi
   return [await world.finish(), ...world.listStarts()]
 }
 
+export const undoRollback = (world: World): Promise<string[]> =>
+  rollBack(world, world.view.get('stack', 'shop')?.revisions.at(-2)?.number)
+
 /** Starts a rollback, and holds it up before a job of the node. Returns the function that lets it go on. */
 export async function rollBackUpTo(world: World, job: BackupJobKind, nodeId: string): Promise<() => void> {
   let release = (): void => undefined

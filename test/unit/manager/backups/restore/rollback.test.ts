@@ -16,6 +16,7 @@ import {
   rollBackUpTo,
   shopOf,
   startRollback,
+  undoRollback,
 } from './rollback-steps.js'
 import { admin, partsOf, specOf, withTask, World } from './world.js'
 
@@ -34,7 +35,7 @@ const withMigration = (image: string, parts = withTask({ RestartPolicy: { Condit
 ]
 
 describe('the rollback of a stack with its data', () => {
-  it('brings back code and data behind the maintenance page, and undoes itself with every write', async () => {
+  it('brings back code and data behind the maintenance page, and can be undone with every write', async () => {
     await using world = await deployTwice()
     const release = await rollBackUpTo(world, 'swap', 'n2')
     assert.deepEqual(world.running, [])
@@ -44,8 +45,8 @@ describe('the rollback of a stack with its data', () => {
     const { cause, rollbackTo } = world.view.get('stack', 'shop')?.revisions.at(-1) ?? {}
     assert.deepEqual([cause, rollbackTo], ['rollback', 1])
     world.write('wednesday')
-    assert.deepEqual(await rollBack(world), found(2, 'tuesday'))
-    assert.deepEqual(await rollBack(world), found(1, 'wednesday'))
+    assert.deepEqual(await undoRollback(world), found(2, 'tuesday'))
+    assert.deepEqual(await undoRollback(world), found(1, 'wednesday'))
     assert.deepEqual(await rollBack(world, 1), found(1, 'monday'))
   })
 
@@ -53,10 +54,26 @@ describe('the rollback of a stack with its data', () => {
     await using world = await deployTwice()
     const { id: planId = '' } = await planRollback(world)
     await rollBack(world)
-    for (const revision of [0, 1]) {
+    await assert.rejects(planRollback(world), /a rollback with data already. To undo it, add --to 2$/)
+    for (const revision of [1, 2]) {
       const request = { stack: 'shop', original: 'shop', at: '', rollback: { revision, planId } }
       await assert.rejects(world.control.restoreStack(request, admin), /no longer plan/)
     }
+  })
+
+  it('keeps the writes that it has dropped, however often it is repeated', async () => {
+    await using world = await deployTwice()
+    for (let round = 0; round < 6; round++) await rollBack(world, 1)
+    assert.deepEqual(await rollBack(world, 2), found(2, 'tuesday'))
+  }).timeout(120_000)
+
+  it('goes back to a removed stack whose data a deployment has taken over', async () => {
+    await using world = await deployTwice()
+    await world.deploy([], { removedServices: ['shop_db', 'shop_files'] })
+    await deployAndWrite(world, shopOf(3), 'wednesday')
+    assert.deepEqual(await rollBack(world), found(2, 'tuesday'))
+    assert.deepEqual(await undoRollback(world), found(3, 'wednesday'))
+    assert.deepEqual(await rollBack(world, 1), found(1, 'monday'))
   })
 
   it('leaves alone, and names, what has opted out and what only the newer revision has', async () => {
@@ -69,8 +86,8 @@ describe('the rollback of a stack with its data', () => {
     const staying = /shop_logs stays as it is, because its snapshots are turned off\nshop_new stays as it is/
     assert.match(await readNotes(world), staying)
     assert.deepEqual(await rollBack(world), ['done', 'shop_db db:1 monday', 'shop_logs logs tuesday'])
-    assert.match(await readNotes(world), staying)
-    assert.deepEqual(await rollBack(world), ['done', 'shop_db db:2 tuesday tuesday', 'shop_logs logs tuesday'])
+    assert.match(await readNotes(world, 2), staying)
+    assert.deepEqual(await undoRollback(world), ['done', 'shop_db db:2 tuesday tuesday', 'shop_logs logs tuesday'])
   })
 
   it('brings back a volume that was removed since, and can still be undone', async () => {
@@ -78,7 +95,7 @@ describe('the rollback of a stack with its data', () => {
     await using world = await deployTwice([first], [second], 1)
     world.disks.delete('n1 shop_b')
     assert.deepEqual(await rollBack(world), ['done', 'shop_db db:1 monday monday'])
-    assert.deepEqual(await rollBack(world), ['done', 'shop_db db:2 tuesday'])
+    assert.deepEqual(await undoRollback(world), ['done', 'shop_db db:2 tuesday'])
   })
 
   it('gives each member of a cluster its own data, and starts the primary first', async () => {
@@ -125,7 +142,7 @@ describe('the rollback of a stack with its data', () => {
       await using world = await failTwice()
       assert.match(await readNotes(world), /^--to 3 \(\S+\) drops fewer writes, but keeps what revision 2 has done/)
       assert.deepEqual(await rollBack(world), ['done', 'shop_db db monday', 'shop_web web'])
-      assert.deepEqual(await rollBack(world), ['done', 'shop_db db wednesday', 'shop_web web'])
+      assert.deepEqual(await undoRollback(world), ['done', 'shop_db db wednesday', 'shop_web web'])
       assert.deepEqual(await rollBack(world, 3), ['done', 'shop_db db tuesday', 'shop_web web'])
     })
 
@@ -229,7 +246,7 @@ describe('the rollback of a stack with its data', () => {
       await assert.rejects(planRollback(world, 2), /Wait until that rollback has ended/)
       await world.setDown('n2', false)
       assert.deepEqual([await world.finish(), ...world.listStarts()], found(1, 'monday'))
-      assert.deepEqual(await rollBack(world), found(2, 'tuesday'))
+      assert.deepEqual(await undoRollback(world), found(2, 'tuesday'))
     })
 
     it('can be undone if a node has lost the snapshot after another has swapped', async () => {
@@ -240,8 +257,8 @@ describe('the rollback of a stack with its data', () => {
       release()
       assert.match(await world.finish(), /^failed: on n2, the snapshot is gone/)
       assert.deepEqual(world.running, [])
-      assert.deepEqual(await rollBack(world), found(2, 'tuesday'))
-      assert.match(await readNotes(world), /may be of different moments/)
+      assert.deepEqual(await undoRollback(world), found(2, 'tuesday'))
+      assert.match(await readNotes(world, 3), /may be of different moments/)
     })
 
     it('uses up the snapshot if there is no room for a copy', async () => {
@@ -249,7 +266,7 @@ describe('the rollback of a stack with its data', () => {
       world.keptOn('n2').hasRoomForCopies = false
       assert.deepEqual(await rollBack(world), found(1, 'monday'))
       await assert.rejects(planRollback(world, 1), /is gone: a rollback has used it up/)
-      assert.deepEqual(await rollBack(world), found(2, 'tuesday'))
+      assert.deepEqual(await undoRollback(world), found(2, 'tuesday'))
     })
   })
 
@@ -278,11 +295,11 @@ describe('the rollback of a stack with its data', () => {
       await rollBack(world, 0, deployer)
       const hold = world.view.get('stackGrants', 'shop')?.hold ?? assert.fail()
       assert.equal(hold.reason, 'rollback to revision 1')
-      assert.deepEqual(await rollBack(world, 0, deployer), ['done', 'shop_db db:2 tuesday', 'shop_web web'])
+      assert.deepEqual(await rollBack(world, 2, deployer), ['done', 'shop_db db:2 tuesday', 'shop_web web'])
       await world.manager.store.update((tx) => updateStackRow(tx, 'shop', { hold: { ...hold, isByAdmin: true } }))
-      await assert.rejects(planRollback(world, 0, deployer), /held/)
+      await assert.rejects(planRollback(world, 1, deployer), /held/)
       await world.manager.store.update((tx) => updateStackRow(tx, 'shop', { isProtected: true }))
-      await assert.rejects(planRollback(world), /protected, so a rollback cannot replace its data/)
+      await assert.rejects(planRollback(world, 1), /protected, so a rollback cannot replace its data/)
     })
   })
 })
