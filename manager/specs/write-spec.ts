@@ -62,7 +62,7 @@ export interface Origin {
   file?: StackFile | undefined
   /** The specs are those of a backup. Their mounts lead to the restored data, and must stay as they are. */
   isRestore?: boolean
-  /** Set for a removed stack that comes back: its last revision. Its snapshots need the numbers to go on from there. */
+  /** Set if a removed stack comes back or is continued: its last revision. Its snapshots need the numbers to go on from there. */
   removedRevision?: number
 }
 

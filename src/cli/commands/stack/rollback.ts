@@ -13,7 +13,7 @@ export const rollback = verb({
   name: 'rollback',
   summary: 'Roll a stack back to an earlier revision, with its images, configs and secrets',
   details:
-    'With --data, the volumes and bound directories also return to the moment at which the stack left that revision. The command then says which writes it drops, asks, and waits unless --detach is given. It keeps the replaced data, so the same command undoes it. Without --data, a stack that was removed in the last two days comes back, with its removed volumes.',
+    'With --data, the volumes and bound directories also return to the moment at which the stack left that revision. The command then says which writes it drops, asks, and waits unless --detach is given. It keeps the replaced data, and prints the command that undoes it. Without --data, a stack that was removed in the last two days comes back, with its removed volumes.',
   usage: 'STACK',
   minArgs: 1,
   // A revision in the place where `history` takes it gets a better error than one about the count.
