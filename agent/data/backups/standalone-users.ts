@@ -14,9 +14,7 @@ export async function refuseStandaloneUsers(
     const users = name.startsWith('/') ? await listPathUsers(deps, name) : deps.runningUsers(name)
     const user = users.find((one) => !isTask(one))
     if (user !== undefined)
-      throw conflict(
-        `container ${user} uses ${name}, which the restore would replace. Stop it first, or restore a copy with --as`,
-      )
+      throw conflict(`container ${user} uses ${name}, which the restore would replace. Stop it first`)
   }
 }
 
