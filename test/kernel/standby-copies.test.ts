@@ -13,6 +13,9 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
+import { describeReplaced } from '#agent/data/backups/replaced-set.js'
+import type { StagedData } from '#agent/data/backups/stager.js'
+import { planSwap } from '#engine/volume/directory-swap.js'
 import { Restorer } from '#agent/data/backups/restorer.js'
 import { momentService, type CopyDetails } from '#agent/data/standby/standby-deps.js'
 import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
@@ -119,6 +122,20 @@ describe('a standby copy on its nodes', function () {
       assert.deepEqual(kept, ['data.old-round1', 'logs.old-round1'])
       assert.equal(read('data.old-round1'), rows)
     })
+
+  it('keeps no copy of the data that a rollback has replaced', async () => {
+    await copy()
+    await clock.advance(60_000)
+    execFileSync('cp', ['-a', join(primary.volumes.root, 'data'), join(primary.volumes.root, '.staged')])
+    const staged = { volumes: [{ name: 'data' }], directories: [] } as unknown as StagedData
+    const keepAs = { keptId: 'rollback', stack: 'shop', keepForMs: 60_000 }
+    const replaced = describeReplaced(primary.volumes, staged, await planSwap([], 'swap'), keepAs, clock.nowMs())
+    await primary.volumes.kept.takeVolumes(replaced)
+    await primary.volumes.setAside('data', 'unused')
+    await primary.volumes.adopt('data', '.staged', {})
+    assert.notEqual(primary.volumes.createdMsOf('data'), replaced.sources[0]?.createdMs)
+    assert.deepEqual((await copy()).kept ?? [], [])
+  })
 
   /** The standby has "two", and the primary is back at "one". */
   async function bootFromSnapshot(): Promise<void> {

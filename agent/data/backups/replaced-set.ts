@@ -24,6 +24,9 @@ export function describeReplaced(
       ? []
       : { ...describe(name), path, keptAt, isFile: !isFolder(realPath), optedOut: excluded }
   })
-  const sources = [...present.map(({ name }) => describe(name)), ...directories]
+  const sources = [
+    ...present.map(({ name }) => ({ ...describe(name), createdMs: volumes.createdMsOf(name) })),
+    ...directories,
+  ]
   return { id, stack, kind: 'replaced', timeMs, expiresAtMs: timeMs + keepForMs, sources }
 }

@@ -24,6 +24,7 @@ const copyDetails = listOf(
     version: versionText,
     isFullyCompared: flag,
     stamp: text,
+    replacedMs: listOf(fraction),
   }),
 )
 

@@ -89,7 +89,11 @@ export class StandbyCopies {
     const others = originals.filter(({ name }) => !details.some((volume) => volume.name === name))
     // A primary that stamps no more has returned to a disk from before its upgrade.
     const isOlder = good?.primaryId === primaryId && hasStamps(good.volumes) && !hasStamps(details)
-    await this.replaceGood(next, isOlder ? [] : [...details, ...others])
+    // Otherwise each rollback would leave another copy of the volume on this disk, for good.
+    const replaced = details.flatMap(({ name, replacedMs = [] }) =>
+      replacedMs.map((createdMs) => ({ name, createdMs, isEmpty: false })),
+    )
+    await this.replaceGood(next, isOlder ? [] : [...details, ...replaced, ...others])
     if (prepared.canShare) await this.remove(this.spare)
   }
 

@@ -15,6 +15,8 @@ export interface CopyDetails extends VolumeMark, TreeSize {
   isFullyCompared?: boolean
   /** See `CopyStamp`. Empty if the primary's disk refuses it. A primary of an older release gives none. */
   stamp?: string
+  /** The earlier identities of the volume that rollbacks have replaced, and whose data the primary keeps. */
+  replacedMs?: number[]
 }
 
 /** One of the two directories with a copy of each volume. */

@@ -83,7 +83,8 @@ export class StandbySource {
         const { size, contentBytes } = await moment.survey(name, signal)
         const sample = { atMs: moment.timeMs, bytes: isEmpty ? 0 : contentBytes, isEmpty }
         await volumes.contents.measure(name, signal, volumes.createdMsOf(name) === createdMs ? sample : undefined)
-        details.push({ name, createdMs, isEmpty, labels: volumes.labelsOf(name), ...size })
+        const replacedMs = this.listReplacedIdentities(name)
+        details.push({ name, createdMs, replacedMs, isEmpty, labels: volumes.labelsOf(name), ...size })
       }
       const stamp = await volumes.stamps.issue(names)
       // A volume was replaced or has lost its content, and nobody knows whether before the moment or after it.
@@ -157,6 +158,13 @@ export class StandbySource {
     for (const { name } of copied) await volumes.stamps.check(name, [stamps[name] ?? ''])
     const changed = copied.find(({ name, createdMs }) => volumes.createdMsOf(name) !== createdMs)
     if (changed) throw unavailable(`volume ${changed.name} is no longer the one that was captured`)
+  }
+
+  private listReplacedIdentities(volume: string): number[] {
+    return this.deps.volumes.kept
+      .list()
+      .flatMap(({ kind, sources }) => (kind === 'replaced' ? sources : []))
+      .flatMap(({ name, createdMs }) => (name === volume ? (createdMs ?? []) : []))
   }
 
   private releaseWhenIdle(standbyId: string, offer: Offer): void {

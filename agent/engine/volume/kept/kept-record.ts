@@ -7,7 +7,7 @@ import type { TreeSize } from '../tree-size.js'
 
 export interface KeptSource extends Omit<SavedSource, 'series'> {
   labels: Record<string, string>
-  /** The identity that a removed volume had. See `VolumeRecord`. */
+  /** The identity that a removed or replaced volume had. See `VolumeRecord`. */
   createdMs?: number | undefined
   /** The paths below a bound directory that the set lacks, and that a restore therefore leaves in place. */
   optedOut?: string[] | undefined
