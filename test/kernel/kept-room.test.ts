@@ -76,6 +76,20 @@ describe('the room of kept data', function () {
       assert.deepEqual(host.listIds(), ['first'])
     })
 
+    it('passes over a set that cannot be deleted, and tries it again after a minute', async () => {
+      const chattr = (change: string) => runShell(host.volumes.root, `chattr -R ${change} .kept/first*/data`)
+      chattr('+i')
+      leaveFree(0.07)
+      await sweep()
+      chattr('-i')
+      leaveFree(0.002)
+      await sweep()
+      assert.deepEqual(host.listHidden(), ['first.deleted'])
+      clock.jump(60_000)
+      await sweep()
+      assert.deepEqual(host.listHidden(), [])
+    })
+
     it('gives a new snapshot only the room of the snapshots that the leader names', async () => {
       leaveFree(0.16)
       const check = (...expendableIds: string[]) =>

@@ -14,9 +14,14 @@ import type { KeptStore } from './kept-store.js'
 
 type SetFilter = (set: KeptRecord) => boolean
 
+/** A full disk is checked ten times a second, which is too often for a set that resists its deletion. */
+const retryAfterMs = 60_000
+
 /** Gives the room of kept sets to whoever needs it more. */
 export class KeptRoom implements SpareRoom {
   private readonly turns = new KeyedSequencer()
+  /** Has the time of the next attempt for each set whose deletion has failed. */
+  private readonly retriesAtMs = new Map<string, number>()
 
   constructor(
     readonly store: KeptStore,
@@ -42,18 +47,28 @@ export class KeptRoom implements SpareRoom {
     return this.turns.run('', async () => {
       for (const { id, stack, kind, sources } of await this.listDeletable(folder, mayGo)) {
         if (await isEnough()) return
-        if (this.store.isHeld(id)) continue
+        if (!this.mayDelete(id)) continue
         const data = sources.map(({ name, path }) => path ?? name).join(', ')
         log.warn('deleting kept data before it expires, because its disk needs the room', { id, stack, kind, data })
-        await this.store.drop(id).catch((err: unknown) => log.warn('cannot delete kept data', { id, err }))
+        await this.tryToDelete(id)
         await waitForFreedRoom(folder, clock)
       }
     })
   }
 
+  /** Spares a set that is in use, and only logs a failure. */
+  async tryToDelete(id: string): Promise<void> {
+    if (!this.mayDelete(id)) return
+    this.retriesAtMs.delete(id)
+    await this.store.drop(id).catch((err: unknown) => {
+      this.retriesAtMs.set(id, this.deps.clock.monotonicMs() + retryAfterMs)
+      this.deps.log.warn('cannot delete kept data', { id, err })
+    })
+  }
+
   /** Lists the sets in the order in which they go, each with only its sources on the disk of `folder`. */
   async listDeletable(folder: string, mayGo: SetFilter = () => true): Promise<KeptRecord[]> {
-    const sets = this.store.listAll().filter((set) => !this.store.isHeld(set.id) && mayGo(set))
+    const sets = this.store.listAll().filter((set) => this.mayDelete(set.id) && mayGo(set))
     if (sets.length === 0) return []
     const mounts = listMounts()
     const devices = new Map<string, string | undefined>()
@@ -67,6 +82,10 @@ export class KeptRoom implements SpareRoom {
       .map((set) => ({ ...set, sources: set.sources.filter(isOnDisk) }))
       .filter(({ sources }) => sources.length > 0)
       .sort((a, b) => Number(a.kind !== 'snapshot') - Number(b.kind !== 'snapshot'))
+  }
+
+  private mayDelete(id: string): boolean {
+    return !this.store.isHeld(id) && (this.retriesAtMs.get(id) ?? -Infinity) <= this.deps.clock.monotonicMs()
   }
 
   private folderOf({ keptAt }: KeptSource): string {

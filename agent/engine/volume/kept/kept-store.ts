@@ -51,6 +51,14 @@ export class KeptStore {
       .sort((a, b) => a.timeMs - b.timeMs)
   }
 
+  /** Lists the sets whose data was taken out. A deletion takes the set's own directory first. */
+  listEmptied(): KeptRecord[] {
+    return this.listAll().filter(
+      ({ id, sources }) =>
+        exists(this.folderOf(id)) && !sources.some(({ name }) => exists(join(this.folderOf(id), name))),
+    )
+  }
+
   /** Returns the set if it is whole. */
   find(id: string): KeptRecord | undefined {
     checkKeptId(id)
@@ -132,10 +140,13 @@ export class KeptStore {
 
   /** Finishes the deletions that a crash has interrupted, and removes the copies that never got a record. */
   async removeRemains(): Promise<void> {
+    const failures: unknown[] = []
     for (const name of await readdir(join(this.root, keptFolder)).catch(() => [])) {
       const id = name.replace(deletedSuffix, '')
-      if (!this.isHeld(id) && (id !== name || !this.records.get(id))) await this.turns.run(id, () => this.remove(id))
+      if (!this.isHeld(id) && (id !== name || !this.records.get(id)))
+        await this.turns.run(id, () => this.remove(id)).catch((thrown: unknown) => failures.push(thrown))
     }
+    if (failures.length > 0) throw failures[0]
   }
 
   /** Measures the data that has come by a rename. */

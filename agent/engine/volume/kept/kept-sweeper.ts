@@ -50,12 +50,11 @@ export class KeptSweeper implements AsyncDisposable {
 
   /** Never rejects. */
   sweep(): Promise<void> {
-    const { room, clock, log } = this.deps
+    const { room, clock } = this.deps
     return this.runInTurn('sweep', async () => {
       this.timer?.cancel()
       for (const { id, expiresAtMs } of room.store.listAll())
-        if (this.expiries.hasPassed(expiresAtMs) && !room.store.isHeld(id))
-          await room.store.drop(id).catch((err: unknown) => log.warn('cannot delete kept data', { id, err }))
+        if (this.expiries.hasPassed(expiresAtMs)) await room.tryToDelete(id)
       let periodMs = periodMaxMs
       // The directory is missing while its disk is not mounted.
       for (const folder of room.listFolders())
