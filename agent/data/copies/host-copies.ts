@@ -29,7 +29,7 @@ import { isRemovedId } from '#model/data/removed-volume.js'
 import type { MoveRecord } from '../moves/move-records.js'
 import { standbyFolder } from '../standby/standby-copies.js'
 import type { CopyRecord } from '../standby/standby-deps.js'
-import { chooseRemovedCopies, consumeRemovedCopies } from './removed-copies.js'
+import { chooseRemovedCopies, consumeRemovedCopies, listReturned } from './removed-copies.js'
 
 export interface HostCopiesDeps {
   volumes: VolumeStore
@@ -151,6 +151,8 @@ export class HostCopies {
 
   private async restoreRemoved(order: CopyRestoreOrder): Promise<RestoreResult['Volumes']> {
     const { volumes, backups } = this.deps
+    const returned = listReturned(volumes, order)
+    if (returned.length > 0) return returned.map((name) => ({ Name: name }))
     const copies = chooseRemovedCopies(volumes, order)
     if (order.isDryRun) return copies.map(({ name }) => ({ Name: name }))
     const result = consumeRemovedCopies(volumes, copies, () => backups.restoreKept(copies))

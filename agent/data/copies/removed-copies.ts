@@ -1,4 +1,5 @@
 import { notFound } from '#base/errors.js'
+import type { KeptRecord } from '#engine/volume/kept/kept-record.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
 import type { CopyRestoreOrder } from '#model/data/volume-copy.js'
 import { stackLabel } from '#model/stacks/stack.js'
@@ -19,7 +20,7 @@ export function chooseRemovedCopies(volumes: VolumeStore, { volume, id, beside }
   const distanceMsOf = ({ timeMs }: { timeMs: number }): number => Math.abs(timeMs - named.timeMs)
   const nearestFirst = volumes.kept
     .list()
-    .filter((set) => set.kind === 'removed' && set.stack === named.stack && distanceMsOf(set) <= togetherMs)
+    .filter((set) => isOfSameRemoval(set, named))
     .sort((a, b) => distanceMsOf(a) - distanceMsOf(b))
   const copies = [named, ...nearestFirst].flatMap(({ id: keptId, sources }) =>
     sources.map(({ name, labels }) => ({ name, labels, keptId })),
@@ -27,6 +28,21 @@ export function chooseRemovedCopies(volumes: VolumeStore, { volume, id, beside }
   const mayReplace = (name: string): boolean => !volumes.has(name) || volumes.labelsOf(name)[stackLabel] === named.stack
   const names = new Set([volume, ...beside.filter(mayReplace)])
   return [...names].flatMap((name) => copies.find((copy) => copy.name === name) ?? [])
+}
+
+/** Lists the volumes that have come back for this order before a crash, or in the recovery from it. Their sets are left empty. */
+export function listReturned(volumes: VolumeStore, { volume, id, beside }: CopyRestoreOrder): string[] {
+  const emptied = volumes.kept.listEmptied()
+  const named = emptied.find((set) => set.id === id && set.sources[0]?.name === volume)
+  if (!named || !volumes.has(volume)) return []
+  return emptied
+    .filter((set) => isOfSameRemoval(set, named))
+    .flatMap(({ sources }) => sources.map(({ name }) => name))
+    .filter((name) => name === volume || beside.includes(name))
+}
+
+function isOfSameRemoval(set: KeptRecord, named: KeptRecord): boolean {
+  return set.kind === 'removed' && set.stack === named.stack && Math.abs(set.timeMs - named.timeMs) <= togetherMs
 }
 
 /** Keeps the copies from being deleted while `restore` takes their directories, and then drops their empty sets. */
