@@ -62,7 +62,7 @@ export class ContainerDataKeeper {
         if ((await volumes.users()).get(name)?.some((id) => id !== container.Id)) return
         const former = { name: `${service}${path}`.replace(/[^\w.-]/g, '-'), createdMs: volumes.createdMsOf(name) }
         const keptAs = asideName(former.name, name)
-        await volumes.setAside(name, keptAs, clock.nowMs() + keepMs, former)
+        await volumes.setAside(name, keptAs, clock.nowMs() + keepMs, { ...former, ...(stack && { stack }) })
         log.info("kept the image's volume of a removed task aside", { service, path, volume: keptAs })
         await this.removeSurplus(former.name).catch((err: unknown) =>
           log.warn('cannot remove older volumes that were kept aside', { service, path, err }),
@@ -83,7 +83,7 @@ export class ContainerDataKeeper {
       if (expires && !users.get(name)?.length) kept.push({ name, bytes: await files.diskUsage(volumes.folder(name)) })
     }
     const [largest] = kept.toSorted((a, b) => b.bytes - a.bytes)
-    for (const old of kept.slice(0, -newestKeptMax)) if (old !== largest) await volumes.remove(old.name, true)
+    for (const old of kept.slice(0, -newestKeptMax)) if (old !== largest) await volumes.remove(old.name, true, true)
   }
 
   /** The host's path behind a bind mount, or behind a volume with the option `o=bind`. */

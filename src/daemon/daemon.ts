@@ -355,7 +355,12 @@ export async function startDaemon(
     )
     const stopping = new AbortController()
     scope.defer(() => stopping.abort(unavailable('the daemon is stopping')))
-    const stackVolumes = { volumes: parts.volumes, listNeeds: (names: string[]) => keptImages.listNeeds(names), clock }
+    const stackVolumes = {
+      volumes: parts.volumes,
+      engine: parts.engine,
+      listNeeds: (names: string[]) => keptImages.listNeeds(names),
+      clock,
+    }
     agent.answers
       .set(questions.removeStackVolumes, (stack) => removeStackVolumes(stackVolumes, stack, stopping.signal))
       .set(questions.removeStackVolume, (volume) => removeStackVolume(stackVolumes, volume, stopping.signal))

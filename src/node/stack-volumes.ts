@@ -1,5 +1,8 @@
+import { TaskLabel } from '#agent/executor/container-spec.js'
+import { withLabel, type TaskEngine } from '#agent/executor/task-engine.js'
 import { delay, type Clock } from '#base/clock.js'
 import { kindOf, messageOf, unavailable } from '#base/errors.js'
+import { anonymousLabel } from '#engine/volume/volume-store.js'
 import { protectedError } from '#model/access/protection.js'
 import { matchesStack } from '#model/access/user.js'
 import { keptAsideLabel } from '#model/data/kept-volume.js'
@@ -14,6 +17,7 @@ const retryPeriodMs = 250
 
 export interface StackVolumeDeps {
   volumes: AgentHost['volumes']
+  engine: Pick<TaskEngine, 'list'>
   listNeeds: (volumes: string[]) => Promise<PruneLimits>
   clock: Clock
 }
@@ -32,22 +36,28 @@ export function listStackVolumes(volumes: StackVolumeDeps['volumes'], stack: str
   )
 }
 
-/** Removes this host's volumes with the stack's label, except old copies and those that a service still mounts. */
+/**
+ * Removes this host's volumes with the stack's label, and the volumes of images that its tasks have left. Other old copies
+ * stay, as do volumes that a service still mounts.
+ */
 export async function removeStackVolumes(
-  { volumes, listNeeds, clock }: StackVolumeDeps,
+  deps: StackVolumeDeps,
   stack: string,
   signal: AbortSignal,
   only?: string,
 ): Promise<VolumeRemoval[]> {
+  const { volumes, listNeeds, clock } = deps
   const deadlineMs = clock.monotonicMs() + inUseWaitMaxMs
   const results = new Map<string, VolumeRemoval>()
   for (;;) {
-    const names = [...volumes.listLabels()].flatMap(([name, labels]) =>
-      labels[stackLabel] === stack && !(keptAsideLabel in labels) && !results.has(name) && name === (only ?? name)
-        ? name
-        : [],
-    )
-    if (names.length === 0) return [...results.values()]
+    const awaited = only === undefined ? await listAnonymousVolumes(deps, stack) : []
+    const names = listRemovable(volumes, stack).filter((name) => !results.has(name) && name === (only ?? name))
+    if (names.length === 0) {
+      if (awaited.length === 0 || clock.monotonicMs() >= deadlineMs)
+        return [...results.values(), ...awaited.map((name) => ({ name, error: 'a task of the stack still uses it' }))]
+      await delay(clock, retryPeriodMs, signal)
+      continue
+    }
     // Each round asks again, because the stack may have been deployed again meanwhile.
     const needs = await listNeeds(names)
     if (needs.unanswered) throw unavailable('no manager has answered which volumes services need: try again')
@@ -68,6 +78,24 @@ export async function removeStackVolumes(
     }
     if (names.some((name) => !results.has(name))) await delay(clock, retryPeriodMs, signal)
   }
+}
+
+function listRemovable(volumes: StackVolumeDeps['volumes'], stack: string): string[] {
+  return [...volumes.listLabels()].flatMap(([name, labels]) =>
+    (labels[stackLabel] ?? volumes.removed.findTaskStack(name)) === stack && !(keptAsideLabel in labels) ? name : [],
+  )
+}
+
+/** Lists the anonymous volumes of the stack's tasks. Each may become an old copy when its container is deleted. */
+async function listAnonymousVolumes({ engine, volumes }: StackVolumeDeps, stack: string): Promise<string[]> {
+  const containers = await engine.list({ all: true, size: false, filters: withLabel(TaskLabel.taskId) })
+  return (
+    containers
+      .flatMap(({ Labels, Mounts }) => (Labels?.[stackLabel] === stack ? (Mounts ?? []) : []))
+      .flatMap(({ Type, Name = '' }) => (Type === 'volume' ? Name : []))
+      // A volume is missing for a moment while it gets its new name.
+      .filter((name) => !volumes.has(name) || anonymousLabel in volumes.labelsOf(name))
+  )
 }
 
 /** As `removeStackVolumes` for one volume. Does nothing unless it belongs to one of these stacks or patterns. */

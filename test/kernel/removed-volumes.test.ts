@@ -2,11 +2,15 @@ import { strict as assert } from 'node:assert'
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { ContainerDataKeeper } from '#agent/executor/container-data.js'
 import { idSource } from '#base/id.js'
+import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
+import { userFilesHere } from '#engine/containers/files/user-files.js'
 import { drillCopyNameOf, rehearsalNameOf } from '#model/stacks/stack-seal.js'
 import { stackLabel } from '#model/stacks/stack.js'
-import { removeStackVolume } from '#node/stack-volumes.js'
+import { removeStackVolume, removeStackVolumes } from '#node/stack-volumes.js'
+import { systemClock } from '#sys/system-clock.js'
 import { ManualClock } from '../support/clocks/manual-clock.js'
 import { VolumeHost } from '../support/data/volume-host.js'
 
@@ -62,6 +66,27 @@ describe('the removed volumes of a host', () => {
     assert.deepEqual(readdirSync(root), [])
   })
 
+  it("include an image's volume whose container goes only during the stack's removal", async () => {
+    const { volumes } = host
+    const { name } = await volumes.ensure({})
+    await host.write(name, 'monday', '')
+    const Labels = { [stackLabel]: 'shop', 'com.docker.swarm.service.name': 'shop_redis' }
+    const Mounts = [{ Type: 'volume' as const, Name: name, Destination: '/data' }]
+    const State = { Status: 'exited' as const, StartedAt: '2026-01-01T00:00:00Z' }
+    const keeper = new ContainerDataKeeper({ ...deps, volumes, files: userFilesHere, log: nullLogger })
+    let calls = 0
+    const list = async () => {
+      if (++calls === 1) return [{ Labels, Mounts }]
+      await keeper.keepImageVolumes({ State, Config: { Labels }, Mounts })
+      return []
+    }
+    const node = { volumes, engine: { list }, clock: systemClock, listNeeds: async () => ({ volumes: [], images: [] }) }
+    const [removed] = await removeStackVolumes(node, 'shop', new AbortController().signal)
+    assert.deepEqual([removed?.fate, volumes.listLabels().size], ['kept', 0])
+    await volumes.removed.purgeStack('shop')
+    assert.deepEqual(listKept(), [])
+  })
+
   it('free their room at once on a full disk', async () => {
     assert.equal(await writeAndRemove('shop_db', 'x'.repeat(4_100_000)), 'no-room')
     assert.deepEqual(readdirSync(root), [])
@@ -94,6 +119,16 @@ describe('the removed volumes of a host', () => {
     assert.equal(host.read('shop_db'), 'monday')
   })
 
+  it('count as restored when the leader asks again after a crash in their return', async () => {
+    await writeAndRemove('shop_db', 'monday')
+    const order = { volume: 'shop_db', id: listKept()[0] ?? '', beside: [], labels: {}, isDryRun: false }
+    host.volumes.kept.drop = () => Promise.reject(new Error('power cut'))
+    await host.copies.restore(order)
+    host = new VolumeHost(root, deps, host.db)
+    assert.deepEqual(await host.copies.restore(order), [{ Name: 'shop_db' }])
+    assert.equal(host.read('shop_db'), 'monday')
+  })
+
   it('are purged with their snapshots, or not at all while a restore uses one', async () => {
     await addSnapshot('with', 'shop_db')
     await addSnapshot('without', 'shop_files')
@@ -120,7 +155,13 @@ describe('the removed volumes of a host', () => {
   it("can be purged only by their own stack's deployers, unless it is protected", async () => {
     await writeAndRemove('shop_eu_db', 'monday', 'shop_eu')
     const protection = { stacks: ['shop_eu'], mounted: {} }
-    const node = { ...deps, volumes: host.volumes, listNeeds: async () => ({ volumes: [], images: [], protection }) }
+    const engine = { list: async () => [] }
+    const node = {
+      ...deps,
+      engine,
+      volumes: host.volumes,
+      listNeeds: async () => ({ volumes: [], images: [], protection }),
+    }
     const purge = (stack: string) =>
       removeStackVolume(node, { name: 'shop_eu_db', stacks: [stack], purge: true }, new AbortController().signal)
     assert.deepEqual(await purge('shop_eu'), [])

@@ -24,8 +24,8 @@ export interface VolumeRecord {
   standInId?: string
   /** See `ProjectVolumes`. `uid` is the client's user, and `claimed` has the subpaths that have had a writer. */
   copiedIn?: { uid: number; isUsed: boolean; claimed: string[] }
-  /** Of a volume that was set aside: its former name, and when it is removed. */
-  keptAside?: { name: string; untilMs?: number }
+  /** Of a volume that was set aside: its former name, and when it is removed. An image's volume names its task's stack. */
+  keptAside?: { name: string; untilMs?: number; stack?: string }
 }
 
 /** A container that runs, or is about to, with a volume. */

@@ -462,17 +462,20 @@ export class VolumeStore {
 
   /**
    * Gives a plain volume that no container has mounted another name. It loses its labels, so that nothing takes it for
-   * a part of a stack. `removeExpired` removes it after `untilMs`. `former` is the name and time to list it under.
+   * a part of a stack. `removeExpired` removes it after `untilMs`. The last argument says how to list it.
    * May be repeated.
    */
   setAside(
     name: string,
     newName: string,
     untilMs?: number,
-    former = { name, createdMs: this.clock.nowMs() },
+    { createdMs, ...former }: { name: string; createdMs: number; stack?: string } = {
+      name,
+      createdMs: this.clock.nowMs(),
+    },
   ): Promise<void> {
-    const keptAside = { name: former.name, ...(untilMs !== undefined && { untilMs }) }
-    const record = { driver: localDriver, options: {}, labels: {}, createdMs: former.createdMs, keptAside }
+    const keptAside = { ...former, ...(untilMs !== undefined && { untilMs }) }
+    const record = { driver: localDriver, options: {}, labels: {}, createdMs, keptAside }
     return this.changes.run(name, async () => {
       const path = join(this.root, name)
       await this.absent.removeRemains(name)

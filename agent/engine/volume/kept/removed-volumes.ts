@@ -27,7 +27,7 @@ export class RemovedVolumes {
   async keep(name: string): Promise<DataFate> {
     const { kept, contents, recordOf, ids, clock } = this.deps
     const record = recordOf(name)
-    const stack = record?.labels[stackLabel]
+    const stack = record?.labels[stackLabel] ?? this.findTaskStack(name)
     if (!record || !stack || isThrowawayName(stack)) return 'deleted'
     if (await contents.hasVanished(name)) return 'deleted'
     if (await isNearlyFull(kept.root)) return 'no-room'
@@ -42,6 +42,11 @@ export class RemovedVolumes {
       throw internal(`volume ${name} stays, because its data cannot be kept: ${messageOf(thrown)}. ${remedy}`, thrown)
     }
     return 'kept'
+  }
+
+  /** Returns the stack whose ended task has left this volume of its image, unless somebody has mounted it since. */
+  findTaskStack(name: string): string | undefined {
+    return this.deps.recordOf(name)?.keptAside?.stack
   }
 
   /** Lists the volumes that still have their records, because a crash came right after `keep`. */

@@ -6,6 +6,7 @@ import { Semaphore } from '#base/semaphore.js'
 import type { SavedGroup, StackDescription } from '#model/backups/stack-backup.js'
 import type { RestorePart } from '#model/backups/stack-restore.js'
 import type { StackSnapshot } from '#model/backups/stack-snapshot.js'
+import { isAsideName } from '#model/data/kept-volume.js'
 import type { RemovedVolume } from '#model/data/removed-volume.js'
 import type { VolumeReport } from '#model/data/volume-location.js'
 import { nodeName, type Node } from '#model/node.js'
@@ -83,7 +84,8 @@ async function findVolumes(
   { removed, notes, errors }: FoundData,
 ): Promise<void> {
   const { withStack, earlier } = await listRemoved(deps, snapshot, node)
-  const names = [...new Set([...needed, ...withStack.keys()])]
+  // No new task would mount the volume that an image had given to an ended one.
+  const names = [...new Set([...needed, ...[...withStack.keys()].filter((name) => !isAsideName(name))])]
   if (names.length === 0) return
   const queries = names.map((name) => ({ name, createdMs: 0 }))
   const reports = await ask(deps, node.id, questions.volumeContents, queries)
