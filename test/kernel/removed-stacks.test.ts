@@ -120,6 +120,16 @@ describe('a removed stack', () => {
     assert.deepEqual(world.listStarts(), ['shop_web web'])
   })
 
+  it('is whole if its removal was interrupted for minutes, and says what that includes', async () => {
+    await world.deploy([web, specOf('shop_api', 'api')])
+    await control.removeService('shop_api', admin)
+    await world.elect()
+    await pass(600_000)
+    await remove()
+    assert.match(await bringBack(), /every service that was removed in that time comes back/)
+    assert.deepEqual(listServices(), ['shop_api', 'shop_web'])
+  })
+
   it('lacks a service that was removed before a pause or a deployment', async () => {
     for (const goOn of [() => pass(2 * removalPauseMaxMs), () => world.deploy([web])]) {
       await world.deploy([web, specOf('shop_old', 'old')])

@@ -18,11 +18,14 @@ import { describeForSnapshot } from './snapshot-contents.js'
 import { dropSnapshot, explainTooLarge, listSnapshots, startSnapshot } from './snapshots.js'
 import { listChosenData } from './stack-data.js'
 import { listFailedDigests, sourceOf } from '../../stacks/rules/source.js'
-import { managersBefore } from '../../store/releases.js'
+import { managersBefore, useRelease } from '../../store/releases.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 
-/** The steps of one removal may be this far apart, which allows for the election of a new leader. */
-export const removalPauseMaxMs = 30_000
+/**
+ * The steps of one removal may be this far apart, which allows for a reboot. A service too many can be removed again, but
+ * the variables and secrets that a partial record lacks are lost.
+ */
+export const removalPauseMaxMs = 15 * 60_000
 /** Each may have a megabyte, in the memory of every manager. */
 export const removedStacksMax = 50
 
@@ -43,13 +46,25 @@ export function recordRemovalStep(tx: WriteTx, stack: string, { actor, nowMs }: 
   dropRemovalDraft(tx, stack)
   dropSnapshot(tx, row.id)
   makeRoom(tx, isLast ? removalIdOf('') : draftIdOf(''))
-  const contents = { state, error, description, ...(removal && { removal }) }
+  const contents = {
+    state,
+    error,
+    description,
+    ...(removal && { removal: withPresentSettings(tx.base, stack, removal) }),
+  }
+  useRelease(tx, stackBackupsSince, 'the undo of a removal')
   startSnapshot(tx, { ...row, ...contents, stack, actor, cause: 'removal', beforeRevision: 0 }, nowMs)
 }
 
 /** Call it when a change shows that the stack stays. */
 export function dropRemovalDraft(tx: WriteTx, stack: string): void {
   dropSnapshot(tx, draftIdOf(stack))
+}
+
+/** A hold or a maintenance page may have come or gone during a pause. */
+function withPresentSettings(tx: ReadTx, stack: string, { settings: _, ...removal }: StackRemoval): StackRemoval {
+  const settings = tx.get('stackGrants', stack)
+  return { ...removal, ...(settings && { settings }) }
 }
 
 function mayKeep(tx: ReadTx, stack: string): boolean {
@@ -107,11 +122,10 @@ function describeWithAllData(tx: ReadTx, stack: string): StackDescription {
   return { ...description, objects: { ...objects, ...files }, images }
 }
 
-function listRows(tx: ReadTx, stack: string): Pick<StackRemoval, 'record' | 'settings' | 'source'> {
-  const [record, settings, source] = [tx.get('stack', stack), tx.get('stackGrants', stack), sourceOf(tx, stack)]
+function listRows(tx: ReadTx, stack: string): Pick<StackRemoval, 'record' | 'source'> {
+  const [record, source] = [tx.get('stack', stack), sourceOf(tx, stack)]
   return {
     ...(record && { record: { ...record, revisions: [] } }),
-    ...(settings && { settings }),
     ...(source && { source: withoutHistory(tx, source) }),
   }
 }

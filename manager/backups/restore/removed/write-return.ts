@@ -1,6 +1,6 @@
 import { conflict, StatusError } from '#base/errors.js'
 import type { Actor } from '#model/access/actor.js'
-import type { StackRemoval, StackSnapshot } from '#model/backups/stack-snapshot.js'
+import { removalKeptForMs, type StackRemoval, type StackSnapshot } from '#model/backups/stack-snapshot.js'
 import type { Deployment } from '../../../changes/deployment.js'
 import { writeChanges, type Outcome } from '../../../changes/write-changes.js'
 import type { ChangeDeps } from '../../../control/deps.js'
@@ -17,6 +17,9 @@ import { dropSnapshot } from '../../rules/snapshots.js'
 import { recordDirectories } from '../locations.js'
 import { listUnfinishedRuns, skipMigrations } from '../write-rollback.js'
 import type { FoundData } from './find-data.js'
+
+/** A removal that took longer may have begun with a service that was meant to stay away. */
+const oneCommandMs = 5_000
 
 export interface StackReturn extends FoundData {
   snapshot: StackSnapshot
@@ -57,12 +60,21 @@ export function* writeReturn(tx: WriteTx, deps: ChangeDeps, planned: StackReturn
   dropSnapshot(tx, snapshot.id)
   const notes = [
     `stack ${stack} comes back as it was removed at ${new Date(description.timeMs).toISOString()}`,
+    ...describeLongRemoval(snapshot),
     ...planned.notes,
     ...ofMigrations,
     ...(removal ? restoreRows(tx, stack, removal) : []),
     ...(outcome.notes ?? []),
   ]
   return { ...outcome, rollbackTo: description.revision || 1, notes }
+}
+
+function describeLongRemoval({ expiresAtMs, description }: StackSnapshot): string[] {
+  const endMs = expiresAtMs - removalKeptForMs
+  if (endMs - description.timeMs <= oneCommandMs) return []
+  return [
+    `its removal went on until ${new Date(endMs).toISOString()}, and every service that was removed in that time comes back`,
+  ]
 }
 
 /** Returns notes for the user. */
