@@ -15,6 +15,7 @@ import { commitOf, type StackEntry, type StoredRevision } from '#model/stacks/st
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { listShippedMounts, shippedIdOf, shownSourceOf } from '#model/images/shipped-image.js'
+import { removalIdOf } from '../backups/rules/removed-stacks.js'
 import type { ControlDeps } from '../control/deps.js'
 import { olderValueRemedy } from '../specs/older-secrets.js'
 import { scheduleOf } from '../specs/schedule.js'
@@ -44,10 +45,18 @@ function findTarget(tx: ReadTx, stack: string, number: number): StoredRevision {
   const good = lastGoodRevision(revisions)
   if (good) return good
   if (revisions.length === 0) throw invalid(`stack ${stack} has no history: ${obstacleToHistory(tx, stack)}`)
-  if (revisions.length === 1) throw invalid(`stack ${stack} has no earlier revision to roll back to`)
+  if (revisions.length === 1)
+    throw invalid(`stack ${stack} has no earlier revision to roll back to${describeFormerStack(tx, stack)}`)
   throw invalid(
     `no earlier revision of stack ${stack} has worked: see "skep stack history ${stack}", and name one with --to`,
   )
+}
+
+/** A pipeline may deploy a stack again before anybody has noticed its removal. */
+function describeFormerStack(tx: ReadTx, stack: string): string {
+  const former = tx.get('stackSnapshot', removalIdOf(stack))?.description
+  if (!former?.data.length) return ''
+  return `: it was removed at ${new Date(former.timeMs).toISOString()}, and deployed anew. If its volumes were removed too, scale their services to 0, and run "skep volume restore NAME" for each`
 }
 
 /** Works out the changes that give a stack the state of one of its revisions, except for the `kept` services. */

@@ -78,6 +78,22 @@ export async function removeDeployersVolume(deps: Deps, exchange: Exchange, { ri
   exchange.empty(204)
 }
 
+/** An admin's `volume rm --purge` acts on one node. Throws `conflict` if another has data of that volume, or may have. */
+export async function checkPurgedElsewhere(deps: Deps, name: string, signal: AbortSignal): Promise<void> {
+  const { NodeID: ownId } = deps.swarm.localInfo()
+  const others = (await deps.swarm.control().listNodes()).filter(({ id }) => id !== ownId)
+  const { answers, failures } = await askNodes(deps, others, questions.volumeCopies, name, signal)
+  const keepers = answers.filter(
+    ({ answer }) => answer.removed?.length || answer.copies.some(({ kind }) => kind === 'volume'),
+  )
+  const errors = [
+    ...keepers.map(({ host }) => `${host} still has its data: run "skep --node ${host} volume rm --purge ${name}"`),
+    ...failures.map(({ host, thrown }) => `${host} may still have its data: ${messageOf(thrown)}`),
+  ]
+  if (errors.length > 0)
+    throw conflict(`this node keeps nothing of volume ${name} now, but ${errors.sort().join('. ')}`)
+}
+
 /** Docker's clients ignore the header, which says what has become of the data. */
 export function answerRemoval(exchange: Exchange, volumes: Parameters<typeof describeFates>[0]): void {
   const note = describeFates(volumes).join('\n')

@@ -11,25 +11,23 @@ import { respellLabels } from '#model/settings/settings.js'
 import { filterVolume, filterVolumes } from '../access/filters/resources.js'
 import { mapOf, orNull, shape, text } from '#model/schema/json-check.js'
 import { confirmDirectory } from './confirm-directory.js'
-import type { VolumesBackend } from './backend.js'
 import type { BackupSchedules } from './backups-backend.js'
 import { clusterVolumeSpec, decodeVolume, encodeVolume, volumeUpdate } from './cluster-volume.js'
 import { moveWarnings, volumeMoveRoutes } from './moves.js'
 import type { StackCopiesDeps } from './stack-copies.js'
-import type { StandbysBackend } from './standbys-backend.js'
 import { checkVolumeUnprotected } from './protection.js'
 import { volumeStatusRoute } from './statuses.js'
 import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
-import { answerRemoval, removeDeployersVolume } from '../stacks/volume-removal.js'
+import { answerRemoval, checkPurgedElsewhere, removeDeployersVolume } from '../stacks/volume-removal.js'
 import type { SwarmBackend } from '../swarm/backend.js'
 import { atLeast } from '../versions.js'
 import { volumeCopyRoutes } from './copies.js'
 import { pruneVolumes } from './prune.js'
 
 export function volumeRoutes(deps: Pick<ApiDeps, 'volumes' | 'standbys' | 'clock'> & StackCopiesDeps): Route[] {
-  const { volumes, swarm, backups, standbys } = deps
-  const handlers = volumeHandlers(volumes, swarm, backups.schedules, standbys)
+  const { swarm, backups, standbys } = deps
+  const handlers = volumeHandlers(deps, backups.schedules)
   const remove: Handler = (exchange) =>
     exchange.scope ? removeDeployersVolume(deps, exchange, exchange.scope) : handlers.remove(exchange)
   return [
@@ -61,10 +59,8 @@ const createBody = shape<VolumeCreateOptions>({
 const clusterVolumesSince = '1.42'
 
 function volumeHandlers(
-  volumes: VolumesBackend,
-  swarm: SwarmBackend,
+  { volumes, swarm, standbys, clock }: Pick<ApiDeps, 'volumes' | 'swarm' | 'standbys' | 'clock'>,
   schedules: BackupSchedules,
-  standbys: StandbysBackend,
 ) {
   const withStatus = (volume: Volume): Volume => {
     const [backup, standby] = [schedules.statusOf(volume.Name ?? ''), standbys.statusOf(volume.Name ?? '')]
@@ -146,18 +142,19 @@ function volumeHandlers(
   }
 
   const remove: Handler = async (exchange) => {
-    const [name, force] = [exchange.param('name'), exchange.query.flag('force')]
+    const [name, force, purge] = [exchange.param('name'), exchange.query.flag('force'), exchange.query.flag('purge')]
     const ofCluster = knowsCluster(exchange)
     const isMissing = (thrown: unknown): boolean => kindOf(thrown) === 'notFound'
     await checkVolumeUnprotected({ volumes, swarm }, name, force)
     let missing = force
     let fate: DataFate | undefined
     try {
-      fate = await volumes.remove(name, force, exchange.query.flag('purge'))
+      fate = await volumes.remove(name, force, purge)
     } catch (thrown) {
       if (!isMissing(thrown) || !ofCluster) throw thrown
       missing = true
     }
+    if (purge && ofCluster) await checkPurgedElsewhere({ swarm, clock }, name, exchange.signal)
     // With `force`, removing a volume that this host does not have succeeds too, so it may be one of the cluster.
     if (missing && ofCluster) {
       try {

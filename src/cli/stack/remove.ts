@@ -71,8 +71,9 @@ export async function removeWholeStack(
   if (purge) await api.stacks.purge(stack).catch((thrown: unknown) => errors.push(messageOf(thrown)))
   else printRemovalNotes(context, await describeWayBack(api, stack, removed))
   if (errors.length > 0) throw conflict(errors.join('\n'))
-  if (purge)
-    stderr.write(`Nothing is kept of stack ${stack}.${volumes ? '' : ' Volumes that were not removed stay.'}\n`)
+  if (!purge) return
+  const left = `${volumes ? '' : 'other volumes, '}bound directories, backups, standby copies and old copies (NAME.old-ID)`
+  stderr.write(`No snapshot or removed volume of stack ${stack} is left. Any ${left} stay.\n`)
 }
 
 async function describeWayBack(

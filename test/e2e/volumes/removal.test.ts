@@ -83,8 +83,9 @@ describe('a removal that is taken back', function () {
   it('leaves a new deployment empty, and prefers the volume with data after a second removal', async () => {
     await deploy()
     assert.equal(await read(), 'hush')
+    const { stderr } = await manager.trySkep('stack', 'rollback', 'shop')
     await manager.skep('stack', 'rm', '--volumes', 'shop')
-    await manager.skep('volume', 'restore', 'shop_data')
+    await followAdvice(manager, stderr, 'changes/rollback.ts: volume restore', { fill: { NAME: 'shop_data' } })
     await manager.skep('stack', 'rollback', 'shop')
     assert.equal(await read(), 'hush monday')
   })
@@ -95,14 +96,15 @@ describe('a removal that is taken back', function () {
     const checkGone = async (): Promise<void> =>
       assert.match((await manager.trySkep('volume', 'copies', 'shop_data')).stderr, /no copy of volume/)
     await checkGone()
-    const purges = [
-      ['rm', '--purge', 'shop_data'],
-      ['prune', '--purge', '--force'],
-    ]
-    for (const words of purges) {
+    const purgeOnManager = async (): Promise<void> => {
+      const { code, stderr } = await manager.trySkep('volume', 'rm', '--force', '--purge', 'shop_data')
+      assert.equal(code, 1)
+      await followAdvice(manager, stderr, 'volume-removal.ts: volume rm --purge')
+    }
+    for (const purge of [purgeOnManager, () => worker.skep('volume', 'prune', '--purge', '--force')]) {
       await worker.skep('volume', 'create', '--label', 'com.docker.stack.namespace=shop', 'shop_data')
       await worker.skep('volume', 'rm', 'shop_data')
-      assert.match(await worker.skep('volume', ...words), /shop_data/)
+      await purge()
       await checkGone()
     }
   })
