@@ -8,6 +8,7 @@ import type { Context } from '#cli/context.js'
 import { listBuildRegistries } from '#cli/stack/build-bases.js'
 import { groupBuilds, type ServiceBuild } from '#cli/stack/side-by-side.js'
 import type { Build } from '#compose/specification.js'
+import { sealStack } from '#manager/stacks/rules/seal.js'
 import type { Site } from '#model/monitoring/site.js'
 import { execOk } from '#sys/exec.js'
 import { startManagerDaemon, type ManagerDaemon } from '#test/support/api/manager-daemon.js'
@@ -62,6 +63,15 @@ describe('skep deploy', () => {
     const deploy = (file: string, options: Parameters<typeof runLine>[1] = {}, ...words: string[]) =>
       runLine(['deploy', '--timeout=1s', '-f', file, ...words], { host: daemon.host, ...options })
     const containerOf = (name: string) => daemon.manager.store.view().byName('service', name)?.spec.task.container
+
+    it("asks before a typo in a fork's name starts a stack without a seal", async () => {
+      const file = writeProject('shop', { services: { web: { image: 'web:1' } } })
+      await deploy(file, {}, 'try')
+      const seal = { original: 'shop', isDrill: false, openings: { routes: {}, egress: [], env: [] } }
+      await daemon.manager.store.update((tx) => sealStack(tx, 'try', seal))
+      assert.match((await deploy(file, {}, 'tyr')).stderr, /Did you mean the fork try/)
+      assert.equal(containerOf('tyr_web'), undefined)
+    })
 
     it('names the stack by the argument, the variable, the file or the directory', async () => {
       const services = { web: { image: 'web:1', hostname: '${COMPOSE_PROJECT_NAME}' } }

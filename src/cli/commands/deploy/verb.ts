@@ -13,7 +13,7 @@ import { checkHasServices } from '../../stack/defaults.js'
 import { deployStack } from '../../stack/deploy.js'
 import { scopedName } from '../../stack/names.js'
 import { readSettingsOf, readStackFile } from '../../stack/read-file.js'
-import { listDataConcerns } from './concerns.js'
+import { listDataConcerns, listNameConcerns } from './concerns.js'
 import { Interruption } from './interruption.js'
 import { compareOrigins, findOrigin } from './origin.js'
 import { rehearse } from './rehearse.js'
@@ -65,6 +65,7 @@ export const deploy = verb({
     checkHasServices(stack, file)
     const [{ isInSwarm, present }, origin] = await looking
     if (!isInSwarm && !(await offerSwarm(context, flags))) return 1
+    const ofName = isInSwarm && !present && given !== undefined ? await listNameConcerns(context.api, stack) : []
     const deployed = await deployStack(context, stack, file, {
       defaults: true,
       // The defaults remove what the file no longer has, and spare the data.
@@ -81,7 +82,7 @@ export const deploy = verb({
         examine(plan, replaced) {
           const facts = { stack, source, origin, services, namesFiles: flags.file.length > 0, present, replaced, plan }
           const { notes, concerns } = compareOrigins(facts)
-          return { notes, concerns: [...concerns, ...listDataConcerns(plan)] }
+          return { notes, concerns: [...ofName, ...concerns, ...listDataConcerns(plan)] }
         },
       },
       ...(flags.rehearse && { rehearse: (planned) => rehearse(context, stack, planned, flags) }),
