@@ -30,6 +30,7 @@ import { checkBuilds } from '../specs/access/builds.js'
 import { checkFileAccess, checkNotOccupied } from '../specs/access/objects.js'
 import { checkMayDeploy, checkOwns, joinRefusals, Refusal, resolveOwn } from '../specs/access/refusal.js'
 import { withFollowedDigest } from '../specs/followed-images.js'
+import { checkSealedFile } from '../specs/sealed.js'
 import { createService, removeService, restoreService, rollBackService, updateService } from '../specs/services.js'
 import type { Origin, Written } from '../specs/write-spec.js'
 import { recordOrigin } from '../stacks/origin.js'
@@ -203,6 +204,7 @@ class ChangeWriter {
     const spec = old && this.request.stack !== undefined ? withOwnerOf(old.spec, given) : given
     checkFileAccess(tx, this.origin.actor, table, spec, old)
     if (old && this.request.stack !== undefined) checkNotOccupied(tx, table, old, this.request.stack)
+    if (old && !this.origin.isRestore) checkSealedFile(tx, table, old.spec, this.request.stack)
     let id: string
     if (!old) id = (restoreVersion(tx, table, spec) ?? createFile(tx, table, ids.objectId(), spec)).id
     else if (isSameFile(old.spec, spec)) {

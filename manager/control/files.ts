@@ -38,6 +38,7 @@ import { checkFileAccess, withDeployersStack } from '../specs/access/objects.js'
 import { resolveOwn } from '../specs/access/refusal.js'
 import { shownServiceName } from '../specs/access/shown-names.js'
 import { validateFileAnnotations } from '../specs/annotations-validate.js'
+import { checkSealedFile } from '../specs/sealed.js'
 import { validateFileTemplate } from '../specs/template-validate.js'
 import type { Origin } from '../specs/write-spec.js'
 import { changeBytesMax, recordChanges, updateAndRecord } from '../stacks/record.js'
@@ -165,6 +166,7 @@ async function commitUpdate<K extends FileTable>(
   const decide = (tx: WriteTx, origin: Origin): Tables[K] => {
     const current = madeFrom(resolve(tx, table, ref), version)
     checkFileAccess(tx, actor, table, spec, current)
+    checkSealedFile(tx, table, current.spec, spec.labels[stackLabel])
     const isNew = content && !isSameFile(current.spec, spec) && !(content.dropsOld && spec.data.length === 0)
     const { id } = isNew
       ? changeContent(tx, table, current, spec, newId, content.exceptServices, origin.nowMs)

@@ -3,6 +3,7 @@ import type { Actor } from '#model/access/actor.js'
 import type { Confinement } from '#model/access/grant.js'
 import { isShippedBy } from '#model/images/shipped-image.js'
 import type { NetworkSpec } from '#model/network.js'
+import type { Annotations } from '#model/object.js'
 import { deepEqual } from '#model/schema/equality.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { stackLabel } from '#model/stacks/stack.js'
@@ -66,6 +67,19 @@ export function withNetworkSeal(tx: ReadTx, spec: NetworkSpec, actor: Actor): Ne
   checkNotDrillCopy(tx, stack, actor)
   const seal = sealOf(tx, stack)
   return seal ? sealNetwork(spec, seal) : spec
+}
+
+/** Docker's client sends a secret or config with a fixed name as it is, and so would take over the original's. */
+export function checkSealedFile(
+  tx: ReadTx,
+  kind: 'secret' | 'config',
+  present: Annotations,
+  stack: string | undefined,
+): void {
+  if (sealOf(tx, stack) && present.labels[stackLabel] !== stack)
+    throw conflict(
+      `${stack} is a sealed copy, and must not change the ${kind} ${present.name}, which is not its own. Deploy the whole file with skep, or give the ${kind} another name`,
+    )
 }
 
 /** The drill would remove whatever a user adds to its copy, and a change would falsify its result. */

@@ -1,7 +1,7 @@
 import { defaultCapabilities } from '#model/containers/capabilities.js'
 import type { ContainerHook } from '#model/containers/container-extensions.js'
 import type { ContainerSpec, Privileges } from '#model/containers/container-spec.js'
-import { drop, dropItems, each, fields, ifSet, inDrill, keep, type SealContext } from './field-rules.js'
+import { drop, dropItems, each, fields, ifSet, inDrill, inTrial, keep, type SealContext } from './field-rules.js'
 import { sealLabels } from './labels.js'
 import { sealMounts } from './mounts.js'
 
@@ -96,8 +96,8 @@ export const sealContainer = fields<ContainerSpec>({
   devices: dropItems(() => 'devices'),
   deviceCgroupRules: dropItems(() => 'devices'),
   deviceRequests: dropItems(() => 'devices'),
-  oomScoreAdj: inDrill(1000),
-  oomKillDisable: inDrill(undefined),
+  oomScoreAdj: inTrial(1000),
+  oomKillDisable: inTrial(undefined),
   cpuShares: inDrill(drillCpuShares),
   ulimits: keep,
   shmBytes: keep,

@@ -51,3 +51,8 @@ export function dropItems<T>(describe: (item: T) => string, isHarmless: (item: T
 export function inDrill<T>(value: NoInfer<T>): Rule<T> {
   return (given, { isDrill }) => (isDrill ? value : given)
 }
+
+/** Gives the field this value in forks and drills, which run beside their original and must not crowd it out. */
+export function inTrial<T>(value: NoInfer<T>): Rule<T> {
+  return (given, { isDrill, openings }) => (isDrill || openings ? value : given)
+}

@@ -28,6 +28,9 @@ export interface SealedStack extends Omit<SealContext, 'lose'> {
   egressNetwork: string | undefined
 }
 
+/** A fork runs on its original's nodes, where a reservation would take the room of the original's next task. */
+const sealReservation = (amount: number, { openings }: SealContext): number => (openings ? 0 : amount)
+
 const sealTask = fields<TaskSpec>({
   container: ifSet(sealContainer),
   attachment: () => undefined,
@@ -35,7 +38,11 @@ const sealTask = fields<TaskSpec>({
     fields<ResourceRequirements>({
       limits: keep,
       reservations: ifSet(
-        fields<Resources>({ nanoCpus: keep, memoryBytes: keep, generic: dropItems(() => 'devices') }),
+        fields<Resources>({
+          nanoCpus: sealReservation,
+          memoryBytes: sealReservation,
+          generic: dropItems(() => 'devices'),
+        }),
       ),
       swapBytes: keep,
       memorySwappiness: keep,
