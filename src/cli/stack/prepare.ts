@@ -81,7 +81,7 @@ export async function prepareStack(
     : { file: named, decided: noPaths }
   const converted = file === named ? asWritten : convertFile(file, stack)
   const shipment = await shipPaths(context, stack, file, decided.paths)
-  const paths = await PathPlan.make(context, { stack, folder: file.folder }, decided)
+  const paths = await PathPlan.make(context, { stack, folder: file.folder, isCopy: options.isCopy }, decided)
   // Its bridges become networks of the swarm.
   await refuseMissingNetworks(context, converted.networks, project?.bridges.map(({ Name = '' }) => Name) ?? [])
   const names = services.map(([key]) => scopedName(stack, key))

@@ -9,15 +9,15 @@ import { printLogs, startSwarm } from '../../lab/swarm.js'
 import { eventually } from '../../support/eventually.js'
 import { writeSshStandIn } from '../../support/hosts/ssh-stand-in.js'
 
-const composeFile = (bound: string): string => `
+const composeFile = `
 name: shop
-x-paths: { ./db: volume }
+x-paths: { ./db: volume, ../bound: host }
 x-common: &common
   image: shop-app
   stop_signal: SIGKILL
   deploy: { update_config: { monitor: 500ms } }
   environment: { MAIL: customers, DATABASE: "\${COMPOSE_PROJECT_NAME}" }
-  volumes: ["./db:/data/path", "named:/data/named", "outer:/data/outer", "${bound}:/data/bound"]
+  volumes: ["./db:/data/path", "named:/data/named", "outer:/data/outer", "../bound:/data/bound"]
 services:
   web:
     <<: *common
@@ -82,7 +82,7 @@ describe('forks and rehearsals', function () {
     await host.skep('swarm', 'update', '--dispatcher-heartbeat', '30s')
     project = join(lab.folder, 'shop')
     for (const directory of [project, join(lab.folder, 'bound')]) mkdirSync(directory)
-    writeFileSync(join(project, 'compose.yml'), composeFile(join(lab.folder, 'bound')))
+    writeFileSync(join(project, 'compose.yml'), composeFile)
     writeFileSync(join(project, 'Dockerfile'), 'FROM busybox\nCOPY index.html /www/\nCOPY migrate /\n')
     await host.skep('volume', 'create', 'outer')
   })
@@ -104,7 +104,7 @@ describe('forks and rehearsals', function () {
     writeVersion('two')
     const output = await deploy(0, ['try'])
     assert.match(output, /try_web answers at http:\/\/try.localhost/)
-    assert.doesNotMatch(output, /internal|runs without/)
+    assert.doesNotMatch(output, /internal|runs without|stays a bind/)
     await assertState('try', 'two', 'one,two,')
     await assertState('shop', 'one', 'one,')
     assert.equal(await runIn('try', 'ip route | grep default; echo $MAIL'), 'nobody')

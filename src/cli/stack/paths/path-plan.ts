@@ -12,11 +12,18 @@ import { describeFormerData, describeNewerData } from './other-data.js'
 import { describePath, describeWrites } from './path-notes.js'
 import { hasData, type ProjectPath } from './project-path.js'
 
+interface Project {
+  stack: string
+  folder: string
+  /** Whether the stack is a sealed copy. */
+  isCopy?: boolean | undefined
+}
+
 /** A deployment's notes about its project's paths, and the data that it copies into new volumes first. */
 export class PathPlan {
   private constructor(
     private readonly context: Context,
-    private readonly project: { stack: string; folder: string },
+    private readonly project: Project,
     private readonly decided: DecidedPaths,
     private readonly copies: readonly FirstCopy[],
     private readonly errors: readonly string[],
@@ -25,11 +32,7 @@ export class PathPlan {
   ) {}
 
   /** Reads the data that is to be copied. */
-  static async make(
-    context: Context,
-    project: { stack: string; folder: string },
-    decided: DecidedPaths,
-  ): Promise<PathPlan> {
+  static async make(context: Context, project: Project, decided: DecidedPaths): Promise<PathPlan> {
     const copies: FirstCopy[] = []
     const errors: string[] = []
     const concerns: string[] = []
@@ -60,7 +63,10 @@ export class PathPlan {
   listNotes({ onlyNews = false } = {}): string[] {
     const { paths, data } = this.decided
     const copyOf = ({ volume }: ProjectPath) => this.copies.find((copy) => copy.volume.name === volume?.name)
-    const described = paths.map((path) => describePath(path, copyOf(path), data))
+    // A sealed copy binds nothing: the leader mounts the copied data instead, or warns that there is none.
+    const described = paths
+      .filter(({ kind }) => kind !== 'host' || !this.project.isCopy)
+      .map((path) => describePath(path, copyOf(path), data))
     const isUnsure = this.copies.length > 0 && data.Unasked.length > 0
     return [
       ...described.flatMap(({ line, hasNews }) => (hasNews || !onlyNews ? line : [])),
