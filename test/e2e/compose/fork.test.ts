@@ -108,6 +108,9 @@ describe('forks and rehearsals', function () {
     await assertState('try', 'two', 'one,two,')
     await assertState('shop', 'one', 'one,')
     assert.equal(await runIn('try', 'ip route | grep default; echo $MAIL'), 'nobody')
+    // The proxy has just visited the fork, so it is among the neighbours. It must not lead back to the original.
+    const visit = "timeout 1 wget -qO- --header 'Host: shop.localhost' $ip 2>/dev/null || echo closed"
+    assert.match(await runIn('try', `for ip in $(ip -4 neigh | cut -d' ' -f1); do ${visit}; done`), /^(closed\n?)+$/)
     assert.equal(await readImageId(), image)
     assert.match(await host.skep('stack', 'ls', '--format', '{{.Name}} {{.Status}}'), /^try .*fork of shop/m)
     assert.match((await host.trySkep('status', 'try')).stdout, /fork of shop: no way out/)
