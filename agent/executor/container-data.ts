@@ -9,6 +9,7 @@ import { imageVolumesMax } from '#model/data/task-data.js'
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import { fillIn, taskTemplateValues, type TemplateNode } from '#model/services/task-template-values.js'
 import type { ContainerData, Task } from '#model/task.js'
+import { stackLabel } from '#model/stacks/stack.js'
 import { TaskLabel } from './container-spec.js'
 import { findImageVolumes } from './image-volumes.js'
 import { hasRun } from './task-engine.js'
@@ -54,7 +55,7 @@ export class ContainerDataKeeper {
   /** Sets the image's volumes aside unless they are empty. Call it before removing the container. May be repeated. */
   async keepImageVolumes(container: ContainerInspectResponse): Promise<void> {
     const { volumes, clock, log } = this.deps
-    const { [TaskLabel.serviceName]: service = 'task' } = container.Config?.Labels ?? {}
+    const { [TaskLabel.serviceName]: service = 'task', [stackLabel]: stack = '' } = container.Config?.Labels ?? {}
     for (const { name, path } of hasRun(container) ? findImageVolumes(container) : [])
       await this.changes.run(async () => {
         if (!volumes.isPlainFolder(name) || (await isEmptyFolder(volumes.folder(name)))) return
