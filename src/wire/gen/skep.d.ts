@@ -26718,6 +26718,9 @@ export namespace skep {
             /** PlannedPromotion hasVanished. */
             hasVanished?: (boolean|null);
 
+            /** PlannedPromotion hasFailedDisk. */
+            hasFailedDisk?: (boolean|null);
+
             /**
              * Creates a new PlannedPromotion instance using the specified properties.
              * @param [properties] Properties to set
@@ -26782,6 +26785,9 @@ export namespace skep {
 
                 /** PlannedPromotion hasVanished */
                 hasVanished?: (boolean|null);
+
+                /** PlannedPromotion hasFailedDisk */
+                hasFailedDisk?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

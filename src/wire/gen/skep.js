@@ -41379,12 +41379,19 @@ export const skep = $root.skep = (() => {
             PlannedPromotion.prototype.lostMs = 0;
             PlannedPromotion.prototype.downForMs = 0;
             PlannedPromotion.prototype.hasVanished = null;
+            PlannedPromotion.prototype.hasFailedDisk = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(PlannedPromotion.prototype, "_hasVanished", {
                 get: $util.oneOfGetter($oneOfFields = ["hasVanished"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(PlannedPromotion.prototype, "_hasFailedDisk", {
+                get: $util.oneOfGetter($oneOfFields = ["hasFailedDisk"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -41423,6 +41430,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(81).double(message.downForMs);
                 if (message.hasVanished != null)
                     writer.uint32(88).bool(message.hasVanished);
+                if (message.hasFailedDisk != null)
+                    writer.uint32(96).bool(message.hasFailedDisk);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -41549,6 +41558,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.hasVanished = reader.bool();
                             message._hasVanished = "hasVanished";
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 0)
+                                break;
+                            message.hasFailedDisk = reader.bool();
+                            message._hasFailedDisk = "hasFailedDisk";
                             continue;
                         }
                     }

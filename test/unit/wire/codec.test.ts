@@ -14,6 +14,7 @@ import {
   volumeCodec,
 } from '#wire/encoding/object-codecs.js'
 import { storeChangeCodec } from '#manager/store/wire-codec.js'
+import type { PlannedPromotion } from '#model/data/volume-move.js'
 import type { TaskStatus } from '#model/task.js'
 import {
   anyCluster,
@@ -46,6 +47,11 @@ describe('a codec', () => {
   roundTrip('config', configCodec, anyConfig)
   roundTrip('volume', volumeCodec, anyVolume)
   roundTrip('cluster', clusterCodec, anyCluster)
+  it('preserves why a promotion leaves a node that is up', () => {
+    const { encode, decode } = codec<Partial<PlannedPromotion>>(skep.v1.PlannedPromotion)
+    const { hasVanished, hasFailedDisk } = decode(encode({ hasVanished: true, hasFailedDisk: true }))
+    assert.deepEqual([hasVanished, hasFailedDisk], [true, true])
+  })
   roundTrip(
     'change of the store',
     storeChangeCodec,
