@@ -30,11 +30,11 @@ export function holdForSnapshot(tx: WriteTx, old: Service | undefined, service: 
 }
 
 export function showProgress(tx: WriteTx, snapshot: StackSnapshot, progress: string): void {
-  updateWaiters(tx, snapshot, (service) => ({ ...service, startOrder: withWait(service.startOrder, progress) }))
+  updateWaiters(tx, snapshot, (service) => ({ startOrder: withWait(service.startOrder, progress) }))
 }
 
 export function releaseWaiters(tx: WriteTx, snapshot: StackSnapshot): void {
-  updateWaiters(tx, snapshot, (service) => ({ ...service, startOrder: withoutHold(service.startOrder) }))
+  updateWaiters(tx, snapshot, (service) => ({ startOrder: withoutHold(service.startOrder) }))
 }
 
 /** Pauses the updates, which fails their revision. Their new tasks never start. */
@@ -42,7 +42,6 @@ export function failWaiters(tx: WriteTx, snapshot: StackSnapshot, error: string)
   const detail = `no snapshot of the data could be taken: ${error}. The data is untouched. ${noSnapshotRemedy}`
   const cause: Failure = { kind: 'obstacle', detail }
   updateWaiters(tx, snapshot, (service) => ({
-    ...service,
     startOrder: { ...service.startOrder, waitsFor: detail, failure: cause },
     updateStatus: {
       state: UpdateState.paused,
@@ -56,8 +55,13 @@ export function withoutHold({ awaitsSnapshot: _, failure, ...order }: StartOrder
   return failure?.kind === 'migration-running' ? { ...order, failure } : { ...order, waitsFor: '' }
 }
 
-function updateWaiters(tx: WriteTx, { stack, cause }: StackSnapshot, change: (waiter: Waiter) => Service): void {
-  if (cause === 'deployment') for (const waiter of listWaiters(tx, stack)) tx.update('service', change(waiter))
+function updateWaiters(
+  tx: WriteTx,
+  { stack, cause }: StackSnapshot,
+  change: (waiter: Waiter) => Pick<Service, 'startOrder' | 'updateStatus'>,
+): void {
+  if (cause === 'deployment')
+    for (const waiter of listWaiters(tx, stack)) tx.update('service', { ...waiter, ...change(waiter) })
 }
 
 /** A wait for a migration stays, because it also keeps that migration from being stopped. */
