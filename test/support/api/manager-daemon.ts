@@ -5,12 +5,15 @@ import { planDrainedTasks } from '#manager/data/moves/drained-tasks.js'
 import { describeNodeMembers } from '#manager/data/moves/member-warnings.js'
 import { checkDrainMoves } from '#manager/data/moves/node-checks.js'
 import type { Control } from '#model/control.js'
+import type { AskNode } from '#model/questions/question.js'
+import { questions } from '#model/questions/questions.js'
 import { currentRelease } from '#model/release.js'
 import { systemClock } from '#sys/system-clock.js'
+import { answerSnapshots } from '../data/snapshot-answers.js'
 import { FakeDaemon, fakeDeps } from './fake-backends.js'
 import { swarmsByHost } from './swarms-by-host.js'
 import { TestManager } from '../cluster/manager-loops.js'
-import { controlFixture } from '../../unit/manager/control/fixture.js'
+import { controlFixture, echoQuestion } from '../../unit/manager/control/fixture.js'
 
 /** The API of a leading manager with its real control API, store and loops, and fake agents. */
 export interface ManagerDaemon extends AsyncDisposable {
@@ -30,7 +33,10 @@ export async function startManagerDaemon(
   const manager = await TestManager.lead(nodes)
   const { store, raft, clock, ids } = manager
   const images = { isComplete: true, holdersOf: (id: string) => manager.imageHolders.get(id) ?? [] }
-  const { control } = controlFixture({ store, cluster: raft, clock, ids }, { images })
+  manager.askNode = answerSnapshots(clock, manager.askNode)
+  const askNode: AskNode = (nodeId, kind, ...rest) =>
+    (kind === questions.backupJob.kind ? manager.askNode : echoQuestion)(nodeId, kind, ...rest)
+  const { control } = controlFixture({ store, cluster: raft, clock, ids }, { images, askNode })
   const served = await serveManager(manager, around(control), reviewer)
   return {
     ...served,

@@ -109,7 +109,7 @@ async function undoRemoval(life: Life): Promise<void> {
   const { servers, shop } = life
   const removal = await servers.laptop.trySkep('stack', 'rm', '--volumes', shop.name)
   assertExit(removal, 0)
-  for (const host of servers.hosts) assert.doesNotMatch(await host.docker('volume', 'ls', '-q'), /^shop_\w+$/m)
+  for (const host of servers.hosts) assert.doesNotMatch(await host.docker('volume', 'ls', '-q'), /^shop_/m)
   await servers.laptop.skep(...findAdvice(removal), '--detach=false')
   await shop.visit()
   assert.notDeepEqual(await life.trafficOf(shop).takeFailures(), [], 'no visitor has noticed the removal')

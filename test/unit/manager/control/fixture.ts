@@ -7,6 +7,9 @@ import { kindOf, type ErrorKind } from '#base/errors.js'
 import { createTestStore, type TestStore } from '#test/support/cluster/memory-cluster.js'
 import { createForkControl } from '#manager/backups/fork/requests.js'
 
+export const echoQuestion: ControlDeps['askNode'] = async (nodeId, kind, body) =>
+  Buffer.from(`${nodeId} ${kind} ${Buffer.from(body).toString()}`)
+
 /** A control API, with its own store unless one is given. `members` are the nodes in the Raft group. */
 export function controlFixture(test: TestStore = createTestStore(), over: Partial<ControlDeps> = {}) {
   const members = new Set<string>()
@@ -21,7 +24,7 @@ export function controlFixture(test: TestStore = createTestStore(), over: Partia
       mintJoinToken: (digest) => `SWMTKN-1-${digest}-${++minted}`,
       mintUnlockKey: () => new Uint8Array([++minted]),
     },
-    askNode: async (nodeId, kind, body) => Buffer.from(`${nodeId} ${kind} ${Buffer.from(body).toString()}`),
+    askNode: echoQuestion,
     images: { isComplete: true, holdersOf: () => [] },
     serviceLogs: async function* () {},
     mergedLogs: async function* () {},
