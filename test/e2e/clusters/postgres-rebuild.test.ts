@@ -70,6 +70,15 @@ describe('a member of examples/postgres-ha', function () {
     await writeWal(primary, 32)
   }
 
+  /** rebuild.py waits for these lines. It checks five times as often as in the example, and could overtake a slow Patroni. */
+  async function startUntilStuck(member: PatroniMember, ...lines: RegExp[]): Promise<void> {
+    const marker = join(member.home, 'unwatched')
+    writeFileSync(marker, '')
+    member.start()
+    for (const line of lines) await waitForLog(member, line)
+    rmSync(marker)
+  }
+
   async function assertRebuilt(member: PatroniMember): Promise<void> {
     await waitForLog(member, /this member has a new copy/)
     await waitUntilWhole()
@@ -147,8 +156,7 @@ describe('a member of examples/postgres-ha', function () {
     )
     assert.ok(walBytes < 28 * 2 ** 20, `the primary keeps ${walBytes} bytes of WAL`)
     writeFileSync(join(replica.home, 'slow'), '')
-    replica.start()
-    await waitForLog(replica, segmentIsGone)
+    await startUntilStuck(replica, segmentIsGone)
     await eventually('it copies', isCopying, patience)
     await primary.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE state = 'backup'")
     await waitForLog(replica, /cannot copy/)
@@ -188,9 +196,7 @@ describe('a member of examples/postgres-ha', function () {
     const [former] = await waitUntilWhole()
     await former.stop('SIGKILL')
     await leaveBehind(former, await failOver(), 'SIGKILL')
-    former.start()
-    await waitForLog(former, /pg_rewind exit code=0/)
-    await waitForLog(former, segmentIsGone)
+    await startUntilStuck(former, /pg_rewind exit code=0/, segmentIsGone)
     await assertRebuilt(former)
   })
 
@@ -203,8 +209,7 @@ describe('a member of examples/postgres-ha', function () {
     await startAsPrimary(sync)
     other.start()
     const id = directoryId(former)
-    former.start()
-    await waitForLog(former, /pg_rewind: error: could not (open file|find previous WAL record)/)
+    await startUntilStuck(former, /pg_rewind: error: could not (open file|find previous WAL record)/)
     const kept = await waitUntilKept(former)
     assert.equal(statSync(kept).ino, id)
     rmSync(kept, { recursive: true })
@@ -234,8 +239,7 @@ with connect() as own: print(read_acknowledged().includes(own.position().at(pars
     await stopAndForgetCluster()
     rows--
     await startAsPrimary(outdated)
-    primary.start()
-    await waitForLog(primary, /lacks commits that were acknowledged/)
+    await startUntilStuck(primary, /lacks commits that were acknowledged/)
     execFileSync('grep', ['-q', 'acknowledged', join(await waitUntilKept(primary), table)])
   })
 

@@ -43,7 +43,10 @@ export class PatroniMember {
     this.volume = join(this.home, 'data')
     cpSync(example, this.home, { recursive: true })
     writeFileSync(join(this.home, 'pg_basebackup'), slowBaseBackup, { mode: 0o755 })
-    replaceInFile(join(this.home, 'rebuild.py'), { 'CHECK_SECONDS = 5': 'CHECK_SECONDS = 1' })
+    replaceInFile(join(this.home, 'rebuild.py'), {
+      'CHECK_SECONDS = 5': 'CHECK_SECONDS = 1',
+      'watch.check()': `os.path.exists('${this.home}/unwatched') or watch.check()`,
+    })
     const config = join(this.home, 'patroni.yml')
     replaceInFile(config, {
       'db-{{.Task.Slot}}:': `${host.ipv4}:`,
