@@ -25,6 +25,7 @@ import type { ManagerList } from './managers.js'
 import { followNetworks, type NetworkConsumer } from './network-stream.js'
 import { NextAttempt, type SessionConnections } from './next-attempt.js'
 import { isOutdatedManager, outdatedManagersError } from './identity/outdated-managers.js'
+import { OpenAnswers } from './open-answers.js'
 import type { Reporter } from './reporter.js'
 
 export interface SessionDeps {
@@ -101,6 +102,7 @@ export class Session {
   /** When the last session ended, in monotonic milliseconds. Undefined once the managers refuse this node. */
   private lostAtMs: number | undefined
   private readonly next: NextAttempt
+  private readonly answers: OpenAnswers
   /** The current session, or the attempt to begin one. */
   private attempt: { address: string | undefined; restart: AbortController } | undefined
   /** No further session will start. */
@@ -115,6 +117,7 @@ export class Session {
 
   constructor(private readonly deps: SessionDeps) {
     this.next = new NextAttempt(deps)
+    this.answers = new OpenAnswers(deps.clock)
   }
 
   get state(): SessionState {
@@ -131,7 +134,12 @@ export class Session {
     return this.deps.clock.monotonicMs() - this.lostAtMs < reconnectGraceMs + this.next.pace.spreadMs
   }
 
-  /** Starts a new session, because this node's description has changed. */
+  /** A changed description needs a new session. The leader then forgets its open questions, so their answers go first. */
+  describeAgain(): void {
+    this.answers.whenSent(() => this.refresh())
+  }
+
+  /** Starts a new session at once. */
   refresh(): void {
     this.attempt?.restart.abort(new StatusError('cancelled', 'the session is being restarted'))
   }
@@ -438,6 +446,7 @@ export class Session {
 
   /** Answers a question through the manager of this session, or refuses it with the reason. */
   private async answer({ id, kind, body }: NodeQuestion): Promise<void> {
+    using _open = this.answers.begin()
     const { sessionId } = this
     const answer: AnswerQuestionRequest = { sessionId, id, body: new Uint8Array(0), errorKind: '', error: '' }
     try {

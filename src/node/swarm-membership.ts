@@ -342,7 +342,7 @@ function createSwarmAccess(membership: SwarmMembership, mayLackDataPathAddress: 
     probePort: state.probePort,
     suggestManager: (host, port) => managers.suggest(joinAddress(host, port)),
     avoidManagers: (lostNodeIds) => void session.avoidManagers(lostNodeIds),
-    describeAgain: () => session.refresh(),
+    describeAgain: () => session.describeAgain(),
     awaitDrain: (taskId, timeoutMs, signal) => session.awaitDrain(taskId, timeoutMs, signal),
     attachments: {
       waitUntilConnected: (signal) => session.waitUntilConnected(signal),

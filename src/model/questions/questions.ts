@@ -233,6 +233,7 @@ export const questions = {
   /** Has the node remove the volumes of the stack with this name. */
   removeStackVolumes: question({
     kind: 'remove-stack-volumes',
+    sessionWaitMs: briefSessionWaitMs,
     body: json(text),
     answer: json(listOf(volumeRemoval), 512 * 1024),
   }),

@@ -3,7 +3,8 @@ import { must } from '#base/assert.js'
 import type { Assignments, AssignmentConsumer } from '#agent/assignments.js'
 import { ManagerList } from '#agent/managers.js'
 import { Reporter } from '#agent/reporter.js'
-import { Session, type SessionIdentity } from '#agent/session.js'
+import { Session, type SessionDeps, type SessionIdentity } from '#agent/session.js'
+import { delay } from '#base/clock.js'
 import { notFound, unavailable } from '#base/errors.js'
 import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
@@ -94,7 +95,7 @@ describe('the session of a node', () => {
     await running
   })
 
-  async function start(): Promise<FakeDispatcher> {
+  async function start(over: Partial<SessionDeps> = {}): Promise<FakeDispatcher> {
     session = new Session({
       identity,
       managers,
@@ -129,6 +130,7 @@ describe('the session of a node', () => {
       }),
       advertiseAddress: '10.0.0.1',
       onManagers: (peers) => remembered.push(peers),
+      ...over,
     })
     running = session.run(ended.signal)
     await settle()
@@ -440,6 +442,31 @@ describe('the session of a node', () => {
     dispatcher.hang = true
     await clock.advance(7_000)
     assert.deepEqual(checked, ['m1:2377'])
+  })
+
+  it('sends an answer before it describes the node again, unless that takes long', async () => {
+    const dispatcher = await start({
+      async onQuestion(_kind, body) {
+        session.describeAgain()
+        await delay(clock, Number(Buffer.from(body).toString()))
+        return body
+      },
+    })
+    const askFor = async (workMs: number): Promise<void> => {
+      const questions = [{ id: 'q', kind: 'work', body: Buffer.from(String(workMs)) }]
+      dispatcher.session.push({ sessionId: 's1', managers: [], questions })
+      await settle()
+    }
+    const countAfter = async (ms: number): Promise<object> => {
+      await clock.advance(ms)
+      return { sessions: dispatcher.sessions.length, answers: dispatcher.answers.length }
+    }
+    await askFor(500)
+    assert.deepEqual(await countAfter(400), { sessions: 1, answers: 0 })
+    assert.deepEqual(await countAfter(200), { sessions: 2, answers: 1 })
+    await askFor(3_000)
+    assert.deepEqual(await countAfter(2_100), { sessions: 3, answers: 1 })
+    assert.deepEqual(await countAfter(1_000), { sessions: 3, answers: 2 })
   })
 
   it('lends its connection to other streams until a session begins with another manager', async () => {
