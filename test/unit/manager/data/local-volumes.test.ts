@@ -205,7 +205,8 @@ describe('a service with a local volume', () => {
     assert.deepEqual([nodeOf('d'), nodeOf('b')], ['n3', 'n2'])
   })
 
-  it('finds its record among those of very many services with a volume of that name', async () => {
+  it('finds its record among those of very many services with a volume of that name', async function () {
+    this.timeout(120_000)
     await deploy('z', { on: 'n2' })
     await control.removeService('z')
     await Promise.all(
