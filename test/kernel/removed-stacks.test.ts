@@ -74,7 +74,7 @@ describe('a removed stack', () => {
     await pass()
   }
 
-  async function bringBack(actor = admin): Promise<string> {
+  async function rollBackStack(actor = admin): Promise<string> {
     const { errors, notes = [] } = await control.apply(request, (await control.plan(request, actor)).id, actor)
     assert.deepEqual(errors, [])
     await pass()
@@ -103,7 +103,7 @@ describe('a removed stack', () => {
     await control.removeSource('shop', admin)
     await world.elect()
     await remove()
-    await bringBack()
+    await rollBackStack()
     assert.deepEqual(listServices(), ['shop_migrate', 'shop_web'])
     assert.deepEqual(world.listStarts(), ['shop_web web'])
     assert.equal(Buffer.from(world.view.byName('secret', 'shop_key')?.spec.data ?? []).toString(), 'hush')
@@ -116,7 +116,7 @@ describe('a removed stack', () => {
     const mode = { kind: 'replicatedJob', maxConcurrent: 1, totalCompletions: 1 } as const
     await world.deploy([web, specOf('shop_import', 'endless', [], { mode })])
     await remove()
-    assert.match(await bringBack(), /shop_import had not completed at that moment, and does not run again/)
+    assert.match(await rollBackStack(), /shop_import had not completed at that moment, and does not run again/)
     assert.deepEqual(world.listStarts(), ['shop_web web'])
   })
 
@@ -126,7 +126,7 @@ describe('a removed stack', () => {
     await world.elect()
     await pass(600_000)
     await remove()
-    assert.match(await bringBack(), /every service that was removed in that time comes back/)
+    assert.match(await rollBackStack(), /every service that was removed in that time comes back/)
     assert.deepEqual(listServices(), ['shop_api', 'shop_web'])
   })
 
@@ -136,7 +136,7 @@ describe('a removed stack', () => {
       await control.removeService('shop_old', admin)
       await goOn()
       await remove()
-      await bringBack()
+      await rollBackStack()
       assert.deepEqual(listServices(), ['shop_web'])
     }
   })
@@ -150,7 +150,7 @@ describe('a removed stack', () => {
       })
       // Left to itself, the scheduler would now choose the third node.
       await world.deploy([specOf('other_a', 'a'), specOf('other_b', 'b')], { stack: 'other' })
-      await bringBack()
+      await rollBackStack()
       assert.deepEqual([world.nodeOf('shop_db'), world.nodeOf('shop_files')], nodeIds)
       assert.deepEqual([db.read('shop_data'), files.read('shop_uploads')], ['monday', 'monday'])
     })
@@ -165,7 +165,7 @@ describe('a removed stack', () => {
     assert.match(await listErrors(), /volume shop_uploads on \S+ is gone/)
     assert.deepEqual([listServices(), db.read('shop_data')], [[], 'missing'])
     await files.write('shop_uploads', '')
-    assert.match(await bringBack(), /shop_uploads on \S+ was created or restored after the removal/)
+    assert.match(await rollBackStack(), /shop_uploads on \S+ was created or restored after the removal/)
   })
 
   it('needs its bound directory, and returns to its node', async () => {
@@ -175,7 +175,7 @@ describe('a removed stack', () => {
     await remove()
     assert.match(await listErrors(), /bound on \S+ is gone/)
     mkdirSync(path)
-    await bringBack()
+    await rollBackStack()
     assert.equal(world.nodeOf('shop_db'), nodeId)
   })
 
@@ -187,7 +187,7 @@ describe('a removed stack', () => {
     await db.volumes.remove('shop_data', false)
     await db.write('shop_data', '')
     await db.volumes.remove('shop_data', false)
-    await bringBack()
+    await rollBackStack()
     assert.equal(db.read('shop_data'), 'monday')
   })
 
@@ -208,10 +208,10 @@ describe('a removed stack', () => {
     let asked = 0
     for (const { answers, copies } of hosts.values())
       answers.set(questions.copyRestore, (order) => (++asked === 2 ? assert.fail('power cut') : copies.restore(order)))
-    await assert.rejects(bringBack(), /power cut/)
+    await assert.rejects(rollBackStack(), /power cut/)
     assert.deepEqual(listServices(), [])
     await world.elect()
-    await bringBack()
+    await rollBackStack()
     assert.deepEqual([db.read('shop_data'), files.read('shop_uploads')], ['monday', 'monday'])
   })
 
@@ -224,7 +224,7 @@ describe('a removed stack', () => {
     })
     await pass(900_000)
     assert.deepEqual([listServices(), sealOf(world.view, 'shop')], [[], undefined])
-    assert.match(await bringBack(), /stack shop expires/)
+    assert.match(await rollBackStack(), /stack shop expires/)
     assert.equal(sealOf(world.view, 'shop')?.original, 'production')
   })
 
@@ -242,7 +242,7 @@ describe('a removed stack', () => {
     await world.deps.store.update((tx) => startSnapshot(tx, order, world.deps.clock.nowMs()))
     const listCauses = (): string[] => listSnapshots(world.view, 'shop').map(({ cause }) => cause)
     await remove()
-    await bringBack()
+    await rollBackStack()
     assert.deepEqual([listCauses(), world.view.get('stack', 'shop')?.revisions.at(-1)?.number], [['rollback'], 3])
     await remove()
     const { notes = [] } = await control.apply(
@@ -260,8 +260,8 @@ describe('a removed stack', () => {
     await world.deploy([web])
     await remove()
     for (const name of ['bob', 'eve'])
-      await refused('forbidden', 'removed before you could deploy it', bringBack(await addDeployer(name)))
-    await bringBack(ann)
+      await refused('forbidden', 'removed before you could deploy it', rollBackStack(await addDeployer(name)))
+    await rollBackStack(ann)
   })
 
   it('leaves its volumes to no later deployer of its name', async () => {
@@ -299,13 +299,13 @@ describe('a removed stack', () => {
     world.manager.clock.setWall(2 * removalKeptForMs)
     await world.elect()
     await pass()
-    await bringBack()
+    await rollBackStack()
   })
 
   it('is not kept if it is too large', async () => {
     await world.deploy([web], { secrets: ['a', 'b', 'c'].map((name) => secretOf(`shop_${name}`, 'x'.repeat(400_000))) })
     await remove()
-    await refused('conflict', 'was not kept, because its services, secrets and configs have over', bringBack())
+    await refused('conflict', 'was not kept, because its services, secrets and configs have over', rollBackStack())
   })
 
   it("is not pushed out of the store by another user's removals", async () => {

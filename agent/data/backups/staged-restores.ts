@@ -251,7 +251,7 @@ export class StagedRestores implements Disposable {
         await this.update(restoreId, { swap: { ...swap, begunMoves: at + 1 } })
         await applyMove(move)
       }
-      // Of a directory that stays, only the entries have moved. The way back needs its owner and mode too.
+      // If only a directory's entries were moved, the kept copy still lacks its owner and mode, which an undo needs.
       for (const { name, realPath } of this.read(restoreId).directories) {
         const keptAt = swap.replaced?.sources.find((source) => source.name === name)?.keptAt
         if (keptAt !== undefined && staysInPlace(swap, realPath)) copyAttributes(realPath, keptAt)

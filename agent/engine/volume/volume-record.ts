@@ -24,7 +24,7 @@ export interface VolumeRecord {
   standInId?: string
   /** See `ProjectVolumes`. `uid` is the client's user, and `claimed` has the subpaths that have had a writer. */
   copiedIn?: { uid: number; isUsed: boolean; claimed: string[] }
-  /** Of a volume that was set aside: its former name, and when it is removed. An image's volume names its task's stack. */
+  /** An old copy has its former name and its expiry here. `stack` is set if a task left it as its image's `VOLUME`. */
   keptAside?: { name: string; untilMs?: number; stack?: string }
 }
 

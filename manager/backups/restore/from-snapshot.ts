@@ -45,7 +45,7 @@ export function checkSnapshotNodes(tx: ReadTx, { stack, original }: RestoreOrder
   }
 }
 
-/** A fork's data is copied before its restore has any parts. Clients get that work as the staging of one part. */
+/** Reports the progress of a fork's snapshot as staged bytes, so that clients follow it like any restore. */
 export function withSnapshotProgress(tx: ReadTx, restore: StackRestore): StackRestore {
   const snapshot = findSnapshotOf(tx, restore)
   if (restore.phase !== 'planning' || snapshot?.state !== 'taking') return restore

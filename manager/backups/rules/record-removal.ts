@@ -72,7 +72,7 @@ function mayKeep(tx: ReadTx, stack: string): boolean {
   return managersBefore(tx, stackBackupsSince).length === 0 && listSavedServices(tx, stack).length > 0
 }
 
-/** Whoever has removed the most stacks loses the oldest, so that a stream of previews does not push out production. */
+/** At the limit, drops the oldest removal of the user who has the most, so that previews do not push out production. */
 function makeRoom(tx: WriteTx, idPrefix: string): void {
   const oldestFirst = tx
     .byIdPrefix('stackSnapshot', idPrefix, Infinity)

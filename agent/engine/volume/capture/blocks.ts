@@ -43,7 +43,7 @@ export function fileBaseline(fd: number): Baseline {
 interface Chunk {
   offset: number
   data: Buffer
-  /** The same range of the baseline's file. */
+  /** The bytes that the copy has at this offset, if the copy is a file of this host. */
   old: Buffer | undefined
   /** The buffers are filled once these have succeeded. */
   reads: Promise<PromiseSettledResult<void>[]>
