@@ -22,7 +22,7 @@ export const containerSettings = {
     label: stopOnDisconnectLabel,
     on: 'container',
     since: '0.2.0',
-    help: 'stops a task whose node is [cut off](cluster.md#network-partitions) for this long',
+    help: 'stops a task whose node is [cut off](swarm.md#network-partitions) for this long',
     parse: parseStopOnDisconnectMs,
     respell: respellDuration,
     flag: {

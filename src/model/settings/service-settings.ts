@@ -49,7 +49,7 @@ export const serviceSettings = {
     on: 'service',
     since: '0.2.0',
     isForAgents: false,
-    help: "`auto` or `off`: [rebalancing](cluster.md#rebalancing); overrides the swarm's setting",
+    help: "`auto` or `off`: [rebalancing](swarm.md#rebalancing); overrides the swarm's setting",
     parse: (text, label) => parseWord(text, label, 'rebalance mode', ['auto', 'off']),
     flag: {
       name: 'rebalance',
